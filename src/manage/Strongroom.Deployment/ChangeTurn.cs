@@ -14,7 +14,7 @@ public sealed class ChangeTurn : IDisposable
 
     /// <summary>Waits until no other command changes the deployment's HSMs.</summary>
     /// <param name="waits">Called once if another command has the turn.</param>
-    /// <exception cref="DeploymentException">Another command has had the turn for ten minutes.</exception>
+    /// <exception cref="RefusalException">Another command has had the turn for ten minutes.</exception>
     public static async Task<ChangeTurn> TakeAsync(Layout layout, TimeProvider time, CancellationToken cancel, Action? waits = null)
     {
         ArgumentNullException.ThrowIfNull(layout);
@@ -30,7 +30,7 @@ public sealed class ChangeTurn : IDisposable
             waits = null;
             if (poll.IsOver)
             {
-                throw new DeploymentException(
+                throw new RefusalException(
                     $"Another command has been changing the HSMs of {layout.Root} for {MaxWait.TotalMinutes:0} minutes. Wait until it has ended, or stop it. Then repeat this command."
                 );
             }

@@ -11,9 +11,9 @@ public readonly partial record struct ClusterId
 
     public static ClusterId New() => new("cluster-" + ResourceName.Draw());
 
-    /// <exception cref="DeploymentException">The text is not a cluster id.</exception>
+    /// <exception cref="RefusalException">The text is not a cluster id.</exception>
     public static ClusterId Parse(string text) =>
-        Pattern().IsMatch(text) ? new(text) : throw new DeploymentException($"'{text}' is not a cluster id. A cluster id looks like cluster-abcdefghijk.");
+        Pattern().IsMatch(text) ? new(text) : throw new RefusalException($"'{text}' is not a cluster id. A cluster id looks like cluster-abcdefghijk.");
 
     public override string ToString() => Value;
 

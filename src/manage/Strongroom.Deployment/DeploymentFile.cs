@@ -19,7 +19,7 @@ public static class DeploymentFile
         if (!file.Exists)
         {
             return HasRunHsms(layout)
-                ? throw new DeploymentException(
+                ? throw new RefusalException(
                     $"{file.FullName} is missing, although {layout.Root} has HSMs. Put back a copy, or restore a backup into an empty folder."
                 )
                 : DeploymentRecord.Empty;
@@ -27,7 +27,7 @@ public static class DeploymentFile
 
         if (file.Length > MaxFileLength)
         {
-            throw new DeploymentException($"{layout.DeploymentFile} is larger than {MaxFileLength} bytes; it was not written by strongroom.");
+            throw new RefusalException($"{layout.DeploymentFile} is larger than {MaxFileLength} bytes; it was not written by strongroom.");
         }
 
         try
@@ -36,16 +36,16 @@ public static class DeploymentFile
             return record switch
             {
                 { Clusters: not null, Hsms: not null, Format: DeploymentRecord.CurrentFormat } => record,
-                { Format: > DeploymentRecord.CurrentFormat } => throw new DeploymentException(
+                { Format: > DeploymentRecord.CurrentFormat } => throw new RefusalException(
                     $"{layout.DeploymentFile} has format {record.Format}; this version knows {DeploymentRecord.CurrentFormat}.",
                     Problem.NewerFormat
                 ),
-                _ => throw new DeploymentException($"{layout.DeploymentFile} is incomplete."),
+                _ => throw new RefusalException($"{layout.DeploymentFile} is incomplete."),
             };
         }
         catch (JsonException error)
         {
-            throw new DeploymentException($"{layout.DeploymentFile} can't be read: {error.Message}", inner: error);
+            throw new RefusalException($"{layout.DeploymentFile} can't be read: {error.Message}", inner: error);
         }
     }
 
@@ -84,7 +84,7 @@ public static class DeploymentFile
         }
         catch (IOException error)
         {
-            throw new DeploymentException($"{path} could not be locked: {error.Message}", inner: error);
+            throw new RefusalException($"{path} could not be locked: {error.Message}", inner: error);
         }
     }
 }

@@ -26,19 +26,19 @@ public static class HsmAddress
             || (address.AddressFamily == AddressFamily.InterNetwork && address.GetAddressBytes()[0] >= FirstMulticast)
         )
         {
-            throw new DeploymentException($"{address} is not a unicast address.", Problem.AddressUnusable);
+            throw new RefusalException($"{address} is not a unicast address.", Problem.AddressUnusable);
         }
 
         if (taken.Contains(address.ToString()))
         {
-            throw new DeploymentException($"{address} is the address of another HSM.", Problem.AddressUnusable);
+            throw new RefusalException($"{address} is the address of another HSM.", Problem.AddressUnusable);
         }
 
         foreach (var port in (int[])[Port, MetricsPort])
         {
             if (TryBind(address, port) is { } error)
             {
-                throw new DeploymentException($"An HSM can't serve on {address}, port {port}: {error.Message}", Problem.AddressUnusable, inner: error);
+                throw new RefusalException($"An HSM can't serve on {address}, port {port}: {error.Message}", Problem.AddressUnusable, inner: error);
             }
         }
     }
@@ -49,7 +49,7 @@ public static class HsmAddress
     {
         if (cluster.Member is { } machine && !IPAddress.IsLoopback(IPAddress.Parse(machine.Address)) && (address is null || IPAddress.IsLoopback(address)))
         {
-            throw new DeploymentException(
+            throw new RefusalException(
                 $"The other machines of {cluster.Cluster} can't reach an HSM on a loopback address. Give it an address of this machine that no other HSM has.",
                 Problem.AddressUnusable
             );
@@ -76,7 +76,7 @@ public static class HsmAddress
             }
         }
 
-        throw new DeploymentException(
+        throw new RefusalException(
             $"No loopback address has its ports {string.Join(" and ", ports)} free: {Tries} were tried in 127.16.0.0 to 127.250.255.255.",
             Problem.PortsTaken,
             $"{ports[0]}"

@@ -11,9 +11,9 @@ public readonly partial record struct HsmId
 
     public static HsmId New() => new("hsm-" + ResourceName.Draw());
 
-    /// <exception cref="DeploymentException">The text is not an HSM id.</exception>
+    /// <exception cref="RefusalException">The text is not an HSM id.</exception>
     public static HsmId Parse(string text) =>
-        Pattern().IsMatch(text) ? new(text) : throw new DeploymentException($"'{text}' is not an HSM id. An HSM id looks like hsm-abcdefghijk.");
+        Pattern().IsMatch(text) ? new(text) : throw new RefusalException($"'{text}' is not an HSM id. An HSM id looks like hsm-abcdefghijk.");
 
     public override string ToString() => Value;
 

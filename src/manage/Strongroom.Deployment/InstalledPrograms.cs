@@ -60,6 +60,6 @@ public static class InstalledPrograms
     private static string Find(string name)
     {
         var path = Path.Combine(Folder, name);
-        return File.Exists(path) ? path : throw new DeploymentException($"{path} is missing.", Problem.ProgramMissing);
+        return File.Exists(path) ? path : throw new RefusalException($"{path} is missing.", Problem.ProgramMissing);
     }
 }

@@ -10,7 +10,7 @@ public sealed class Layout
         var longest = System.Text.Encoding.UTF8.GetByteCount(Path.Combine(Hsms, "hsm-12345678901", "control.sock"));
         if (longest > UnixSocketServer.MaxPathLength)
         {
-            throw new DeploymentException(
+            throw new RefusalException(
                 $"The path of {Root} is too long: a Unix socket's path is at most {UnixSocketServer.MaxPathLength} bytes, the HSM's would have {longest}.",
                 Problem.PathTooLong
             );

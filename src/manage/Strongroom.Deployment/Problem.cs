@@ -71,4 +71,10 @@ public enum Problem
 
     /// <summary>A setting of all machines was not committed, or it is not known whether it was. The change can be repeated.</summary>
     NotCommitted,
+
+    /// <summary>A process or machine can't answer now. The same request may succeed later.</summary>
+    Unavailable,
+
+    /// <summary>Another machine has refused the request, and would do so again.</summary>
+    Rejected,
 }

@@ -1,14 +1,20 @@
 namespace Strongroom.Deployment;
 
 /// <summary>
-/// An error that the user can fix. It is shown without a stack trace, and the exit code is 1. The message explains the cause.
-/// <paramref name="remedy"/> is the command or the step that helps.
+/// The one exception of management: an operation has failed for a reason that people can correct. Its message is the cause. Commands print it without a stack
+/// trace, and exit with 1. Code branches only on <see cref="Problem"/>, never on a text.
 /// </summary>
 public sealed class RefusalException(string message, string? remedy = null, Exception? inner = null) : Exception(message, inner)
 {
-    /// <summary>What the user can do about the error. Null if there is no advice.</summary>
-    public string? Remedy { get; } = remedy;
+    /// <summary>For a problem whose next step depends on the client, such as a command to type or an error code of an API.</summary>
+    public RefusalException(string message, Problem problem, string subject = "", Exception? inner = null)
+        : this(message, remedy: null, inner) => (Problem, Subject) = (problem, subject);
 
-    /// <summary>The cause, for callers that can take the next step themselves.</summary>
     public Problem Problem { get; init; }
+
+    /// <summary>What the values of <see cref="Deployment.Problem"/> call the subject. Otherwise empty.</summary>
+    public string Subject { get; } = "";
+
+    /// <summary>The next step. Null if the client chooses it, or if there is no advice.</summary>
+    public string? Remedy { get; } = remedy;
 }

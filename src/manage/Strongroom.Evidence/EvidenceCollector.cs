@@ -85,7 +85,7 @@ public sealed class EvidenceCollector(Layout layout, string cluster, TimeProvide
         {
             return StoredLog.In(await DeploymentLogs.FetchAuditLogsAsync(layout, cluster, present, cancel), cluster, isRestoreTest: false);
         }
-        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException or DeploymentException or RefusalException)
+        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException or RefusalException)
         {
             return [];
         }

@@ -122,7 +122,7 @@ try
 }
 catch (RefusalException refusal)
 {
-    Screen.Error(refusal.Message, refusal.Remedy ?? DeploymentOwner.NextStepAfter(refusal));
+    Screen.Error(refusal.Message, refusal.Remedy ?? NextStep.After(refusal, parsed) ?? DeploymentOwner.NextStepAfter(refusal));
 }
 catch (VolumeException refusal)
 {
@@ -131,10 +131,6 @@ catch (VolumeException refusal)
 catch (KmsClientException refusal)
 {
     Screen.Error(refusal.Message, refusal.Remedy);
-}
-catch (DeploymentException refusal)
-{
-    Screen.Error(refusal.Message, NextStep.After(refusal, parsed));
 }
 catch (IdentityException refusal)
 {

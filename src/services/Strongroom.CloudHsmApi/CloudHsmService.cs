@@ -89,7 +89,7 @@ public sealed class CloudHsmService : IAwsApi, IDisposable
     /// <summary>Opens the API of a deployment. Only one process at a time can have it open.</summary>
     /// <param name="account">The account that owns clusters created by commands, 12 digits.</param>
     /// <param name="log">Receives what is done in the background.</param>
-    /// <exception cref="DeploymentException">Another process has the API open, or its records can't be read.</exception>
+    /// <exception cref="RefusalException">Another process has the API open, or its records can't be read.</exception>
     public static CloudHsmService Open(Layout layout, string account, string region, Func<string, bool> isAccount, TimeProvider time, ILogger log)
     {
         layout.Create();
@@ -113,7 +113,7 @@ public sealed class CloudHsmService : IAwsApi, IDisposable
     /// expired ones, but does not replace HSMs.
     /// </summary>
     /// <param name="log">Receives what is done in the background.</param>
-    /// <exception cref="DeploymentException">Another process has the API open, or its records can't be read.</exception>
+    /// <exception cref="RefusalException">Another process has the API open, or its records can't be read.</exception>
     public static CloudHsmService OpenUnserved(Layout layout, TimeProvider time, ILogger log) =>
         Open(ApiFile.Open(layout), layout, Ownership.Nobody, EndpointRecord.DefaultRegion, time, log);
 
@@ -152,7 +152,7 @@ public sealed class CloudHsmService : IAwsApi, IDisposable
             ActivationCodes.HideUnlessPermitted(call, answer, _records.Current);
             return answer;
         }
-        catch (DeploymentException uncommitted) when (uncommitted.Problem == Problem.NotCommitted)
+        catch (RefusalException uncommitted) when (uncommitted.Problem == Problem.NotCommitted)
         {
             throw new AwsException(AwsException.Unavailable, uncommitted.Message);
         }
@@ -166,7 +166,7 @@ public sealed class CloudHsmService : IAwsApi, IDisposable
             _watch.FollowDeployment();
             return Task.FromResult<Trouble?>(null);
         }
-        catch (Exception failed) when (failed is DeploymentException or IOException or UnauthorizedAccessException)
+        catch (Exception failed) when (failed is RefusalException or IOException or UnauthorizedAccessException)
         {
             return Task.FromResult<Trouble?>(new Trouble("the deployment's files can't be read or written", failed.Message));
         }

@@ -134,7 +134,7 @@ internal sealed class EndpointService(
         {
             return look();
         }
-        catch (Exception unreadable) when (unreadable is DeploymentException or IdentityException or IOException or UnauthorizedAccessException)
+        catch (Exception unreadable) when (unreadable is RefusalException or IdentityException or IOException or UnauthorizedAccessException)
         {
             return false;
         }
@@ -147,7 +147,7 @@ internal sealed class EndpointService(
         {
             return _files.Read()?.AllOrigins ?? [];
         }
-        catch (Exception unreadable) when (unreadable is DeploymentException or IOException or UnauthorizedAccessException)
+        catch (Exception unreadable) when (unreadable is RefusalException or IOException or UnauthorizedAccessException)
         {
             return [];
         }

@@ -170,7 +170,7 @@ internal sealed class NetworkServers : IDisposable
             var state = _control.Ask(ControlRequests.DescribeState);
             return state with { Trouble = _loops.Trouble ?? state.Trouble, Findings = [.. state.Findings, .. _trail.Findings] };
         }
-        catch (DeploymentException) when (_loops.Trouble is { } own)
+        catch (RefusalException) when (_loops.Trouble is { } own)
         {
             return new([], [], own);
         }
@@ -186,7 +186,7 @@ internal sealed class NetworkServers : IDisposable
         {
             _control.Ask(ControlRequests.WriteEnvironment);
         }
-        catch (Exception failed) when (failed is DeploymentException or IOException)
+        catch (Exception failed) when (failed is RefusalException or IOException)
         {
             // The change is made, and its output may have a secret that is shown only once. The control plane repeats this by itself.
             _log.EnvironmentNotWritten(failed.Message);

@@ -28,7 +28,7 @@ public sealed record ServersFips(bool IsFipsMode, FipsFiles? Module)
     private static ServersFips Present { get; set; } = new(false, null);
 
     /// <summary>Applies what DIR's owner has passed on. Call this before any cryptography.</summary>
-    /// <exception cref="DeploymentException">The module does not load.</exception>
+    /// <exception cref="RefusalException">The module does not load.</exception>
     public static void ApplyPassed()
     {
         if (Environment.GetEnvironmentVariable(Variable) is { } text && JsonNode.Parse(text) is { } json)
@@ -39,7 +39,7 @@ public sealed record ServersFips(bool IsFipsMode, FipsFiles? Module)
 
     /// <summary>Applies the deployment's choice, and watches it. Call this as DIR's owner, before any cryptography.</summary>
     /// <param name="restart">Called when the choice has changed, because a process can't load another module.</param>
-    /// <exception cref="DeploymentException">The module does not load.</exception>
+    /// <exception cref="RefusalException">The module does not load.</exception>
     public static void Follow(Layout layout, Action restart, CancellationToken stop)
     {
         (TryFind(layout)?.Choice ?? Present).Apply();
@@ -94,7 +94,7 @@ public sealed record ServersFips(bool IsFipsMode, FipsFiles? Module)
                 ofKms is not null
             );
         }
-        catch (Exception unreadable) when (unreadable is DeploymentException or IOException or UnauthorizedAccessException)
+        catch (Exception unreadable) when (unreadable is RefusalException or IOException or UnauthorizedAccessException)
         {
             return null;
         }
@@ -123,7 +123,7 @@ public sealed record ServersFips(bool IsFipsMode, FipsFiles? Module)
         }
         catch (CryptoException refused)
         {
-            throw new DeploymentException($"The servers do not start: {refused.Message}", inner: refused);
+            throw new RefusalException($"The servers do not start: {refused.Message}", inner: refused);
         }
 
         (Present, TlsOptions.IsFipsMode) = (this, IsFipsMode);

@@ -29,7 +29,7 @@ public sealed class ConsoleFiles(Layout layout)
     }
 
     /// <returns>Null if the console is off.</returns>
-    /// <exception cref="DeploymentException">The settings are not valid.</exception>
+    /// <exception cref="RefusalException">The settings are not valid.</exception>
     public ConsoleSettings? Read()
     {
         try
@@ -44,16 +44,16 @@ public sealed class ConsoleFiles(Layout layout)
         }
         catch (JsonException error)
         {
-            throw new DeploymentException($"{_settings} can't be read: {error.Message}", inner: error);
+            throw new RefusalException($"{_settings} can't be read: {error.Message}", inner: error);
         }
     }
 
-    /// <exception cref="DeploymentException">The settings are not valid. Nothing was changed.</exception>
+    /// <exception cref="RefusalException">The settings are not valid. Nothing was changed.</exception>
     public void Write(ConsoleSettings settings)
     {
         if (settings.FindFault() is { } fault)
         {
-            throw new DeploymentException(fault);
+            throw new RefusalException(fault);
         }
 
         Directory.CreateDirectory(Folder, PrivateFile.OwnerOnlyDirectory);

@@ -83,7 +83,7 @@ public sealed class ConsoleServer(Layout layout, ILoggerFactory loggers, TimePro
         {
             return _files.Read() is not { } settings || ConsoleFiles.MarkOf(settings) != mark;
         }
-        catch (Exception unreadable) when (unreadable is DeploymentException or IOException or UnauthorizedAccessException)
+        catch (Exception unreadable) when (unreadable is RefusalException or IOException or UnauthorizedAccessException)
         {
             return false;
         }

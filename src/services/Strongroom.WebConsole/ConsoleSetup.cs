@@ -59,7 +59,7 @@ public sealed class ConsoleSetup(Layout layout, IProgress<ProgressReport> progre
     {
         if (settings.FindFault() is { } fault)
         {
-            throw new DeploymentException(fault);
+            throw new RefusalException(fault);
         }
 
         new SharedSettings(layout).Set(new SharedConsole(layout), SharedConsole.ValueOf(settings), () => new ConsoleFiles(layout).Write(settings));

@@ -26,7 +26,7 @@ public sealed class SharedConsole(Layout layout) : SharedSetting(ConsoleProgram.
             return;
         }
 
-        var own = _files.Read() ?? ConsoleFiles.Default(new EndpointFiles(layout).Read() ?? throw new DeploymentException($"{layout.Root} has no endpoint."));
+        var own = _files.Read() ?? ConsoleFiles.Default(new EndpointFiles(layout).Read() ?? throw new RefusalException($"{layout.Root} has no endpoint."));
         _files.Write(own with { IdleMinutes = (int)value["idle_minutes"]!, Provider = value["provider"].Deserialize(ConsoleJson.Default.ProviderSettings) });
     }
 

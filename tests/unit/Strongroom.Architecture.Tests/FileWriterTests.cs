@@ -12,7 +12,7 @@ public sealed partial class FileWriterTests
     [
         // This machine's identity, root of trust, addresses and certificates.
         "ActivationCode ClusterControl ClusterFiles ConsoleFiles DeploymentFile DevelopmentFolder DevelopmentRecord EndpointAuthority EndpointFiles",
-        "EtcdCertificates HsmDraft HsmMembership HsmSettings KmsFiles OwnCluster PoolHosts RefusedPassword RemoteJoining SealedFile ServerRoot",
+        "EtcdCertificates HsmDraft HsmMembership HsmSettings KmsFiles OwnCluster PoolHosts RefusedPassword HsmApplicant SealedFile ServerRoot",
         "FipsChoice LentFiles MachineJoin MemberFiles ServersFolders",
         // This machine's logs, counters and processes.
         "AccessKeyUses ChangeTurn ChildLog FileLog InstalledPrograms HostFacts PidFile ServiceSandbox TrailKeeping TrailLog",

@@ -109,12 +109,12 @@ public static class EndpointEnvironment
         ];
 
     /// <summary>The same variables for a program that Strongroom starts itself.</summary>
-    /// <exception cref="DeploymentException">There is no endpoint, or its administrator has no access key.</exception>
+    /// <exception cref="RefusalException">There is no endpoint, or its administrator has no access key.</exception>
     public static IReadOnlyDictionary<string, string> Variables(Layout layout)
     {
         var files = new EndpointFiles(layout);
-        var endpoint = files.Read() ?? throw new DeploymentException($"{layout.Root} has no endpoint for AWS's clients.");
-        var key = AdministratorKey(files) ?? throw new DeploymentException($"The user {EndpointFiles.Administrator} has no access key any more.");
+        var endpoint = files.Read() ?? throw new RefusalException($"{layout.Root} has no endpoint for AWS's clients.");
+        var key = AdministratorKey(files) ?? throw new RefusalException($"The user {EndpointFiles.Administrator} has no access key any more.");
         return new Dictionary<string, string>
         {
             ["AWS_ACCESS_KEY_ID"] = key.Id,

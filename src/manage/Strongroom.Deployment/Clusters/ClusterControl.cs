@@ -26,11 +26,11 @@ public sealed class ClusterControl(Layout layout)
         return named switch
         {
             [var only] => only,
-            [] when id is null => throw new DeploymentException($"There is no cluster in {layout.Root}.", Problem.NoCluster),
-            [] => throw new DeploymentException(
+            [] when id is null => throw new RefusalException($"There is no cluster in {layout.Root}.", Problem.NoCluster),
+            [] => throw new RefusalException(
                 $"There is no cluster {id} in {layout.Root}; it has: {string.Join(", ", clusters.Select(cluster => cluster.Cluster))}."
             ),
-            _ => throw new DeploymentException(
+            _ => throw new RefusalException(
                 $"There are several clusters in {layout.Root}: {string.Join(", ", clusters.Select(cluster => cluster.Cluster))}.",
                 Problem.SeveralClusters
             ),
@@ -175,8 +175,8 @@ public sealed class ClusterControl(Layout layout)
         }
 
         return hsms is [var first, ..] ? first
-            : except is null ? throw new DeploymentException($"{cluster.Cluster} has no HSM.", Problem.NoHsm, cluster.Cluster)
-            : throw new DeploymentException($"{except} is the only HSM of {cluster.Cluster}.", Problem.NoHsm, cluster.Cluster);
+            : except is null ? throw new RefusalException($"{cluster.Cluster} has no HSM.", Problem.NoHsm, cluster.Cluster)
+            : throw new RefusalException($"{except} is the only HSM of {cluster.Cluster}.", Problem.NoHsm, cluster.Cluster);
     }
 
     /// <summary>Describes the cluster's HSMs on other machines, as far as the HSMs of this machine know them.</summary>
@@ -187,7 +187,7 @@ public sealed class ClusterControl(Layout layout)
         {
             return places.Length == 0 ? [] : await new RemoteHsms(await ClientOptionsAsync(cluster, cancel)).DescribeAsync(places, cancel);
         }
-        catch (Exception unknown) when (unknown is DeploymentException or HsmRefusedException or HsmUnreachableException)
+        catch (Exception unknown) when (unknown is RefusalException or HsmRefusedException or HsmUnreachableException)
         {
             return [.. places.Select(place => new HsmDescription(place.Hsm, CloudHsmState.Degraded, unknown.Message, place.Address, place.Zone))];
         }
@@ -218,16 +218,12 @@ public sealed class ClusterControl(Layout layout)
         var isKept = File.Exists(TrustAnchorFile(cluster)); // not if the cluster's initialization was interrupted
         if (certificates.ClusterCertificate.Length == 0 && isKept)
         {
-            throw new DeploymentException($"This machine's HSMs don't serve {cluster.Cluster}. `strongroom status` says why.");
+            throw new RefusalException($"This machine's HSMs don't serve {cluster.Cluster}. `strongroom status` says why.", Problem.Unavailable);
         }
 
         if (certificates.ClusterCertificate.Length == 0 || (certificates.TrustAnchor.Length == 0 && !isKept))
         {
-            throw new DeploymentException(
-                $"{cluster.Cluster} is not initialised yet: it has no certificate of yours.",
-                Problem.NotInitialized,
-                cluster.Cluster
-            );
+            throw new RefusalException($"{cluster.Cluster} is not initialised yet: it has no certificate of yours.", Problem.NotInitialized, cluster.Cluster);
         }
 
         if (certificates.TrustAnchor.Length > 0 && (!isKept || await File.ReadAllTextAsync(TrustAnchorFile(cluster), cancel) != certificates.TrustAnchor))
@@ -274,7 +270,7 @@ public sealed class ClusterControl(Layout layout)
     private ControlClient Control(HsmRecord hsm) => new(ControlSocket(hsm));
 
     private HsmRecord FirstHsm(DeployedCluster cluster) =>
-        Hsms(cluster) is [var first, ..] ? first : throw new DeploymentException($"{cluster.Cluster} has no HSM.", Problem.NoHsm, cluster.Cluster);
+        Hsms(cluster) is [var first, ..] ? first : throw new RefusalException($"{cluster.Cluster} has no HSM.", Problem.NoHsm, cluster.Cluster);
 
     // All HSMs are asked at the same time, because each one that hangs takes several seconds.
     private (HsmRecord Hsm, Task<(HsmState State, string Cause)> Asked)[] Ask(HsmRecord[] hsms, CancellationToken cancel) =>

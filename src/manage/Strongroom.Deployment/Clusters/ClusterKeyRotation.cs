@@ -1,12 +1,17 @@
 using System.Globalization;
 using Strongroom.Client;
+using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
+using static Strongroom.Deployment.Procedures.ProcedureStep;
 
 namespace Strongroom.Deployment.Clusters;
 
-/// <summary>Replaces the key under which a cluster encrypts its records.</summary>
+/// <summary>
+/// The procedure of <c>strongroom cluster rotate-key</c>: replaces the key under which a cluster encrypts its records. The HSMs finish an interrupted rotation
+/// by themselves. A repeated command begins another one, because the newest key may have leaked since.
+/// </summary>
 /// <param name="admin">A client that is logged in as an admin of the cluster.</param>
 /// <param name="approve">Runs a change with the approvals that the cluster's quorum requires.</param>
 public sealed class ClusterKeyRotation(
@@ -24,19 +29,25 @@ public sealed class ClusterKeyRotation(
     /// <summary>Whether the rotation ends all logins.</summary>
     public bool EndsLogins { get; init; }
 
+    internal Procedure Procedure =>
+        new(
+            "cluster rotate-key",
+            [
+                Check("check that the HSMs can rotate", ReadAsync),
+                Change("begin a new epoch, with the admins' approvals", BeginAsync),
+                Ensure("wait until all records have the new key", AwaitRecordsAsync),
+                Ensure("wait until all HSMs have confirmed it", AwaitHsmsAsync),
+            ]
+        )
+        {
+            TakesTurn = false,
+        };
+
     /// <summary>Begins a rotation, and waits until all records are encrypted under the new key.</summary>
     /// <exception cref="RefusalException">The rotation makes no progress. It continues by itself when the cause is gone.</exception>
     public async Task RunAsync(CancellationToken cancel)
     {
-        await BeginAsync(cancel);
-        var status = await AwaitRecordsAsync(cancel);
-        for (var poll = new PollTimer(HsmsConfirmWithin, time); status.KeptUntil == 0 && !poll.IsOver; status = await ReadAsync(cancel))
-        {
-            await poll.PauseAsync(cancel);
-        }
-
-        progress.Done($"all records of {cluster} are encrypted under the new cluster key");
-        ClusterKeyStatus.ReportOldKeys(cluster, status.Lacking, status.KeptUntil, progress);
+        await new ProcedureRunner(layout, progress, time).RunAsync(Procedure, cancel);
         progress.Line(
             EndsLogins
                 ? "All logins have ended. Restart programs that don't log in again by themselves."
@@ -48,7 +59,6 @@ public sealed class ClusterKeyRotation(
     /// <summary>Begins a new epoch. The HSMs do the rest in the background.</summary>
     public async Task BeginAsync(CancellationToken cancel)
     {
-        await ReadAsync(cancel);
         await approve(new(EndsLogins ? ApprovedOperation.EndLogins : ApprovedOperation.RotateClusterKey, cluster), async () =>
         {
             var epoch = EndsLogins
@@ -83,14 +93,14 @@ public sealed class ClusterKeyRotation(
         }
     }
 
-    private async Task<GetClusterRotationReply> AwaitRecordsAsync(CancellationToken cancel)
+    private async Task AwaitRecordsAsync(CancellationToken cancel)
     {
         for (var (poll, shown) = (new PollTimer(MaxStandstill, time), ""); ; await poll.PauseAsync(cancel))
         {
             var status = await ReadAsync(cancel);
             if (status is { RecordsLeft: 0, WaitsForTokenEpoch: false })
             {
-                return status;
+                return;
             }
 
             var remaining = status.RecordsLeft > 0 ? $"{status.RecordsLeft} records are left to encrypt" : "the KMS's new domain key has not reached every HSM";
@@ -107,5 +117,17 @@ public sealed class ClusterKeyRotation(
                 );
             }
         }
+    }
+
+    private async Task AwaitHsmsAsync(CancellationToken cancel)
+    {
+        var status = await ReadAsync(cancel);
+        for (var poll = new PollTimer(HsmsConfirmWithin, time); status.KeptUntil == 0 && !poll.IsOver; status = await ReadAsync(cancel))
+        {
+            await poll.PauseAsync(cancel);
+        }
+
+        progress.Done($"all records of {cluster} are encrypted under the new cluster key");
+        ClusterKeyStatus.ReportOldKeys(cluster, status.Lacking, status.KeptUntil, progress);
     }
 }

@@ -62,7 +62,7 @@ public sealed class ClusterStore(Layout layout, DeployedCluster cluster)
         {
             return StoreOf(hsm) is { } store ? NameIn(store) : null;
         }
-        catch (DeploymentException)
+        catch (RefusalException)
         {
             return null;
         }
@@ -104,7 +104,7 @@ public sealed class ClusterStore(Layout layout, DeployedCluster cluster)
         }
         catch (Exception broken) when (broken is IOException or JsonException or InvalidOperationException)
         {
-            throw new DeploymentException($"{file} can't be read: {broken.Message}", inner: broken);
+            throw new RefusalException($"{file} can't be read: {broken.Message}", inner: broken);
         }
     }
 }

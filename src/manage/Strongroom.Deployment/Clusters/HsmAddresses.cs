@@ -17,7 +17,7 @@ public sealed class HsmAddresses(Layout layout)
     /// <summary>Changes the address of an HSM. The HSM uses the new address after its next start.</summary>
     /// <param name="hsm">An HSM of this machine.</param>
     /// <param name="address">An address of this machine.</param>
-    /// <exception cref="DeploymentException">The HSM can't serve at this address.</exception>
+    /// <exception cref="RefusalException">The HSM can't serve at this address.</exception>
     public void Set(HsmRecord hsm, IPAddress address)
     {
         ArgumentNullException.ThrowIfNull(hsm);
@@ -69,7 +69,7 @@ public sealed class HsmAddresses(Layout layout)
             Interval,
             TimeProvider.System,
             cancel => FollowAllAsync(log, cancel),
-            error => error is DeploymentException or IOException or UnauthorizedAccessException,
+            error => error is RefusalException or IOException or UnauthorizedAccessException,
             log.AddressesNotFollowed,
             stop
         );

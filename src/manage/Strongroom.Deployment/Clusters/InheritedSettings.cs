@@ -20,7 +20,7 @@ public sealed record InheritedSettings(string Json, Dictionary<string, string> R
 
     /// <summary>Reads the settings of the cluster's HSMs on this machine. If they differ, each member comes from the first HSM in which somebody has set it.</summary>
     /// <param name="except">The id of the new HSM.</param>
-    /// <exception cref="DeploymentException">The settings of an HSM can't be read.</exception>
+    /// <exception cref="RefusalException">The settings of an HSM can't be read.</exception>
     public static InheritedSettings Of(Layout layout, DeployedCluster cluster, string except)
     {
         var all = new JsonObject();
@@ -93,10 +93,7 @@ public sealed record InheritedSettings(string Json, Dictionary<string, string> R
         }
         catch (Exception broken) when (broken is IOException or JsonException)
         {
-            throw new DeploymentException(
-                $"Cannot read the audit settings in {file}: {broken.Message}. Correct the file, and repeat the command.",
-                inner: broken
-            );
+            throw new RefusalException($"Cannot read the audit settings in {file}: {broken.Message}. Correct the file, and repeat the command.", inner: broken);
         }
     }
 }

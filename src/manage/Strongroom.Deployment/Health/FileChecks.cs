@@ -8,6 +8,7 @@ using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Machines.Etcd;
 using Strongroom.Deployment.Machines.Forks;
+using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes.Sandbox;
 using Strongroom.Deployment.Processes.UserSeparation;
@@ -26,6 +27,7 @@ internal static class FileChecks
     public static Finding[] Run(Layout layout, DeploymentStatus status, TimeProvider time) =>
         [
             .. Try(() => OfLeftovers(layout)),
+            .. Try(() => OfJournal(layout)),
             .. FindLostFiles(layout, status),
             .. Try(() => RepositoryCheck.FindWarnings(layout, status.Hsms.Where(hsm => hsm.IsServing).Select(hsm => hsm.Id))),
             .. Try(() => ServiceFolders.Check(layout)),
@@ -52,7 +54,7 @@ internal static class FileChecks
 
     public static Finding[] FindLostFiles(Layout layout, DeploymentStatus status) => Try(() => NeededFiles.Check(layout, status));
 
-    public static bool IsUnreadable(Exception failed) => failed is DeploymentException or IdentityException or IOException or UnauthorizedAccessException;
+    public static bool IsUnreadable(Exception failed) => failed is RefusalException or IdentityException or IOException or UnauthorizedAccessException;
 
     private static Finding[] Try(Func<IEnumerable<Finding>> check)
     {
@@ -85,6 +87,16 @@ internal static class FileChecks
             FindingKind.ReplacedKeyInUse,
             use.User,
             $"a program has used the replaced access key {use.Key} of {use.User} at {use.Used:u}, and will fail when the overlap ends"
+        );
+
+    private static IEnumerable<Finding> OfJournal(Layout layout) =>
+        from entry in new Journal(layout).Read()
+        where entry.IsInterrupted
+        select new Finding(
+            FindingKind.ProcedureUnfinished,
+            entry.Command,
+            $"`strongroom {entry.Command}` has not finished. Its last step was to {entry.Step}",
+            $"To continue, run:\n{entry.CommandToContinue(layout)}"
         );
 
     private static IEnumerable<Finding> OfLeftovers(Layout layout)

@@ -91,7 +91,7 @@ public sealed class HealthReader(Layout layout, TimeProvider time, Func<IEnumera
         }
         catch (Exception failed)
             when ((
-                    failed is RefusalException or HsmRefusedException or HsmUnreachableException or OperationCanceledException or CryptographicException
+                    failed is HsmRefusedException or HsmUnreachableException or OperationCanceledException or CryptographicException
                     || FileChecks.IsUnreadable(failed)
                 ) && !cancel.IsCancellationRequested
             )

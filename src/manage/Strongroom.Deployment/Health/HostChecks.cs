@@ -62,7 +62,7 @@ internal static unsafe partial class HostChecks
             HsmAddress.Choose(DeploymentFile.Read(layout).Hsms.Select(hsm => hsm.Address).OfType<string>().ToHashSet());
             return Finding.Passed($"ports {HsmAddress.Port} and {HsmAddress.MetricsPort} are free for another HSM");
         }
-        catch (DeploymentException refusal)
+        catch (RefusalException refusal)
         {
             return new Finding(unfit, "ports", refusal.Message, "Stop the program that listens on these ports of all addresses (ss -ltnp), or bind it to one.");
         }

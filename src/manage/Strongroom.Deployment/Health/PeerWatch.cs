@@ -95,7 +95,7 @@ public sealed class PeerWatch(Layout layout)
             var (clocks, answers) = (MachineClocks.ReadAsync(list, cancel), await FindClosedPortsAsync(list, cancel));
             _findings = [.. Diagnose((await clocks).CertainFaultOf(list.Member.Name), answers)];
         }
-        catch (Exception unread) when (FileChecks.IsUnreadable(unread) || unread is RefusalException or CryptographicException)
+        catch (Exception unread) when (FileChecks.IsUnreadable(unread) || unread is CryptographicException)
         {
             _findings = []; // Another finding names the file.
         }

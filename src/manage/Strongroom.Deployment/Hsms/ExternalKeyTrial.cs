@@ -19,7 +19,7 @@ internal static class ExternalKeyTrial
         // The program has its own time limit.
         var start = HsmProgram.StartInfo(["try-external-key", "--state", layout.Hsm(hsm.Id), .. isUnattended ? ["--unattended"] : Array.Empty<string>()]);
         start.RedirectStandardError = true;
-        using var process = Process.Start(start) ?? throw new DeploymentException($"{start.FileName} could not be started.");
+        using var process = Process.Start(start) ?? throw new RefusalException($"{start.FileName} could not be started.");
         var errors = await HsmProgram.WaitOrEndAsync(process, cancel);
         return process.ExitCode == 0 ? null : errors.Replace("strongroom-hsm: ", "", StringComparison.Ordinal).Trim();
     }

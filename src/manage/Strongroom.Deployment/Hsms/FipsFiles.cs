@@ -39,7 +39,7 @@ public sealed record FipsFiles(string Module, string Config, int? Certificate = 
     }
 
     /// <summary>Returns the provider that <c>strongroom fips use</c> has chosen for new HSMs, or null.</summary>
-    /// <exception cref="DeploymentException">The file is damaged.</exception>
+    /// <exception cref="RefusalException">The file is damaged.</exception>
     public static FipsFiles? OfMachine(Layout layout)
     {
         try
@@ -48,7 +48,7 @@ public sealed record FipsFiles(string Module, string Config, int? Certificate = 
         }
         catch (Exception broken) when (broken is JsonException or InvalidOperationException or FormatException)
         {
-            throw new DeploymentException($"{MachineFile(layout)} is damaged: {broken.Message} Run `strongroom fips use` again.", inner: broken);
+            throw new RefusalException($"{MachineFile(layout)} is damaged: {broken.Message} Run `strongroom fips use` again.", inner: broken);
         }
     }
 
@@ -120,7 +120,7 @@ public sealed record FipsFiles(string Module, string Config, int? Certificate = 
 
         var start = HsmProgram.StartInfo(["try-fips", "--fips-module", Module, "--fips-config", Config]);
         (start.RedirectStandardOutput, start.RedirectStandardError) = (true, true);
-        using var process = Process.Start(start) ?? throw new DeploymentException($"{start.FileName} could not be started.");
+        using var process = Process.Start(start) ?? throw new RefusalException($"{start.FileName} could not be started.");
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         limit.CancelAfter(TrialWithin);
         try

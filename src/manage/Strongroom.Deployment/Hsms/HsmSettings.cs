@@ -26,7 +26,7 @@ internal static class HsmSettings
     public static void WriteFips(Layout layout, HsmId hsm, FipsFiles fips) => WriteJson(layout, hsm, "fips", fips.ToJson().ToJsonString(), mayAdd: true);
 
     /// <summary>Replaces the address. Everything else stays, including an administrator's comments.</summary>
-    /// <exception cref="DeploymentException">The file can't be read.</exception>
+    /// <exception cref="RefusalException">The file can't be read.</exception>
     public static void WriteAddress(Layout layout, HsmId hsm, IPAddress address) => Write(layout, hsm, Address, address.ToString());
 
     /// <summary>Replaces the name of the root of trust, in the same way as <see cref="WriteAddress"/>.</summary>
@@ -53,7 +53,7 @@ internal static class HsmSettings
         }
         catch (Exception broken) when (broken is IOException or JsonException)
         {
-            throw new DeploymentException($"{file} can't be changed: {broken.Message}", inner: broken);
+            throw new RefusalException($"{file} can't be changed: {broken.Message}", inner: broken);
         }
     }
 

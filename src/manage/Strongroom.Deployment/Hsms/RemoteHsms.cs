@@ -14,7 +14,7 @@ internal sealed class RemoteHsms(HsmClientOptions cluster)
     private const int MaxMetricsLength = 1 << 20;
 
     /// <param name="local">The ids of this machine's HSMs, which are not included.</param>
-    /// <exception cref="DeploymentException">No HSM of the cluster reports which other HSMs exist.</exception>
+    /// <exception cref="RefusalException">No HSM of the cluster reports which other HSMs exist.</exception>
     public async Task<HsmDescription[]> DescribeAsync(IReadOnlySet<string> local, CancellationToken cancel)
     {
         WireHsmPlace[] places = [];
@@ -26,7 +26,7 @@ internal sealed class RemoteHsms(HsmClientOptions cluster)
         );
         if (trouble.Length > 0)
         {
-            throw new DeploymentException($"{cluster.ClusterId} does not say which HSMs it has on other machines: {trouble}. Repeat the command.");
+            throw new RefusalException($"{cluster.ClusterId} does not say which HSMs it has on other machines: {trouble}. Repeat the command.");
         }
 
         return await DescribeAsync(

@@ -10,13 +10,13 @@ public sealed class UnattendedHsmCommands : IHsmCommands
 
     public async Task<bool> RunAsync(IReadOnlyList<string> arguments, bool takesPassphrase, CancellationToken cancel)
     {
-        var start = HsmProgram.StartInfo(arguments);
+        var start = HsmProgram.StartInfo(takesPassphrase ? [.. arguments, "--passphrase-stdin"] : arguments);
         (start.RedirectStandardInput, start.RedirectStandardOutput, start.RedirectStandardError) = (true, true, true);
-        using var process = Process.Start(start) ?? throw new DeploymentException($"{start.FileName} could not be started.");
+        using var process = Process.Start(start) ?? throw new RefusalException($"{start.FileName} could not be started.");
         process.StandardInput.Close();
         var output = process.StandardOutput.ReadToEndAsync(cancel);
         var errors = await HsmProgram.WaitOrEndAsync(process, cancel);
         await output;
-        return process.ExitCode == 0 ? true : throw new DeploymentException($"No HSM was made: {errors.Trim()}");
+        return process.ExitCode == 0 ? true : throw new RefusalException($"No HSM was made: {errors.Trim()}");
     }
 }

@@ -60,7 +60,7 @@ public sealed class MachineKeeper(Layout layout, ILogger log) : IDisposable
             await KeepAsync(cancel);
             _failure = null;
         }
-        catch (Exception failed) when (failed is DeploymentException or StoreException or IOException or UnauthorizedAccessException)
+        catch (Exception failed) when (failed is RefusalException or StoreException or IOException or UnauthorizedAccessException)
         {
             if (_failure != failed.Message)
             {

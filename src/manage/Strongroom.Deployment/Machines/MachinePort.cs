@@ -61,7 +61,7 @@ public sealed class MachinePort(IPAddress address, byte[] pin)
             int?[] forClients = [files.Read()?.Port, files.AddressOf(ServiceSettings.Vault)?.Port, files.AddressOf(ServiceSettings.Kmip)?.Port];
             return [.. AllPorts, EndpointRecord.MetricsPort, .. forClients.OfType<int>()];
         }
-        catch (Exception unread) when (unread is DeploymentException or IdentityException or IOException or UnauthorizedAccessException)
+        catch (Exception unread) when (unread is RefusalException or IdentityException or IOException or UnauthorizedAccessException)
         {
             return AllPorts;
         }
@@ -94,8 +94,7 @@ public sealed class MachinePort(IPAddress address, byte[] pin)
         }
     }
 
-    /// <exception cref="DeploymentException">The machine does not answer, or can't do it now.</exception>
-    /// <exception cref="RefusalException">The machine refuses, or is another one.</exception>
+    /// <exception cref="RefusalException">Its problem is <see cref="Problem.Unavailable"/> or <see cref="Problem.Rejected"/>.</exception>
     internal Task<TAnswer> AskAsync<T, TAnswer>(string path, T question, JsonTypeInfo<T> type, JsonTypeInfo<TAnswer> answer, CancellationToken cancel) =>
         SendAsync(path, new ByteArrayContent(JsonSerializer.SerializeToUtf8Bytes(question, type)), answer, AnswerWithin, cancel);
 
@@ -106,7 +105,7 @@ public sealed class MachinePort(IPAddress address, byte[] pin)
         {
             return await new MachinePort(machine).SendAsync(path, null, type, StateWithin, cancel);
         }
-        catch (Exception silent) when (silent is DeploymentException or RefusalException)
+        catch (RefusalException)
         {
             return null;
         }
@@ -131,9 +130,10 @@ public sealed class MachinePort(IPAddress address, byte[] pin)
             }
 
             var text = (await response.Content.ReadAsStringAsync(cancel)).Split('\n', 2);
-            throw response.StatusCode == HttpStatusCode.ServiceUnavailable
-                ? new DeploymentException(text[0])
-                : new RefusalException(text[0], text.ElementAtOrDefault(1));
+            throw new RefusalException(text[0], text.ElementAtOrDefault(1))
+            {
+                Problem = response.StatusCode == HttpStatusCode.ServiceUnavailable ? Problem.Unavailable : Problem.Rejected,
+            };
         }
         catch (HttpRequestException failed) when (isOther && failed.InnerException is AuthenticationException)
         {
@@ -141,13 +141,17 @@ public sealed class MachinePort(IPAddress address, byte[] pin)
                 $"The token is not from the machine at {address}, or is mistyped.",
                 "Run `strongroom machine invite` there, and copy its whole line.",
                 failed
-            );
+            )
+            {
+                Problem = Problem.Rejected,
+            };
         }
         catch (Exception failed)
             when (failed is HttpRequestException or JsonException || (failed is OperationCanceledException && !cancel.IsCancellationRequested))
         {
-            throw new DeploymentException(
+            throw new RefusalException(
                 $"{place} does not answer: {(failed is OperationCanceledException ? "timed out" : failed.GetBaseException().Message).TrimEnd('.')}. Check that the machine runs, and that no firewall closes port {Port}.",
+                Problem.Unavailable,
                 inner: failed
             );
         }

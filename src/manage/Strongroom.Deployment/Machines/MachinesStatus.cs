@@ -47,9 +47,10 @@ public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines,
     internal static MachinesStatus Of(ObservedMachine[] observed, int spareVoters, string? alarm)
     {
         var spare = observed is [] ? 0 : Math.Min(spareVoters, observed.Count(seen => seen.State is { Serves: true }) - 1);
+        string[] away = [.. observed.Where(seen => seen is { IsOwn: false, ReachedBy: null, Ports: not PortState.Open }).Select(seen => seen.Machine.Name)];
         return new MachinesStatus([], spare, observed.Max(seen => seen.State?.OffSiteBackup), alarm)
         {
-            Observed = observed,
+            Observed = Array.ConvertAll(observed, seen => seen with { Away = away }),
             HasLeader = observed is [] || spareVoters >= 0,
         }.Advising(mayRemove: spare >= 0);
     }

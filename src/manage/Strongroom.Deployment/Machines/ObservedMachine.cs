@@ -9,6 +9,9 @@ internal sealed record ObservedMachine(Machine Machine, MachineState? State, str
 {
     public bool IsOwn { get; init; }
 
+    /// <summary>The names of all machines that nobody reaches. The removal of one can't finish while another is away.</summary>
+    public string[] Away { get; init; } = [];
+
     /// <summary>A third machine that reaches it, although this one does not. Otherwise null.</summary>
     public string? ReachedBy { get; init; }
 
@@ -46,7 +49,14 @@ internal sealed record ObservedMachine(Machine Machine, MachineState? State, str
             return [Fault(FindingKind.LinkCut, $"this machine can't reach it, although {ReachedBy} can")];
         }
 
-        var ifLost = mayRemove ? $"If it is lost for good, run: {remove}" : "Don't remove it, because its disk may have keys that the others lack.";
+        var ifLost = Away is [_, _, ..]
+            ? $"If {string.Join(" and ", Away)} are lost for good, run: strongroom machine remove {string.Join(' ', Away)}"
+            : $"If it is lost for good, run: {remove}";
+        if (!mayRemove)
+        {
+            ifLost = "Don't remove it, because its disk may have keys that the others lack.";
+        }
+
         return Ports switch
         {
             PortState.Open => [Fault(FindingKind.MachineSilent, "it runs, but has not answered", $"Wait if it is overloaded. {There("status")}")],

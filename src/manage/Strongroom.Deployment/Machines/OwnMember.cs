@@ -102,7 +102,7 @@ internal sealed class OwnMember(Layout layout, MachineList list, TimeProvider ti
         {
             if (poll.IsOver || isHopeless())
             {
-                throw new DeploymentException($"This machine's member of etcd does not start. The end of {log}:\n{string.Join('\n', LogTail.Read(log, 3))}");
+                throw new RefusalException($"This machine's member of etcd does not start. The end of {log}:\n{string.Join('\n', LogTail.Read(log, 3))}");
             }
         }
     }

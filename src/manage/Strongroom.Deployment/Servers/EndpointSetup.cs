@@ -35,7 +35,7 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
 
     /// <summary>Issues a new certificate for the endpoint, signed by the CA that the servers of its KMS share.</summary>
     /// <param name="names">Other names and addresses, in the form of <see cref="EndpointRecord.Names"/>. The other machines add them too. Null keeps the current ones.</param>
-    /// <exception cref="DeploymentException">There is no endpoint.</exception>
+    /// <exception cref="RefusalException">There is no endpoint.</exception>
     public EndpointRecord Certify(string? names)
     {
         Require();
@@ -46,13 +46,16 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
 
     /// <summary>Sets the web pages that may call the endpoint. They replace those that were allowed before.</summary>
     /// <param name="origins">Results of <see cref="Aws.Serving.WebOrigins.Parse"/>.</param>
-    /// <exception cref="DeploymentException">There is no endpoint.</exception>
+    /// <exception cref="RefusalException">There is no endpoint.</exception>
     public EndpointRecord AllowOrigins(IReadOnlyList<string> origins)
     {
         Require();
         Share(Setting.EndpointOrigins, string.Join(',', origins.Distinct()));
         return Change(WithOrigins);
     }
+
+    /// <summary>Gives the endpoint another address, and a certificate for it.</summary>
+    internal EndpointRecord Move(IPAddress address) => Change(record => Issue(record with { Address = address.ToString() }));
 
     /// <summary>Marks the endpoint of a server that joins others. Its clients need a certificate from the CA of those.</summary>
     public void AwaitCertificate() => Change(record => record with { AwaitsCertificate = true });
@@ -141,7 +144,7 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
         address ??= ChooseAddress(port);
         if (plainHttp && !IPAddress.IsLoopback(address))
         {
-            throw new DeploymentException(
+            throw new RefusalException(
                 $"{address} is not a loopback address: without TLS, others on the network could read what clients send.",
                 Problem.AddressUnusable
             );
@@ -167,7 +170,7 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
         return record;
     }
 
-    private EndpointRecord Require() => _files.Read() ?? throw new DeploymentException($"{layout.Root} has no endpoint for AWS's clients.");
+    private EndpointRecord Require() => _files.Read() ?? throw new RefusalException($"{layout.Root} has no endpoint for AWS's clients.");
 
     private void Share(string setting, string? value)
     {

@@ -7,6 +7,7 @@ using Strongroom.Deployment.Clusters.Users;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Hsms.Adding;
+using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Servers;
 using Strongroom.Deployment.Servers.Endpoint;
@@ -14,84 +15,88 @@ using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Deployment.Setup.Ceremony;
 using Strongroom.Deployment.Setup.Development;
 using Strongroom.Wire;
+using static Strongroom.Deployment.Procedures.ProcedureStep;
 
 namespace Strongroom.Deployment.Setup;
 
-/// <summary>Creates the cluster, the endpoint and the KMS of development mode, with the same steps as in production. The supervisor must run.</summary>
-public sealed class DevelopmentSetup(Layout layout, TimeProvider time)
+/// <summary>The choices of <c>strongroom dev</c> for <see cref="ClusterSetup"/>. The supervisor must run.</summary>
+public sealed class DevelopmentSetup(Layout layout, IPEndPoint endpoint, TimeProvider time) : CustomerChoices(layout)
 {
-    private static readonly Progress<ProgressReport> Silent = new();
-
-    private readonly ClusterControl _clusters = new(layout);
     private readonly CustomerAuthority _authority = new(layout.Customer);
-    private readonly HsmProvisioner _provisioner = new(layout, new UnattendedHsmCommands(), Silent, time) { IsInServer = true };
+    private readonly HsmProvisioner _provisioner = new(layout, new UnattendedHsmCommands(), ProgressReport.Ignored, time) { IsInServer = true };
+    private DevelopmentRecord _values = null!;
+
+    // Tests wait for this command, so the CAs and the endpoint are created while the HSM starts.
+    private Task _creatingFiles = Task.CompletedTask;
+
+    public override string Command => "dev";
+
+    public override IEnumerable<(string Name, Role Role)> Users => [(_values.Pin.Split(':')[0], Role.CryptoUser)];
+
+    public override ProcedureStep[] LastSteps => [Change("let HSMs join, and write the files for clients", FinishAsync)];
 
     /// <summary>Returns the KMS's cluster when its HSMs serve.</summary>
-    /// <param name="endpoint">The address for clients on this machine.</param>
-    public async Task<DeployedCluster> RunAsync(IPEndPoint endpoint, CancellationToken cancel)
+    public async Task<DeployedCluster> RunAsync(CancellationToken cancel)
     {
-        var values = DevelopmentRecord.Read(layout);
-        layout.Create();
-        InstalledPrograms.Link(layout);
-        if (values.IsComplete)
+        _values = DevelopmentRecord.Read(Layout);
+        Layout.Create();
+        InstalledPrograms.Link(Layout);
+        if (_values.IsComplete)
         {
-            ShellEnvironment.FollowMove(layout);
+            ShellEnvironment.FollowMove(Layout);
         }
         else
         {
-            await CreateAsync(values, endpoint.Port, cancel);
-            (values with { IsComplete = true }).Write(layout);
+            await CreateAsync(cancel);
         }
 
-        var files = new EndpointFiles(layout);
-        files.Write((files.Read() ?? throw EndpointFiles.Missing(layout)) with { Address = endpoint.Address.ToString(), Port = endpoint.Port });
-        EndpointEnvironment.Write(layout);
-        var cluster = _clusters.Find(new KmsFiles(layout).Require().Cluster);
-        await Task.WhenAll(_clusters.Hsms(cluster).Select(hsm => StartAsync(hsm, cancel)));
+        var (files, clusters) = (new EndpointFiles(Layout), new ClusterControl(Layout));
+        files.Write((files.Read() ?? throw EndpointFiles.Missing(Layout)) with { Address = endpoint.Address.ToString(), Port = endpoint.Port });
+        EndpointEnvironment.Write(Layout);
+        var cluster = clusters.Find(new KmsFiles(Layout).Require().Cluster);
+        await Task.WhenAll(clusters.Hsms(cluster).Select(hsm => StartAsync(_provisioner, hsm, cancel)));
         return cluster;
     }
 
-    private async Task CreateAsync(DevelopmentRecord values, int port, CancellationToken cancel)
+    public override Task<DeployedCluster> PrepareClusterAsync(CancellationToken cancel) =>
+        Task.FromResult(new DeployedCluster(DevelopmentMode.NewClusterId(Layout), "NON_FIPS", time.GetUtcNow()));
+
+    public override NewHsm ChooseHsm(DeployedCluster cluster, int index) => new(RootsOfTrust.InFile, "a", Layout.Ceremony);
+
+    public override async Task<HsmRunState> StartAsync(HsmProvisioner provisioner, HsmRecord hsm, CancellationToken cancel)
     {
-        var cluster = new DeployedCluster(DevelopmentMode.NewClusterId(layout), "NON_FIPS", time.GetUtcNow());
-        var starting = Task.Run(
-            async () => await StartAsync(await _provisioner.CreateAsync(cluster, new NewHsm(RootsOfTrust.InFile, "a", layout.Ceremony), cancel), cancel),
-            cancel
-        );
-        await Task.WhenAll(starting, Task.Run(() => CreateFiles(values, port), cancel));
-        await _provisioner.CertifyAsync(await starting, layout.Ceremony, default, cancel);
-        var created = await _clusters.CreateClusterAsync(cluster, cancel);
-        var signed = _authority.SignCluster((await _clusters.GetCertificatesAsync(cluster, cancel)).ClusterCsr, default, time.GetUtcNow());
-        await _clusters.InitializeAsync(cluster, signed, await File.ReadAllTextAsync(_authority.CertificateFile, cancel), cancel);
-        await _clusters.ActivateAsync(cluster, Encoding.UTF8.GetBytes(created.ActivationCode), values.Password(), cancel);
-        await using var admin = await UserLogin.LoginAsync(
-            _clusters,
-            cluster,
-            Wire.Role.Admin,
-            "admin",
-            [values.Password()],
-            _ => throw new NotSupportedException(),
-            cancel
-        );
-        await Task.WhenAll(
-            admin.CreateUserAsync(values.Pin.Split(':')[0], Wire.Role.CryptoUser, values.Password(), cancel),
-            admin.ChangeSettingsAsync([new WireSetting("auto-join", "on")], cancel),
-            new KmsFiles(layout).CreateAsync(cluster, admin, cancel),
-            ClientFiles.WriteAsync(layout, cluster, values.Pin, cancel)
-        );
+        var status = await new Readiness(Layout, time) { GivesUp = true }.StartOneAsync(hsm.Hsm, cancel);
+        await _creatingFiles;
+        return status.State is HsmRunState.Blank or HsmRunState.Active ? status.State : throw new RefusalException($"The HSM does not start: {status.Cause}");
     }
 
-    private void CreateFiles(DevelopmentRecord values, int port)
+    public override async Task<(string Certificate, string Authority)> SignAsync(GetCertificatesReply certificates, CancellationToken cancel) =>
+        (_authority.SignCluster(certificates.ClusterCsr, default, time.GetUtcNow()), await File.ReadAllTextAsync(_authority.CertificateFile, cancel));
+
+    public override byte[] ChoosePassword(string user, Role role) => _values.Password();
+
+    public override void CreateEndpoint() => new EndpointSetup(Layout, time).Run(IPAddress.Loopback, endpoint.Port, _values.Region, plainHttp: true);
+
+    private async Task CreateAsync(CancellationToken cancel)
     {
-        DevelopmentCeremony.CreateMissingRoots(layout, Silent, time);
+        await using (this)
+        {
+            _creatingFiles = Task.Run(CreateFiles, cancel);
+            await Task.WhenAll(new ClusterSetup(Layout, this, _provisioner, ProgressReport.Ignored, time).RunAsync(cancel), _creatingFiles);
+        }
+    }
+
+    private void CreateFiles()
+    {
+        DevelopmentCeremony.CreateMissingRoots(Layout, ProgressReport.Ignored, time);
         _authority.CreateMissing(time.GetUtcNow(), "Strongroom development");
-        new EndpointFiles(layout).Identities.Change(record => record with { Accounts = [values.Account] });
-
-        new EndpointSetup(layout, time).Run(IPAddress.Loopback, port, values.Region, plainHttp: true);
+        new EndpointFiles(Layout).Identities.Change(record => record with { Accounts = [_values.Account] });
+        CreateEndpoint();
     }
 
-    private async Task<HsmRecord> StartAsync(HsmRecord hsm, CancellationToken cancel) =>
-        await new Readiness(layout, time) { GivesUp = true }.StartOneAsync(hsm.Hsm, cancel) is { State: not (HsmRunState.Blank or HsmRunState.Active) } status
-            ? throw new DeploymentException($"The HSM does not start: {status.Cause}")
-            : hsm;
+    private async Task FinishAsync(CancellationToken cancel)
+    {
+        await Task.WhenAll(PermitJoiningAsync(cancel), ClientFiles.WriteAsync(Layout, Cluster, _values.Pin, cancel));
+        (_values with { IsComplete = true }).Write(Layout);
+    }
 }

@@ -20,9 +20,9 @@ public static class OwnKeyServices
 
         return DeploymentFile
             .Read(layout)
-            .Clusters.Select(cluster => MachineJoin.OfferFileOf(new MemberFiles(layout, cluster.Id)))
-            .Where(File.Exists)
-            .Select(file => SavedJson.Read(file, JoinJson.Default.JoinOffer)!)
+            .Clusters.Select(cluster => new JoinFiles(layout, cluster.Id))
+            .Where(joined => joined.HasOffer)
+            .Select(joined => joined.ReadOffer())
             .Any(offer =>
                 offer.Endpoint?.AllNames.Contains(endpoint.IdnHost, StringComparer.OrdinalIgnoreCase) == true
                 || (offer.Endpoint?.Port == endpoint.Port && offer.Machines.Any(machine => machine.Address == endpoint.IdnHost))

@@ -39,7 +39,6 @@ public static class ExternalKeyCall
                     is RefusalException
                         or Pkcs11Exception
                         or KmsClientException
-                        or DeploymentException
                         or IdentityException
                         or IOException
                         or UnauthorizedAccessException

@@ -7,6 +7,7 @@ using Strongroom.AdminCli.Supervision;
 using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Backups.Restore;
 using Strongroom.Deployment.Hsms;
+using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Backups;
 
@@ -106,12 +107,15 @@ internal static class RestoreCommand
         {
             IsAcceptedNext = AdminCredentialsInput.AreGiven(parsed),
             Machine = StoreOption.FindMachine(parsed),
+            HasExternalKey = parsed.GetValue(RootOfTrust) is { } root && RootsOfTrust.IsExternal(root),
         };
         var (layout, from, given) = (parsed.Layout(), StoreOptions.Find(parsed, Key, Cluster, DryRun), parsed.GetValue(Backup));
         if (from is null && given is null)
         {
             RequireOnlyEndpointOptions(parsed);
-            return Report(await RestoreWith(options).ReplaceEndpointAsync(cancel));
+            var missing = await new WaitingKms(layout, Screen.Progress, TimeProvider.System, options).ReplaceEndpointAsync(cancel);
+            missing.ToList().ForEach(ShowMissing);
+            return missing.Count == 0 ? 0 : 1;
         }
 
         if (parsed.GetValue(StoreCommand.WaiveFipsProvider) && !options.IsAcceptedNext)
@@ -127,52 +131,70 @@ internal static class RestoreCommand
             CryptographicOperations.ZeroMemory(RootsOption.ReadPassphrase(parsed, RootsOption.Find(parsed)));
         }
 
-        // The roots' passphrase is asked only once, even if several backups are tried.
-        (string? cluster, byte[]? passphrase) = (null, null);
-        var stored = from is null
-            ? null
-            : new StoreRestore(layout, from, parsed.GetValue(Key), options, Screen.Progress, TimeProvider.System)
-            {
-                Cluster = parsed.GetValue(Cluster),
-                Backup = given,
-            };
-        int code;
+        // These are asked for only once, even if several backups are tried.
+        byte[]? passphrase = null;
+        List<WireAdminWord> credentials = [];
         try
         {
-            code = Report(
-                await (
-                    stored is null
-                        ? RestoreAsync(Path.GetFullPath(given!), BackupFile.Read(Path.GetFullPath(given!)), options)
-                        : stored.RunAsync(parsed.GetValue(DryRun) ? null : RestoreAsync, cancel)
-                )
-            );
+            return (await ChooseAndRestoreAsync()).Count == 0 ? 0 : 1;
         }
         finally
         {
             CryptographicOperations.ZeroMemory(passphrase);
+            AdminCredentialsInput.Wipe(credentials);
         }
 
-        return cluster is null || !options.IsAcceptedNext ? code
-            : stored is { IsDoubtful: true }
-                ? throw new RefusalException(
-                    "The cluster is restored but not accepted, because of the warning above. If this is the right backup, run:",
-                    OwnCommand.In(layout, "store accept", "--cluster", cluster)
-                )
-            : Math.Max(code, await StoreCommand.AcceptAsync(parsed, cluster, cancel));
+        Task<IReadOnlyList<RefusalException>> ChooseAndRestoreAsync()
+        {
+            if (from is null)
+            {
+                return RestoreAsync(Path.GetFullPath(given!), BackupFile.Read(Path.GetFullPath(given!)), options);
+            }
 
-        ClusterRestore RestoreWith(RestoreOptions chosen) => new(layout, new TerminalHsmCommands(), Screen.Progress, TimeProvider.System, chosen);
+            var stored = new StoreRestore(layout, from, parsed.GetValue(Key), options, Screen.Progress, TimeProvider.System)
+            {
+                Cluster = parsed.GetValue(Cluster),
+                Backup = given,
+            };
+            return stored.RunAsync(parsed.GetValue(DryRun) ? null : RestoreAsync, cancel);
+        }
 
-        Task<IReadOnlyList<RefusalException>> RestoreAsync(string path, BackupFile backup, RestoreOptions chosen)
+        async Task<IReadOnlyList<RefusalException>> RestoreAsync(string path, BackupFile backup, RestoreOptions chosen)
         {
             var ceremony = RootsOption.Find(parsed);
             chosen.Check(path, backup);
             var store = options.Machine is not null ? null : StoreOption.Find(parsed)?.StoreOf(ClusterId.Parse(backup.Cluster));
-            (cluster, passphrase) = (backup.Cluster, passphrase ?? RootsOption.ReadPassphrase(parsed, ceremony));
+            passphrase ??= RootsOption.ReadPassphrase(parsed, ceremony);
             var wanted = new NewHsm(parsed.GetValue(RootOfTrust), parsed.GetValue(Zone)!, ceremony, chosen.Address, store)
             {
                 Options = NewHsmOptions.Given(parsed),
             };
-            return RestoreWith(chosen).RunAsync(path, backup, wanted, [.. passphrase], OptionsToContinue(parsed, path), cancel);
+            var input = new RestoreInput(path, backup, wanted, chosen)
+            {
+                RootsPassphrase = [.. passphrase],
+                OptionsToContinue = OptionsToContinue(parsed, path),
+                AskAdmins = AskAdmins,
+                WaivesFipsProvider = parsed.GetValue(StoreCommand.WaiveFipsProvider),
+                ShowMissing = ShowMissing,
+            };
+            var restore = new ClusterRestore(layout, input, new TerminalHsmCommands(), Screen.Progress, TimeProvider.System);
+            var missing = await restore.RunAsync(cancel);
+            if (restore.Accepts)
+            {
+                await StoreCommand.ShowAcceptedAsync(layout, new ClusterControl(layout).Find(backup.Cluster), cancel);
+            }
+
+            return missing;
+        }
+
+        WireAdminWord[] AskAdmins()
+        {
+            if (credentials.Count == 0)
+            {
+                AdminCredentialsInput.Read(parsed, credentials, "to accept this");
+            }
+
+            return [.. credentials];
         }
     }
 
@@ -202,13 +224,5 @@ internal static class RestoreCommand
         }
     }
 
-    private static int Report(IReadOnlyList<RefusalException> missing)
-    {
-        foreach (var part in missing)
-        {
-            Screen.Error(part.Message, part.Remedy);
-        }
-
-        return missing.Count == 0 ? 0 : 1;
-    }
+    private static void ShowMissing(RefusalException part) => Screen.Error(part.Message, part.Remedy);
 }

@@ -42,20 +42,21 @@ internal static class StoreCommand
 
     private static async Task<int> MoveAsync(ParseResult parsed, CancellationToken cancel)
     {
-        await new StoreMove(parsed.Layout(), new TerminalHsmCommands(), Screen.Progress, TimeProvider.System).RunAsync(
-            parsed.GetValue(ClusterCommand.Cluster),
-            MachineOptions.NameOf(parsed),
-            cancel
-        );
+        var (cluster, machine) = (parsed.GetValue(ClusterCommand.Cluster), MachineOptions.NameOf(parsed));
+        await new StoreMove(parsed.Layout(), cluster, machine, new TerminalHsmCommands(), Screen.Progress, TimeProvider.System).RunAsync(cancel);
         return 0;
     }
 
-    private static Task<int> AcceptAsync(ParseResult parsed, CancellationToken cancel) => AcceptAsync(parsed, parsed.GetValue(ClusterCommand.Cluster), cancel);
+    public static async Task ShowAcceptedAsync(Layout layout, DeployedCluster cluster, CancellationToken cancel)
+    {
+        await ShellHint.ShowAsync(layout, cluster, cancel);
+        BackupFindings.WarnOfFaults(layout, cluster, Screen.Progress, TimeProvider.System);
+    }
 
-    public static async Task<int> AcceptAsync(ParseResult parsed, string? id, CancellationToken cancel)
+    private static async Task<int> AcceptAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
-        var cluster = new ClusterControl(layout).Find(id);
+        var cluster = new ClusterControl(layout).Find(parsed.GetValue(ClusterCommand.Cluster));
         var credentials = new List<WireAdminWord>();
         try
         {
@@ -69,8 +70,7 @@ internal static class StoreCommand
             AdminCredentialsInput.Wipe(credentials);
         }
 
-        await ShellHint.ShowAsync(layout, cluster, cancel);
-        BackupFindings.WarnOfFaults(layout, cluster, Screen.Progress, TimeProvider.System);
+        await ShowAcceptedAsync(layout, cluster, cancel);
         return 0;
 
         // The admins are asked only once, and only if there is something to accept.

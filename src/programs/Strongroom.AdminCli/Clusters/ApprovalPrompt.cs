@@ -68,7 +68,7 @@ internal static class ApprovalPrompt
             );
             return PendingRequests.WaitOf(await new PendingRequests(parsed.Layout(), cluster).OpenAsync(act, "", service, cancel));
         }
-        catch (Exception unable) when (unable is HsmRefusedException or HsmUnreachableException or DeploymentException)
+        catch (Exception unable) when (unable is HsmRefusedException or HsmUnreachableException or RefusalException)
         {
             return null;
         }

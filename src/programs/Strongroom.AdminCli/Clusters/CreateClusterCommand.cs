@@ -3,6 +3,7 @@ using Strongroom.AdminCli.Ceremony;
 using Strongroom.AdminCli.Supervision;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Hsms.Adding;
+using Strongroom.Deployment.Setup;
 
 namespace Strongroom.AdminCli.Clusters;
 
@@ -59,7 +60,9 @@ internal static class CreateClusterCommand
         };
         var again = OwnCommand.In(layout, "cluster create", ["--cluster", cluster.Cluster, .. RootsOption.Again(parsed)]);
         var provisioner = new HsmProvisioner(layout, new TerminalHsmCommands(), Screen.Progress, TimeProvider.System);
-        var created = await provisioner.CreateClusterAsync(cluster, wanted, passphrase, again, cancel);
+        var setup = new ClusterSetup(layout, new UnclaimedCluster(cluster, wanted, again, passphrase), provisioner, Screen.Progress, TimeProvider.System);
+        await setup.RunAsync(cancel);
+        var created = setup.Created!;
         if (parsed.GetValue(CommandLineOptions.Json))
         {
             Screen.Line(JsonSerializer.Serialize(created, PrintedJson.Default.CreatedCluster));

@@ -143,7 +143,7 @@ internal static class HostCommand
     private static async Task<int> AdmitAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
-        var application = RemoteJoining.Read(Path.GetFullPath(parsed.GetValue(Application)!), parsed.GetValue(Sha256)!);
+        var application = HostAdmission.Read(Path.GetFullPath(parsed.GetValue(Application)!), parsed.GetValue(Sha256)!);
         var file = parsed.GetValue(Out) ?? $"{HsmId.Parse(application.Hsm)}.admission";
         var sha256 = await (
             application.KmsServer is null ? AdmitHsmAsync(parsed, application, file, cancel) : AdmitWithServersAsync(parsed, application, file, cancel)
@@ -188,7 +188,7 @@ internal static class HostCommand
                 AdminCredentialsInput.Read(parsed, credentials, $"to admit {application.Hsm}");
             }
 
-            return await new RemoteJoining(layout, TimeProvider.System).AdmitAsync(
+            return await new HostAdmission(layout, Screen.Progress, TimeProvider.System).AdmitAsync(
                 application,
                 ceremony,
                 passphrase,
@@ -212,7 +212,7 @@ internal static class HostCommand
     {
         var layout = parsed.Layout();
         using var turn = await HsmChanges.BeginAsync(layout, Screen.Progress, TimeProvider.System, cancel);
-        var (cluster, hsm) = await new RemoteJoining(layout, TimeProvider.System).JoinAsync(
+        var (cluster, hsm) = await new HsmApplicant(layout, TimeProvider.System).JoinAsync(
             Path.GetFullPath(parsed.GetValue(Admission)!),
             parsed.GetValue(Sha256)!,
             cancel

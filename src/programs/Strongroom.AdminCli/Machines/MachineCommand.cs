@@ -11,7 +11,11 @@ namespace Strongroom.AdminCli.Machines;
 internal static class MachineCommand
 {
     private static readonly Option<string> ValidFor = DurationOption.Of("--valid-for", "how long machines can apply with the token", "1h");
-    private static readonly Argument<string> Name = new("MACHINE") { Description = "its name, as `strongroom status` shows it" };
+    private static readonly Argument<string[]> Names = new("MACHINE")
+    {
+        Description = "its name, as `strongroom status` shows it. Name all lost machines together",
+        Arity = ArgumentArity.OneOrMore,
+    };
     private static readonly Option<bool> Stolen = new("--stolen")
     {
         Description = "somebody else may have the machine; also prints what to replace on clients",
@@ -38,7 +42,7 @@ internal static class MachineCommand
             Stolen,
             MachineOptions.NoWait
         );
-        remove.Add(Name);
+        remove.Add(Names);
         return ExampleHelp.Add(
             new Command("machine", "Invite, remove and recover the machines of a cluster.")
             {
@@ -78,11 +82,11 @@ internal static class MachineCommand
 
     private static async Task<int> RemoveAsync(ParseResult parsed, CancellationToken cancel)
     {
-        await new MachineRemoval(parsed.Layout(), Screen.Progress, TimeProvider.System)
+        await new MachineRemoval(parsed.Layout(), [.. parsed.GetValue(Names)!.Distinct()], Screen.Progress, TimeProvider.System)
         {
             IsStolen = parsed.GetValue(Stolen),
             Waits = !parsed.GetValue(MachineOptions.NoWait),
-        }.RunAsync(parsed.GetValue(Name)!, cancel);
+        }.RunAsync(cancel);
         Screen.Line((await MachinesReader.ReadAsync(MachineList.Require(parsed.Layout()), cancel)).Summary);
         return 0;
     }
@@ -92,10 +96,10 @@ internal static class MachineCommand
         var credentials = new List<WireAdminWord>();
         try
         {
-            await new MachineRecovery(parsed.Layout(), new TerminalHsmCommands(), Ask, Screen.Progress, TimeProvider.System)
+            await new MachineRecovery(parsed.Layout(), parsed.GetValue(Off) ?? [], new TerminalHsmCommands(), Ask, Screen.Progress, TimeProvider.System)
             {
                 IgnoresNewerBackup = parsed.GetValue(IgnoreBackup),
-            }.RunAsync(parsed.GetValue(Off) ?? [], cancel);
+            }.RunAsync(cancel);
             return 0;
         }
         finally

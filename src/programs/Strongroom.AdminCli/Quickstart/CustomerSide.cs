@@ -6,28 +6,20 @@ using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Quickstart;
 
-/// <summary>
-/// The steps that a customer usually does on a separate machine: run a CA, check and initialise the cluster, and store the passwords of its
-/// users. Quickstart does all of this in DIR/customer.
-/// </summary>
+/// <summary>Checks and signs a new cluster with openssl, as a customer does on a separate machine. Quickstart does it in DIR/customer.</summary>
 internal sealed class CustomerSide(Layout layout, DeployedCluster cluster)
 {
-    private const string CryptoUser = "crypto_user";
-    private const string Admin = "admin";
-
     // The host's openssl.cnf need not have a section with these.
     private const string CaExtensions = "-addext basicConstraints=critical,CA:true -addext subjectKeyIdentifier=hash";
 
     // The user's OPENSSL_CONF may load a provider that needs a running cluster.
     private static readonly Dictionary<string, string> NoConfiguration = new() { ["OPENSSL_CONF"] = "" };
 
-    /// <summary>
-    /// Checks the certificates of the cluster's hardware with openssl, signs the cluster's request with the customer's CA, and initialises the cluster.
-    /// </summary>
-    public async Task ClaimAsync(ClusterControl clusters, CancellationToken cancel)
+    /// <returns>The cluster's certificate, and that of the customer's CA.</returns>
+    public async Task<(string Certificate, string Authority)> SignAsync(GetCertificatesReply certificates, CancellationToken cancel)
     {
         var folder = layout.Customer;
-        ClusterFiles.Write(folder, cluster.Cluster, await clusters.GetCertificatesAsync(cluster, cancel));
+        ClusterFiles.Write(folder, cluster.Cluster, certificates);
         Screen.Line();
         Screen.Heading("The customer checks that the cluster's key was made in this HSM, under both identity CAs");
         var name = cluster.Cluster;
@@ -77,85 +69,9 @@ internal sealed class CustomerSide(Layout layout, DeployedCluster cluster)
             NoConfiguration,
             cancel
         );
-        await clusters.InitializeAsync(
-            cluster,
+        return (
             await File.ReadAllTextAsync(ClusterFiles.CustomerHsmCertificate(folder, name), cancel),
-            await File.ReadAllTextAsync(Path.Combine(folder, "customerCA.crt"), cancel),
-            cancel
+            await File.ReadAllTextAsync(Path.Combine(folder, "customerCA.crt"), cancel)
         );
-        Screen.Done($"{name} is initialised with a certificate of the customer's CA");
-    }
-
-    /// <summary>Sets the admin's password with the one-time activation code.</summary>
-    public async Task ActivateAsync(ClusterControl clusters, CancellationToken cancel)
-    {
-        var code = new ActivationCode(layout).Read(cluster);
-        if (!File.Exists(clusters.TrustAnchorFile(cluster)))
-        {
-            // An earlier run was interrupted after the HSM had accepted the certificate, and before the CA was stored here.
-            clusters.KeepTrust(cluster, await File.ReadAllTextAsync(Path.Combine(layout.Customer, "customerCA.crt"), cancel));
-        }
-
-        await clusters.ActivateAsync(cluster, code, Password(Admin), cancel);
-        new ActivationCode(layout).Delete();
-        Screen.Done($"{cluster.Cluster} is active; the admin's password is in {PasswordFile(Admin)}");
-    }
-
-    /// <summary>Returns the crypto user of the applications as <c>user:password</c>. Creates the user if it does not exist.</summary>
-    public async Task<string> CryptoUserAsync(ClusterControl clusters, CancellationToken cancel)
-    {
-        var password = Password(CryptoUser);
-        await using var users = await ClusterUsers.AnonymousAsync(clusters, cluster, cancel);
-        if (!(await users.ListAsync(cancel)).Any(user => user.Name == CryptoUser))
-        {
-            await using var admin = new ClusterUsers(await LoginAsync(clusters, cancel));
-            await admin.CreateAsync(CryptoUser, Role.CryptoUser, password, cancel);
-            Screen.Done($"created the crypto user {CryptoUser}; its password is in {PasswordFile(CryptoUser)}");
-        }
-
-        return $"{CryptoUser}:{Encoding.UTF8.GetString(password)}";
-    }
-
-    /// <summary>Lets this deployment's KMS create and use its keys in the cluster, unless the deployment already has a KMS.</summary>
-    public async Task EnrolKmsAsync(ClusterControl clusters, CancellationToken cancel)
-    {
-        var kms = new KmsFiles(layout);
-        if (kms.Read() is null)
-        {
-            await using var client = await LoginAsync(clusters, cancel);
-            await kms.CreateAsync(cluster, client, cancel);
-            Screen.Done($"the KMS makes its keys in {cluster.Cluster}");
-        }
-    }
-
-    /// <summary>Lets HSMs that were certified under the same roots join without an admin's approval, as long as the setting auto-join is on.</summary>
-    public async Task AllowJoiningAsync(ClusterControl clusters, CancellationToken cancel)
-    {
-        await using var client = await LoginAsync(clusters, cancel);
-        await client.ChangeSettingsAsync([new Wire.WireSetting("auto-join", "on")], cancel);
-    }
-
-    private Task<HsmClient> LoginAsync(ClusterControl clusters, CancellationToken cancel) =>
-        UserLogin.LoginAsync(
-            clusters,
-            cluster,
-            Role.Admin,
-            Admin,
-            [Password(Admin)],
-            _ => throw new RefusalException($"{Admin} has a second factor, so quickstart can't log in."),
-            cancel
-        );
-
-    private string PasswordFile(string user) => Path.Combine(layout.Customer, $"{user}.password");
-
-    // A new password is generated and stored before it is used, so that an interrupted run can continue with it.
-    private byte[] Password(string user)
-    {
-        if (!File.Exists(PasswordFile(user)))
-        {
-            PrivateFile.Write(PasswordFile(user), RandomPassword.Draw() + "\n");
-        }
-
-        return Encoding.UTF8.GetBytes(File.ReadAllText(PasswordFile(user)).Trim());
     }
 }

@@ -111,7 +111,7 @@ internal static class SupervisorCommands
                 endpoint.Run();
             }
         }
-        catch (Exception broken) when (broken is DeploymentException or IdentityException or IOException or UnauthorizedAccessException)
+        catch (Exception broken) when (broken is RefusalException or IdentityException or IOException or UnauthorizedAccessException)
         {
             Screen.Warning($"There is no endpoint for AWS's clients: {broken.Message}");
         }

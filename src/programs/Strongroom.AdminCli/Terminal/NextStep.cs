@@ -6,7 +6,7 @@ internal static class NextStep
     /// <param name="refusal">The control plane's error.</param>
     /// <param name="parsed">The command that was refused.</param>
     /// <returns>A command or a sentence. Null if there is no advice.</returns>
-    public static string? After(DeploymentException refusal, ParseResult parsed) =>
+    public static string? After(RefusalException refusal, ParseResult parsed) =>
         refusal.Problem switch
         {
             Problem.NoCluster => OwnCommand.In(parsed.Layout(), "quickstart"),

@@ -142,7 +142,7 @@ internal sealed class HsmOperations(ApiFile records, IHsmFleet fleet, ClusterWat
         {
             throw Refusal.Invalid(refusal.Cause);
         }
-        catch (Exception refusal) when (refusal is DeploymentException or HsmUnreachableException)
+        catch (Exception refusal) when (refusal is RefusalException or HsmUnreachableException)
         {
             throw Refusal.Invalid(refusal.Message);
         }

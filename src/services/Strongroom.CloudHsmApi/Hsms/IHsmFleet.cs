@@ -5,7 +5,7 @@ namespace Strongroom.CloudHsmApi.Hsms;
 
 /// <summary>
 /// The operations on HSMs that the API needs. Each one can be repeated after an interruption. If an operation is not possible, it throws a
-/// <see cref="DeploymentException"/> or an exception of the HSM client.
+/// <see cref="RefusalException"/> or an exception of the HSM client.
 /// </summary>
 internal interface IHsmFleet
 {
@@ -20,12 +20,12 @@ internal interface IHsmFleet
 
     /// <summary>Checks whether an HSM can be created for this cluster.</summary>
     /// <param name="address">The requested address; null for any address.</param>
-    /// <exception cref="DeploymentException">The HSM can't be created. The message says why.</exception>
+    /// <exception cref="RefusalException">The HSM can't be created. The message says why.</exception>
     Task CheckNewAsync(ClusterEntry cluster, string zone, IPAddress? address, CancellationToken cancel);
 
     /// <summary>Checks whether an HSM can be removed from this cluster.</summary>
     /// <param name="cluster">An initialized cluster.</param>
-    /// <exception cref="DeploymentException">The HSM can't be removed. The message says why.</exception>
+    /// <exception cref="RefusalException">The HSM can't be removed. The message says why.</exception>
     Task CheckRemovalAsync(ClusterEntry cluster, string hsm, bool isLast, CancellationToken cancel);
 
     /// <summary>Creates the first HSM of a new cluster. This HSM generates the cluster's keys.</summary>
@@ -43,11 +43,11 @@ internal interface IHsmFleet
 
     /// <summary>Destroys an HSM's keys and removes the HSM. Removing the last HSM also deletes the cluster's store.</summary>
     /// <param name="mayBeLast">Whether the HSM may be removed even if it is the cluster's last one.</param>
-    /// <exception cref="DeploymentException"><see cref="Problem.LastHsm"/>: the HSM was not removed, because it is the last one.</exception>
+    /// <exception cref="RefusalException"><see cref="Problem.LastHsm"/>: the HSM was not removed, because it is the last one.</exception>
     Task RemoveAsync(ClusterEntry cluster, string hsm, bool mayBeLast, CancellationToken cancel);
 
     /// <summary>Deletes what remains of a cluster without HSMs.</summary>
-    /// <exception cref="DeploymentException"><see cref="Problem.LastHsm"/>: the cluster was not deleted, because it has an HSM again.</exception>
+    /// <exception cref="RefusalException"><see cref="Problem.LastHsm"/>: the cluster was not deleted, because it has an HSM again.</exception>
     Task DeleteAsync(ClusterEntry cluster, CancellationToken cancel);
 
     string NewClusterId() => ClusterId.New().Value;

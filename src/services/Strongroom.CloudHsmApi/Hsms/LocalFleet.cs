@@ -4,6 +4,7 @@ using Strongroom.Client;
 using Strongroom.Deployment.Backups.Creation;
 using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Backups.Parts;
+using Strongroom.Deployment.Backups.Restore;
 using Strongroom.Deployment.Clients;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Clusters.Deleting;
@@ -15,6 +16,7 @@ using Strongroom.Deployment.Hsms.Pool;
 using Strongroom.Deployment.Hsms.Removing;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Servers.Kms;
+using Strongroom.Deployment.Setup;
 using Strongroom.Deployment.Setup.Ceremony;
 using Strongroom.Deployment.Setup.Development;
 using Strongroom.Wire;
@@ -65,14 +67,14 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
         var hsms = Hsms(cluster.Cluster);
         if (hsms.FirstOrDefault(hsm => hsm.RootOfTrust != RootsOfTrust.InFile && !RootsOfTrust.IsExternal(hsm.RootOfTrust)) is { } other)
         {
-            throw new DeploymentException(
+            throw new RefusalException(
                 $"{other.Hsm} has the root of trust {other.RootOfTrust}, whose secrets the API can't ask for. Add HSMs to this cluster with the command: strongroom hsm add."
             );
         }
 
         if (hsms.Any(hsm => RootsOfTrust.IsExternal(hsm.RootOfTrust)) && IsInEtcd(cluster) && _pool.Choose("", cluster.Cluster, zone) is { } pooled)
         {
-            throw new DeploymentException(
+            throw new RefusalException(
                 $"The HSMs of {cluster.Cluster} have an external key, which the API can't set up on {pooled.Address}. Use the command strongroom host enroll there."
             );
         }
@@ -80,21 +82,21 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
         var roots = new CeremonyRoots(Ceremony(hsms));
         if (!roots.Exist && Read().Hsms.Length > 0)
         {
-            throw new DeploymentException(
+            throw new RefusalException(
                 "The identity CAs that certify HSMs are not on this machine. Create the HSM with the command strongroom, option --ceremony."
             );
         }
 
         if (roots.AreEncrypted)
         {
-            throw new DeploymentException(
+            throw new RefusalException(
                 "The identity CAs that certify HSMs need a passphrase, which the API can't ask for. Create the HSM with the command strongroom."
             );
         }
 
         if (address is not null && IsInEtcd(cluster) && _pool.Choose("", cluster.Cluster, zone) is { } host)
         {
-            throw new DeploymentException($"Zone {zone} has its HSM on {host.Address}; leave IpAddress out.");
+            throw new RefusalException($"Zone {zone} has its HSM on {host.Address}; leave IpAddress out.");
         }
 
         if (address is not null)
@@ -112,15 +114,13 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
     {
         if (IsInEtcd(cluster) && Hsms(cluster.Cluster).All(known => known.Hsm != hsm) && _pool.HostOf(hsm) is null)
         {
-            throw new DeploymentException(
-                $"{hsm} was created on another machine, not by this API. Remove it with the command strongroom hsm remove --hsm {hsm}."
-            );
+            throw new RefusalException($"{hsm} was created on another machine, not by this API. Remove it with the command strongroom hsm remove --hsm {hsm}.");
         }
 
         if (IsInEtcd(cluster) && Hsms(cluster.Cluster) is [var only] && only.Hsm == hsm)
         {
             // Removing the last HSM on this machine would delete the cluster, but HSMs on other machines use it.
-            throw new DeploymentException(
+            throw new RefusalException(
                 $"{hsm} is the only HSM that {cluster.Cluster} has on this machine, and its records are in etcd, where HSMs of other machines can use them. Manage it with the command strongroom hsm.",
                 Problem.LastHsm,
                 cluster.Cluster
@@ -129,7 +129,7 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
 
         if (isLast && new KmsFiles(layout).Read()?.Cluster == cluster.Cluster)
         {
-            throw new DeploymentException(
+            throw new RefusalException(
                 $"The KMS makes its keys in {cluster.Cluster}: without it, nothing that is encrypted under a KMS key can be read. To delete it anyway, use the command strongroom cluster delete.",
                 Problem.LastHsm,
                 cluster.Cluster
@@ -144,11 +144,18 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
         using var turn = await ChangeTurn.TakeAsync(layout, time, cancel);
 
         // Anything that already exists is from an interrupted creation. Nobody has received its activation code, so nobody has used the cluster.
-        var hsm = await CreateFirstAsync(cluster, wanted, cancel);
-        var code = (await _clusters.CreateClusterAsync(cluster.DeployedIn(layout), cancel)).ActivationCode;
-        await using var control = Control(hsm.Hsm);
+        await RemoveInTurnAsync(cluster, wanted.Hsm, cancel);
+        var setup = new ClusterSetup(
+            layout,
+            new UnclaimedCluster(cluster.DeployedIn(layout), Prepare(cluster, wanted)),
+            _provisioner,
+            ProgressReport.Ignored,
+            time
+        );
+        await setup.RunAsync(cancel);
+        await using var control = Control(wanted.Hsm);
         await control.LetHsmsJoinAsync(cancel);
-        return code;
+        return setup.Created!.ActivationCode;
     }
 
     public async Task RestoreAsync(ClusterEntry cluster, HsmTask wanted, BackupEntry backup, CancellationToken cancel)
@@ -204,7 +211,7 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
             await CheckRemovalAsync(cluster, hsm, isLast: true, cancel);
             if (!mayBeLast)
             {
-                throw new DeploymentException(
+                throw new RefusalException(
                     $"{hsm} is now the last HSM of {cluster.Cluster}, and was not deleted. To delete it anyway, call DeleteHsm again.",
                     Problem.LastHsm,
                     cluster.Cluster
@@ -220,7 +227,7 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
         using var turn = await ChangeTurn.TakeAsync(layout, time, cancel);
         if (Hsms(cluster.Cluster) is [var hsm, ..])
         {
-            throw new DeploymentException(
+            throw new RefusalException(
                 $"{cluster.Cluster} was not deleted, because it got the HSM {hsm.Hsm} after its deletion was requested.",
                 Problem.LastHsm,
                 cluster.Cluster
@@ -285,7 +292,7 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
         await using var client = await _clusters.ConnectAsync(cluster.DeployedIn(layout), cancel);
         if (!(await client.ListSettingsAsync(cancel)).Any(setting => setting is { Name: "auto-join", Value: "on" }))
         {
-            throw new DeploymentException(
+            throw new RefusalException(
                 $"The setting auto-join of {cluster.Cluster} is off, so an admin must approve changes of its HSMs. Use the command {command}, or switch the setting on: cloudhsm-cli cluster setting set --auto-join on."
             );
         }
@@ -310,7 +317,7 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
         var usesExternalKey = backup.RootOfTrust == RootsOfTrust.Shares && FindWithExternalKey(cluster) is not null;
         if (backup.RootOfTrust != RootsOfTrust.InFile && !usesExternalKey)
         {
-            throw new DeploymentException(
+            throw new RefusalException(
                 $"The API can't ask for the {backup.RootOfTrust} of the backup. Delete this HSM and its cluster, and use the command strongroom restore."
             );
         }
@@ -322,34 +329,20 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
         new SharedSettings(layout).PrepareRestore(cluster.Cluster, isTrial: true);
 
         // The backup's KMS has its own accounts, which would replace those of the API's callers. So it waits until an administrator decides that.
-        var kms = new KmsInBackups(layout);
-        var withKms = backup.HasKms && kms.TryReserve(cluster.DeployedIn(layout));
-        if (usesExternalKey)
-        {
-            string[] parts = withKms ? ["--kms-store", kms.StoreFor(cluster.DeployedIn(layout)), "--kms-files", kms.Arrival] : [];
-            await RestoreWithExternalKeyAsync(["restore", "--state", layout.Hsm(hsm.Id), "--backup", file, "--passphrase-stdin", .. parts], cancel);
-            return hsm;
-        }
-
-        var rootKey = new RootKeyCopies(layout).FileOf(backup.Hsm);
-        await using var control = Control(hsm.Hsm);
-        await (
-            withKms
-                ? control.RestoreAsync(file, default, rootKey, kms.StoreFor(cluster.DeployedIn(layout)), kms.Arrival, cancel)
-                : control.RestoreAsync(file, default, rootKey, cancel)
-        );
-        return hsm;
-    }
-
-    private static async Task RestoreWithExternalKeyAsync(string[] arguments, CancellationToken cancel)
-    {
+        var loading = new BackupLoading(layout, cluster.DeployedIn(layout), new UnattendedHsmCommands());
         try
         {
-            await new UnattendedHsmCommands().RunAsync(arguments, takesPassphrase: false, cancel);
+            await loading.RunAsync(
+                layout.Hsm(hsm.Id),
+                file,
+                RestoreOptions.ForTrial(usesExternalKey ? null : new RootKeyCopies(layout).FileOf(backup.Hsm)),
+                cancel
+            );
+            return hsm;
         }
-        catch (DeploymentException refused)
+        catch (RefusalException refused) when (usesExternalKey)
         {
-            throw new DeploymentException(
+            throw new RefusalException(
                 $"{refused.Message}. The API can't ask for shares. Delete this HSM and its cluster, and use the command strongroom restore.",
                 inner: refused
             );
@@ -372,7 +365,10 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
         return hsm;
     }
 
-    private Task<HsmRecord> CreateAsync(ClusterEntry cluster, HsmTask wanted, CancellationToken cancel)
+    private Task<HsmRecord> CreateAsync(ClusterEntry cluster, HsmTask wanted, CancellationToken cancel) =>
+        _provisioner.CreateAsync(cluster.DeployedIn(layout), Prepare(cluster, wanted), cancel);
+
+    private NewHsm Prepare(ClusterEntry cluster, HsmTask wanted)
     {
         var id = HsmId.Parse(wanted.Hsm);
         if (Directory.Exists(layout.Hsm(id)))
@@ -387,12 +383,11 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
 
         var address = wanted.Address is null ? null : IPAddress.Parse(wanted.Address);
         var model = FindWithExternalKey(cluster);
-        var choice = new NewHsm(model?.RootOfTrust ?? RootsOfTrust.InFile, wanted.Zone, Ceremony(Hsms(cluster.Cluster)), address)
+        return new NewHsm(model?.RootOfTrust ?? RootsOfTrust.InFile, wanted.Zone, Ceremony(Hsms(cluster.Cluster)), address)
         {
             Id = id,
             Like = model is null ? null : layout.Hsm(model.Id),
         };
-        return _provisioner.CreateAsync(cluster.DeployedIn(layout), choice, cancel);
     }
 
     public string NewClusterId() => DevelopmentMode.NewClusterId(layout);

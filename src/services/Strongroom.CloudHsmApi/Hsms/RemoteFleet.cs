@@ -29,7 +29,7 @@ internal sealed class RemoteFleet(Layout layout, TimeProvider time)
         {
             there = (await _clusters.DescribeAsync(deployed, cancel)).Hsms;
         }
-        catch (Exception silent) when (silent is DeploymentException or HsmUnreachableException)
+        catch (Exception silent) when (silent is RefusalException or HsmUnreachableException)
         {
             // No HSM of the cluster answers, so the list stays empty.
         }

@@ -56,7 +56,7 @@ internal sealed class ClusterSteps(ApiFile records, IHsmFleet fleet, ClusterWatc
         {
             await fleet.DeleteAsync(cluster, cancel);
         }
-        catch (DeploymentException refusal) when (refusal.Problem == Problem.LastHsm)
+        catch (RefusalException refusal) when (refusal.Problem == Problem.LastHsm)
         {
             Change(cluster, entry => entry with { IsDeleting = false });
             throw;
@@ -80,7 +80,7 @@ internal sealed class ClusterSteps(ApiFile records, IHsmFleet fleet, ClusterWatc
         else if (cluster.Stage == ClusterStage.Active)
         {
             var backup = records.Current.BackupToRestore(cluster)
-                ?? throw new DeploymentException($"{cluster.Cluster} has no backup from which its users and keys could be restored.");
+                ?? throw new RefusalException($"{cluster.Cluster} has no backup from which its users and keys could be restored.");
             await fleet.RestoreAsync(cluster, task, backup, cancel);
         }
         else
@@ -119,7 +119,7 @@ internal sealed class ClusterSteps(ApiFile records, IHsmFleet fleet, ClusterWatc
         {
             await fleet.RemoveAsync(cluster, task.Hsm, task.IsLast, cancel);
         }
-        catch (DeploymentException refusal) when (refusal.Problem == Problem.LastHsm)
+        catch (RefusalException refusal) when (refusal.Problem == Problem.LastHsm)
         {
             // Cancel the deletion. If it were done later, when the cluster has another HSM, nobody would expect it any more.
             Change(cluster, entry => Without(task, entry));

@@ -71,7 +71,7 @@ internal sealed class DeadHsms(ApiFile records, IHsmFleet fleet, TimeProvider ti
             await fleet.CheckNewAsync(cluster, dead.Zone, address: null, cancel);
             return true;
         }
-        catch (DeploymentException)
+        catch (RefusalException)
         {
             return false;
         }

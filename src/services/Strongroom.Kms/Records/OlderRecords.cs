@@ -25,7 +25,7 @@ public sealed class OlderRecords(string folder)
     public bool IsUndecided => File.Exists(_undecided);
 
     /// <summary>Whether the records may be an older copy although their anchor agrees with them.</summary>
-    internal bool WentBack => File.Exists(_wentBack);
+    public bool WentBack => File.Exists(_wentBack);
 
     /// <summary>The decision that the KMS needs; null if it has not asked for one.</summary>
     public Acceptance? Found
@@ -89,6 +89,9 @@ public sealed class OlderRecords(string folder)
     /// So the KMS restarts the waiting periods of scheduled deletions when it next opens its records.
     /// </summary>
     public void NoteGoingBack() => DurableFile.Replace(_wentBack, [], OwnerOnly);
+
+    /// <summary>Undoes <see cref="NoteGoingBack"/> after the HSM has refused the admins.</summary>
+    public void NoteStaying() => File.Delete(_wentBack);
 
     /// <summary>Makes the KMS ask for an acceptance, even if no witness of newer records is known yet.</summary>
     public void RequireDecision() => DurableFile.Replace(_undecided, [], OwnerOnly);

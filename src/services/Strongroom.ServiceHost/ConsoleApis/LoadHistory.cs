@@ -57,7 +57,7 @@ internal sealed class LoadHistory(ControlPlaneClient control, CallCounters calls
         {
             hsms = await control.AskAsync(ControlRequests.ReadLoad, stop);
         }
-        catch (Exception unreadable) when (unreadable is DeploymentException or IOException or UnauthorizedAccessException)
+        catch (Exception unreadable) when (unreadable is RefusalException or IOException or UnauthorizedAccessException)
         {
             // The overview shows the cause.
         }

@@ -123,7 +123,7 @@ internal sealed class ClusterApi(Layout layout, ILogger log, TimeProvider time) 
         {
             if (_failure != earlier || poll.IsOver)
             {
-                throw new DeploymentException(_failure != earlier ? _failure!.Message : "The CloudHSM API is still finishing its earlier work.");
+                throw new RefusalException(_failure != earlier ? _failure!.Message : "The CloudHSM API is still finishing its earlier work.");
             }
         }
 

@@ -32,8 +32,7 @@ internal sealed class RecordFollower(Layout layout, TimeProvider time, ILogger l
                 _followed = Follow();
             }
         }
-        catch (Exception failed)
-            when (failed is IdentityException or DeploymentException or IOException or UnauthorizedAccessException or CryptographicException)
+        catch (Exception failed) when (failed is IdentityException or RefusalException or IOException or UnauthorizedAccessException or CryptographicException)
         {
             log.RecordsNotFollowed(failed.Message, RetryAfter.TotalSeconds);
             await Task.Delay(RetryAfter, cancel);

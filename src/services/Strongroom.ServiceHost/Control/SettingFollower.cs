@@ -40,7 +40,7 @@ internal sealed class SettingFollower(Layout layout, ControlService.AskServers a
                 })
             );
         }
-        catch (Exception failed) when (failed is DeploymentException or IdentityException or IOException or UnauthorizedAccessException)
+        catch (Exception failed) when (failed is RefusalException or IdentityException or IOException or UnauthorizedAccessException)
         {
             failures.Add(failed.Message);
         }

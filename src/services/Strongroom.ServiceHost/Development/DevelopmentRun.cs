@@ -65,14 +65,14 @@ internal sealed class DevelopmentRun : IAsyncDisposable
     {
         // Load the API models now, because the setup leaves one core idle.
         _ = Task.Run(() => (ServiceModel.Kms, ServiceModel.CloudHsm), cancel);
-        var cluster = await new DevelopmentSetup(Layout, TimeProvider.System).RunAsync(endpoint, cancel);
+        var cluster = await new DevelopmentSetup(Layout, endpoint, TimeProvider.System).RunAsync(cancel);
 
         _servers = Task.Run(RunServersAsync, CancellationToken.None);
         for (var poll = new PollTimer(ServesWithin); _handler is null || !Kms.Status.IsServing; await poll.PauseAsync(cancel))
         {
             if (poll.IsOver || _servers.IsCompleted)
             {
-                throw new DeploymentException(
+                throw new RefusalException(
                     $"The servers do not start. The KMS says: {Kms.Status.Text}\n{string.Join('\n', LogTail.Read(Layout.ServersLog, 5))}"
                 );
             }

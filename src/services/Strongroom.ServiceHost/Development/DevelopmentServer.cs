@@ -45,7 +45,7 @@ public sealed class DevelopmentServer(DevelopmentFolder folder, Seed? seed)
                         _period.Started.SetResult(run);
                         _period =
                             await Task.WhenAny(_period.Next.Task, run.Supervising).WaitAsync(stop) == run.Supervising
-                                ? throw new DeploymentException($"{folder.Layout.Root} was removed.")
+                                ? throw new RefusalException($"{folder.Layout.Root} was removed.")
                                 : await _period.Next.Task;
                     } while (await run.TryResetAsync(seed, stop));
                 }
@@ -66,7 +66,7 @@ public sealed class DevelopmentServer(DevelopmentFolder folder, Seed? seed)
         {
             await run.StartAsync(local, seed, stop);
         }
-        catch (Exception failed) when (run.Values.IsComplete && failed is RefusalException or DeploymentException)
+        catch (Exception failed) when (run.Values.IsComplete && failed is RefusalException)
         {
             throw new RefusalException(failed.Message, $"To delete the keys in {folder.Layout.Root} and begin again, add --reset.", failed);
         }

@@ -38,7 +38,7 @@ internal sealed class QuickReset(Layout layout, DeployedCluster cluster, KmsServ
             await ResetIdentitiesAsync(cancel);
             return true;
         }
-        catch (Exception failed) when (failed is HsmRefusedException or HsmUnreachableException or AwsException or IdentityException or DeploymentException)
+        catch (Exception failed) when (failed is HsmRefusedException or HsmUnreachableException or AwsException or IdentityException or RefusalException)
         {
             return false;
         }

@@ -54,7 +54,7 @@ internal sealed class ServersMachine(ControlPlaneClient control, string server) 
         {
             return await control.AskAsync(request, cancel);
         }
-        catch (Deployment.DeploymentException)
+        catch (Deployment.RefusalException)
         {
             return []; // The KMS serves without the control plane, and soon asks again.
         }

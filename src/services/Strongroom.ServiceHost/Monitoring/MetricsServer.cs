@@ -98,7 +98,7 @@ internal sealed class MetricsServer(
         {
             return known.Equals(address());
         }
-        catch (Exception broken) when (broken is DeploymentException or IOException or UnauthorizedAccessException)
+        catch (Exception broken) when (broken is RefusalException or IOException or UnauthorizedAccessException)
         {
             return true;
         }

@@ -128,7 +128,7 @@ internal static class ClusterPage
                 info.FipsProvider ? $"{module.Name} {module.Version}{(module.Certificate == 0 ? "" : $", certificate {module.Certificate}")}" : ""
             );
         }
-        catch (Exception failed) when (failed is HsmUnreachableException or HsmRefusedException or HsmNotTrustedException or DeploymentException)
+        catch (Exception failed) when (failed is HsmUnreachableException or HsmRefusedException or HsmNotTrustedException or RefusalException)
         {
             return null;
         }

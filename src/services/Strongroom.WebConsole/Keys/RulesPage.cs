@@ -78,7 +78,7 @@ internal static class RulesPage
         {
             return visit.Site.Control.Ask(ControlRequests.ReadKeyRules);
         }
-        catch (DeploymentException wrong)
+        catch (RefusalException wrong)
         {
             throw new RefusedException(wrong.Message);
         }

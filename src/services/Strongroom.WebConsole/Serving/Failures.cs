@@ -18,7 +18,7 @@ internal static class Failures
                 return refusal;
             case HsmRefusedException refusal:
                 return new RefusedException($"The HSM refused: {refusal.Cause}", $"CKR 0x{refusal.Rv:X8}");
-            case HsmUnreachableException or HsmNotTrustedException or DeploymentException or IdentityException:
+            case HsmUnreachableException or HsmNotTrustedException or RefusalException or IdentityException:
             case InvalidDataException or BadHttpRequestException or TooManyBodiesException:
                 return new RefusedException(failure.Message);
             case OperationCanceledException when visit.Cancel.IsCancellationRequested:

@@ -101,8 +101,8 @@ internal static class MachineActs
         var applied = await site.OnceAsync("enroll", async () =>
             (await addition.EnrollAsync(cluster, wanted.RootOfTrust, () => wanted, application, cancel, withServers: true)).Sha256
         );
-        var admitted = await site.OnceAsync("admit", () => AdmitAsync(site, member, RemoteJoining.Read(application, applied), admission, cancel));
-        await site.OnceAsync("join", async () => (await new RemoteJoining(site.Layout, time).JoinAsync(admission, admitted, cancel)).Hsm.Hsm);
+        var admitted = await site.OnceAsync("admit", () => AdmitAsync(site, member, HostAdmission.Read(application, applied), admission, cancel));
+        await site.OnceAsync("join", async () => (await new HsmApplicant(site.Layout, time).JoinAsync(admission, admitted, cancel)).Hsm.Hsm);
         await MtlsActs.ConfigureAsync(site);
     }
 

@@ -119,9 +119,10 @@ internal static class RestoreActs
     {
         var backup = BackupFile.Read(file);
         var options = new RestoreOptions(FindRootKey(file, backup), address, false, false, false);
-        var restore = new ClusterRestore(site.Layout, site.Passphrases, Transcript.Commands, TimeProvider.System, options);
+
         var wanted = new NewHsm(null, "a", Site.Safe, Store: site.Etcd?.StoreOf(ClusterId.Parse(backup.Cluster)));
-        return await restore.RunAsync(file, backup, wanted, [], [], cancel) is [var missing, ..] ? throw missing : file;
+        var restore = new ClusterRestore(site.Layout, new(file, backup, wanted, options), site.Passphrases, Transcript.Commands, TimeProvider.System);
+        return await restore.RunAsync(cancel) is [var missing, ..] ? throw missing : file;
     }
 
     // The backup's card in the store has the root key.

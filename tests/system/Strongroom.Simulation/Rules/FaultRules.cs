@@ -16,7 +16,7 @@ internal static class FaultRules
     public static bool IsRefusal(Exception failed, CancellationToken cancel) =>
         failed switch
         {
-            RefusalException or DeploymentException or IdentityException or KmsClientException => true,
+            RefusalException or IdentityException or KmsClientException => true,
             HsmRefusedException or HsmUnreachableException or HsmNotTrustedException => true,
             IOException or SocketException or HttpRequestException => true,
             OperationCanceledException => cancel.IsCancellationRequested,

@@ -59,13 +59,13 @@ def test_one_machine_grows_to_three(lab: Lab, snapshots: Snapshots) -> None:
     a.assert_refuses("strongroom hsm set-address --address 10.0.0.99", "which can't change")
 
 
-def test_move_says_how_to_take_the_endpoint_off_loopback(lab: Lab, snapshots: Snapshots) -> None:
+def test_move_takes_the_endpoint_off_loopback(lab: Lab, snapshots: Snapshots) -> None:
     scene, a = snapshots.start(lab, snapshots.single), lab["a"]
     a.run("rm strongroom/endpoint/endpoint.json && strongroom endpoint create")
 
-    options = find(r" endpoint create (.*)", a.run(page("a", "store move"), lab.shares))
+    moved = find(r"the endpoint has moved to (\S+),", a.run(page("a", "store move"), lab.shares))
 
-    a.run(f"rm strongroom/endpoint/endpoint.json && strongroom endpoint create {options}")
+    assert moved == f"https://{a.address}:2226"
     scene.settle()
 
 

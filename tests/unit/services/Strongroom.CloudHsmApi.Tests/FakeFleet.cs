@@ -139,8 +139,8 @@ internal sealed class FakeFleet : IHsmFleet, IBackupFiles
         CheckRemovalAsync(cluster, "", isLast: false, cancel);
 
     public Task CheckRemovalAsync(ClusterEntry cluster, string hsm, bool isLast, CancellationToken cancel) =>
-        Refusal is not null ? throw new DeploymentException(Refusal)
-        : isLast && KeepsLast ? throw new DeploymentException("It is the last one.")
+        Refusal is not null ? throw new RefusalException(Refusal)
+        : isLast && KeepsLast ? throw new RefusalException("It is the last one.")
         : Task.CompletedTask;
 
     public Task<string> CreateClusterAsync(ClusterEntry cluster, HsmTask wanted, CancellationToken cancel)
@@ -189,7 +189,7 @@ internal sealed class FakeFleet : IHsmFleet, IBackupFiles
                     && _hsms.Any(known => known.Record.Hsm == hsm)
                 )
                 {
-                    throw new DeploymentException("It is the last one.", Problem.LastHsm, cluster.Cluster);
+                    throw new RefusalException("It is the last one.", Problem.LastHsm, cluster.Cluster);
                 }
 
                 _hsms.RemoveAll(known => known.Record.Hsm == hsm);
@@ -205,7 +205,7 @@ internal sealed class FakeFleet : IHsmFleet, IBackupFiles
         {
             if (_hsms.Any(hsm => hsm.Record.Cluster == cluster.Cluster))
             {
-                throw new DeploymentException("It has an HSM.", Problem.LastHsm, cluster.Cluster);
+                throw new RefusalException("It has an HSM.", Problem.LastHsm, cluster.Cluster);
             }
 
             DeleteByCommand(cluster.Cluster);
@@ -215,7 +215,7 @@ internal sealed class FakeFleet : IHsmFleet, IBackupFiles
 
     public async Task<WrittenBackup> BackupAsync(ClusterEntry cluster, BackupEntry backup, CancellationToken cancel)
     {
-        var hsm = (await DescribeAsync(cluster.Cluster, cancel)).Hsms.FirstOrDefault(hsm => hsm.IsServing) ?? throw new DeploymentException("No HSM answers.");
+        var hsm = (await DescribeAsync(cluster.Cluster, cancel)).Hsms.FirstOrDefault(hsm => hsm.IsServing) ?? throw new RefusalException("No HSM answers.");
         Do("backup", () => Files.Add(backup.Backup));
         return new WrittenBackup(hsm.Hsm, Bytes) { HasKms = IsKmsCreated && KmsFault is null, KmsFault = KmsFault };
     }

@@ -71,7 +71,7 @@ public sealed class BackupCheck
         {
             return new BackupCheck(layout, cluster, now, epoch).Run();
         }
-        catch (Exception broken) when (broken is DeploymentException or IOException or UnauthorizedAccessException)
+        catch (Exception broken) when (broken is RefusalException or IOException or UnauthorizedAccessException)
         {
             var problem = new BackupProblem(BackupProblemKind.Unreadable, $"the backups of {cluster.Cluster} can't be checked: {broken.Message}", true);
             return new BackupStatus(cluster.Cluster, "", null, null, [problem]);

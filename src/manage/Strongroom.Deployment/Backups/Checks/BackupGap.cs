@@ -69,7 +69,7 @@ internal readonly record struct BackupGap(bool Exists, ulong Keys = 0)
                 when (silent
                         is HsmRefusedException
                             or HsmUnreachableException
-                            or DeploymentException
+                            or RefusalException
                             or OperationCanceledException
                             or IOException
                             or UnauthorizedAccessException

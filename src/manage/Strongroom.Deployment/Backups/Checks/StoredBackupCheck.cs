@@ -19,7 +19,7 @@ internal static class StoredBackupCheck
                 findings.Add(await CheckAsync(layout, regions, backup, cancel));
             }
         }
-        catch (DeploymentException)
+        catch (RefusalException)
         {
             // The status names the file that can't be read.
         }

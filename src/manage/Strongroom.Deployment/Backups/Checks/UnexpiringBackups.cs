@@ -22,7 +22,7 @@ public static class UnexpiringBackups
                 .. Own(layout, record, now),
             ];
         }
-        catch (Exception broken) when (broken is DeploymentException or IOException or UnauthorizedAccessException)
+        catch (Exception broken) when (broken is RefusalException or IOException or UnauthorizedAccessException)
         {
             return [Unexpiring($"the expiry of backups can't be checked: {broken.Message}", "Put back a good copy of the file, or correct its permissions.")];
         }

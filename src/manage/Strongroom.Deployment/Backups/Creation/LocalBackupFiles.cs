@@ -37,7 +37,7 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
         {
             return await WriteAsync(hasKms) with { KmsFault = fault };
         }
-        catch (Exception refused) when (hasKms && refused is HsmRefusedException or DeploymentException && !cancel.IsCancellationRequested)
+        catch (Exception refused) when (hasKms && refused is HsmRefusedException or RefusalException && !cancel.IsCancellationRequested)
         {
             // A damaged KMS must not prevent a backup of the cluster.
             return await WriteAsync(withKms: false) with { KmsFault = (refused as HsmRefusedException)?.Cause ?? refused.Message };
@@ -56,7 +56,7 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
         {
             return DeploymentFile.Read(layout).Clusters.Any(known => known.Cluster == cluster) && new KmsFiles(layout).Read()?.Cluster == cluster;
         }
-        catch (DeploymentException)
+        catch (RefusalException)
         {
             return true; // The attempt to back it up reports the error.
         }
@@ -202,7 +202,7 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
         try
         {
             var hash = await store.DownloadAsync(backup.Backup + Ending, null, fetched, cancel);
-            return hash == (backup.Sha256 ?? hash) ? await use(fetched) : throw new DeploymentException($"{backup.Backup} is damaged in its store.");
+            return hash == (backup.Sha256 ?? hash) ? await use(fetched) : throw new RefusalException($"{backup.Backup} is damaged in its store.");
         }
         finally
         {

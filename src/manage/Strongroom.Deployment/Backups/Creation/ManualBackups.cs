@@ -121,7 +121,7 @@ public sealed class ManualBackups(Layout layout)
         {
             await StoreAsync(cluster, progress, time, cancel);
         }
-        catch (Exception failed) when (failed is RefusalException or DeploymentException or HsmRefusedException or IOException)
+        catch (Exception failed) when (failed is RefusalException or HsmRefusedException or IOException)
         {
             progress.Warning($"No backup has this change yet, so a restore would undo it: {failed.Message}");
         }

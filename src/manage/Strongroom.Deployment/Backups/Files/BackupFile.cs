@@ -35,13 +35,13 @@ public sealed record BackupFile(string Cluster, string Hsm, string Mode, string 
         {
             return Read(path);
         }
-        catch (DeploymentException)
+        catch (RefusalException)
         {
             return null;
         }
     }
 
-    /// <exception cref="DeploymentException">The file can't be read, or is not a backup.</exception>
+    /// <exception cref="RefusalException">The file can't be read, or is not a backup.</exception>
     public static BackupFile Read(string path)
     {
         var buffer = new byte[MaxLineLength];
@@ -53,7 +53,7 @@ public sealed record BackupFile(string Cluster, string Hsm, string Mode, string 
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw new DeploymentException($"{path} can't be read: {error.Message}", inner: error);
+            throw new RefusalException($"{path} can't be read: {error.Message}", inner: error);
         }
 
         var end = Array.IndexOf(buffer, (byte)'\n', 0, length);
@@ -61,7 +61,7 @@ public sealed record BackupFile(string Cluster, string Hsm, string Mode, string 
             end < 0
             || Encoding.ASCII.GetString(buffer, 0, end).Split(' ')
                 is not ["strongroom-backup", ("1" or "2" or WithKms) and var form, var cluster, var hsm, var mode, var root, var time]
-            ? throw new DeploymentException($"{path} is not a backup that this version can read.")
+            ? throw new RefusalException($"{path} is not a backup that this version can read.")
             : new BackupFile(Deployment.ClusterId.Parse(cluster).Value, Deployment.HsmId.Parse(hsm).Value, mode, root)
             {
                 HasKms = form == WithKms,

@@ -152,7 +152,7 @@ public sealed class KmsInBackups(Layout layout)
     }
 
     /// <summary>Where the records of the cluster's KMS are. Null if this machine can find none.</summary>
-    /// <exception cref="DeploymentException">etcd does not answer.</exception>
+    /// <exception cref="RefusalException">etcd does not answer.</exception>
     internal async Task<string?> FindStoreAsync(DeployedCluster cluster, CancellationToken cancel)
     {
         var store = new ClusterStore(layout, cluster);
@@ -164,7 +164,7 @@ public sealed class KmsInBackups(Layout layout)
         }
         catch (StoreException away)
         {
-            throw new DeploymentException($"Cannot look for the KMS's records in etcd: {away.Message}", inner: away);
+            throw new RefusalException($"Cannot look for the KMS's records in etcd: {away.Message}", inner: away);
         }
     }
 
@@ -205,7 +205,7 @@ public sealed class KmsInBackups(Layout layout)
     /// <param name="address">The endpoint's new address, if clients can't use the old one; null for a loopback address.</param>
     /// <param name="time">The clock for a new certificate.</param>
     /// <returns>The endpoint for AWS clients, and whether it has kept its address. Null if there is no restored KMS.</returns>
-    /// <exception cref="DeploymentException">The deployment has its own endpoint or KMS. Nothing was moved, and the restored files are
+    /// <exception cref="RefusalException">The deployment has its own endpoint or KMS. Nothing was moved, and the restored files are
     /// kept.</exception>
     public (EndpointRecord Endpoint, bool IsWhereItWas)? Install(DeployedCluster cluster, IPAddress? address, TimeProvider time, bool isTrial = false)
     {
@@ -217,7 +217,7 @@ public sealed class KmsInBackups(Layout layout)
         layout.Create();
         if (InTheWay() is [var taken, ..])
         {
-            throw new DeploymentException(
+            throw new RefusalException(
                 $"The backup's KMS, users and access keys wait in {Arrival}, because {layout.Root} has its own {(taken == "kms" ? "KMS" : "endpoint")}.",
                 Problem.KmsInTheWay,
                 taken
@@ -311,7 +311,7 @@ public sealed class KmsInBackups(Layout layout)
         }
         catch (IdentityException damaged)
         {
-            throw new DeploymentException(damaged.Message, inner: damaged);
+            throw new RefusalException(damaged.Message, inner: damaged);
         }
     }
 }

@@ -52,7 +52,7 @@ public sealed class SettingsInBackups(Layout layout, DeployedCluster cluster)
             }
         }
         catch (Exception failed)
-            when (failed is DeploymentException or IOException or UnauthorizedAccessException or InvalidOperationException or ArgumentException)
+            when (failed is RefusalException or IOException or UnauthorizedAccessException or InvalidOperationException or ArgumentException)
         {
             // A mistake in hsm.json or a full disk must not prevent the backup of the keys. The backup gets the settings of the last one.
         }

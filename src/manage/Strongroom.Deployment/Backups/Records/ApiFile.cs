@@ -28,7 +28,7 @@ public sealed class ApiFile : IDisposable
     /// <summary>Whether the deployment has an account. By default it returns false, so no cluster changes its owner.</summary>
     public Func<string, bool> IsAccount { get; set; } = _ => false;
 
-    /// <exception cref="DeploymentException">Another process has the file open, or it can't be read.</exception>
+    /// <exception cref="RefusalException">Another process has the file open, or it can't be read.</exception>
     public static ApiFile Open(Layout layout)
     {
         Directory.CreateDirectory(layout.Root);
@@ -69,7 +69,7 @@ public sealed class ApiFile : IDisposable
 
     /// <summary>Like <see cref="Change"/>, but begins with the current <see cref="SharedChoices"/> of a cluster and its backups, and commits them for all machines.</summary>
     /// <param name="change">May run several times.</param>
-    /// <exception cref="DeploymentException">The change was not committed, or it is not known whether it was.</exception>
+    /// <exception cref="RefusalException">The change was not committed, or it is not known whether it was.</exception>
     public ApiRecord ChangeSettings(string cluster, Func<ApiRecord, ApiRecord> change) =>
         Change(record =>
         {
@@ -141,7 +141,7 @@ public sealed class ApiFile : IDisposable
         }
         catch (IOException error)
         {
-            throw new DeploymentException(
+            throw new RefusalException(
                 $"{layout.ApiFile} could not be locked; another process may serve the CloudHSM API of {layout.Root}: {error.Message}",
                 inner: error
             );
@@ -160,7 +160,7 @@ public sealed class ApiFile : IDisposable
 
         if (new FileInfo(path).Length > MaxFileLength)
         {
-            throw new DeploymentException($"{path} is larger than {MaxFileLength} bytes; it was not written by strongroom.");
+            throw new RefusalException($"{path} is larger than {MaxFileLength} bytes; it was not written by strongroom.");
         }
 
         try
@@ -169,16 +169,16 @@ public sealed class ApiFile : IDisposable
             return record switch
             {
                 { Clusters: not null, Backups: not null, Format: ApiRecord.CurrentFormat } => record,
-                { Format: > ApiRecord.CurrentFormat } => throw new DeploymentException(
+                { Format: > ApiRecord.CurrentFormat } => throw new RefusalException(
                     $"{path} has format {record.Format}; this version knows {ApiRecord.CurrentFormat}.",
                     Problem.NewerFormat
                 ),
-                _ => throw new DeploymentException($"{path} is incomplete."),
+                _ => throw new RefusalException($"{path} is incomplete."),
             };
         }
         catch (JsonException error)
         {
-            throw new DeploymentException($"{path} can't be read: {error.Message}", inner: error);
+            throw new RefusalException($"{path} can't be read: {error.Message}", inner: error);
         }
     }
 }

@@ -1,283 +1,244 @@
 using System.Security.Cryptography;
 using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Backups.Parts;
+using Strongroom.Deployment.Clients;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Clusters.Settings;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Hsms.Adding;
 using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes.Supervision;
 using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Wire;
+using static Strongroom.Deployment.Procedures.ProcedureStep;
 
 namespace Strongroom.Deployment.Backups.Restore;
 
-/// <summary>Restores a cluster's backup into a new HSM. An interrupted restore can be repeated.</summary>
-public sealed class ClusterRestore(Layout layout, IHsmCommands commands, IProgress<ProgressReport> progress, TimeProvider time, RestoreOptions options)
+/// <summary>
+/// The procedure of <c>strongroom restore</c>: loads a backup into a new HSM, and puts its KMS and settings into use. With <c>--from</c>,
+/// <see cref="StoreRestore"/> has chosen and fetched the backup. The restored HSM serves only after admins have accepted it, because a backup brings back
+/// deleted users and keys. Their passwords are in the backup, so they can't be checked earlier.
+/// </summary>
+public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmCommands commands, IProgress<ProgressReport> progress, TimeProvider time)
 {
     private readonly ClusterControl _clusters = new(layout);
     private readonly HsmProvisioner _provisioner = new(layout, commands, progress, time);
+    private readonly Journal _journal = new(layout);
+    private readonly RestoreOptions _options = input.Options;
+    private readonly string _again = OwnCommand.In(layout, LoadedBackup.Command, input.OptionsToContinue);
 
-    /// <param name="path">The absolute path of <paramref name="backup"/>.</param>
-    /// <param name="passphrase">The passphrase of the roots' keys. It is cleared when the HSM is certified.</param>
-    /// <param name="optionsToContinue">The options of the command that continues this restore.</param>
-    /// <returns>The parts that could not be restored.</returns>
-    public async Task<IReadOnlyList<RefusalException>> RunAsync(
-        string path,
-        BackupFile backup,
-        NewHsm wanted,
-        byte[] passphrase,
-        string[] optionsToContinue,
-        CancellationToken cancel
-    )
-    {
-        using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
-        var cluster = _clusters.Adopt(backup.Cluster, backup.Mode, time);
-        var begun = new BegunRestore(layout, cluster.Cluster);
-        Prepare(cluster, backup, begun);
-        var shares = BackupShares.Read(path);
-        var root = _clusters.Hsms(cluster) is [var first, ..] ? first.RootOfTrust : wanted.RootOfTrust ?? DefaultRoot(backup, shares);
-        if (options.AtLeast is not null && wanted.RootOfTrust is null && root == RootsOfTrust.InFile && backup.RootOfTrust != root)
-        {
-            throw new RefusalException(
-                $"The new HSM was created for another backup, whose root of trust is a file. The root of trust of {Path.GetFileName(path)} is stronger.",
-                $"Restore it into an empty --dir, with --backup {Path.GetFileNameWithoutExtension(path)}."
-            );
-        }
+    // Earlier steps set these for later ones.
+    private NewHsm _wanted = input.Hsm;
+    private RestoreChecks _checks = null!;
+    private RestoredParts? _parts;
+    private HsmRunState _stateAtStart;
+    private bool _isUnsealedFromPipe,
+        _wasAccepted;
 
-        if (options.Machine is { } machine && _clusters.Hsms(cluster) is [])
-        {
-            var address = wanted.Address ?? throw new RefusalException("Other machines need an address of this one to join it.", "Add --address IP.");
-            (cluster, var location) = await new NewEtcd(layout, time).CreateAsync(cluster, machine, address, cancel);
-            wanted = wanted with { Store = location };
-        }
+    /// <summary>Whether this run ends with a cluster that serves. Otherwise <c>store accept</c> follows.</summary>
+    public bool Accepts => _options.IsAcceptedNext || _wasAccepted;
 
-        var hsm = await _provisioner.FindOrCreateFirstAsync(cluster, wanted with { RootOfTrust = root, Like = path }, cancel);
-        if (!layout.HasJoined(hsm.Id))
-        {
-            begun.Record(optionsToContinue);
-        }
-
-        var again = OwnCommand.In(layout, "restore", optionsToContinue);
-        var isPiped =
-            commands.Source != SecretSource.Terminal
-            && RootsOfTrust.NeedsPerson(root)
-            && (await _provisioner.StartProcessAsync(hsm, cancel)).State == HsmRunState.Sealed;
-        var state = await _provisioner.StartAndKeepSecretsAsync(hsm, again, unsealsFromPipe: true, cancel);
-        if (state == HsmRunState.Blank)
-        {
-            await _provisioner.CertifyAsync(hsm, wanted.Ceremony, passphrase, cancel);
-            CryptographicOperations.ZeroMemory(passphrase);
-            begun.RecordBackup(path);
-            if (!await LoadBackupAsync(cluster, hsm, path, backup, cancel))
-            {
-                throw await RefusalAsync(hsm, isPiped, again, cancel);
-            }
-        }
-        else
-        {
-            RequireInterrupted(hsm, state, begun.IsOf(path));
-        }
-
-        commands.ForgetSecrets();
-        return await CompleteAsync(cluster, hsm, backup, cancel);
-    }
-
-    /// <summary>Finishes a restore that the CloudHSM API or an earlier run has begun.</summary>
-    /// <returns>The parts that could not be restored.</returns>
-    public async Task<IReadOnlyList<RefusalException>> ReplaceEndpointAsync(CancellationToken cancel)
-    {
-        using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
-        if (new KmsInBackups(layout).WaitingCluster is not { } waiting)
-        {
-            var kms = new KmsFiles(layout).Read()
-                ?? throw new RefusalException($"No restored KMS waits in {layout.Root}.", "Name a backup that has the KMS with --backup.");
-            progress.Line($"The KMS of {kms.Cluster} is in use. No other KMS waits.");
-            return [];
-        }
-
-        // A trial stays a trial, even if another command finishes it.
-        var isTrial = options.WithoutRegionStore || new BegunRestore(layout, waiting).Options?.Contains("--without-region-store") == true;
-        var parts = new RestoredParts(layout, _clusters.Find(waiting), progress, time) { IsTrial = isTrial };
-        new SharedSettings(layout).PrepareRestoreOfKms();
-        await parts.InstallKmsAsync(options.Address, replacesEndpoint: true, cancel);
-        await parts.InstallStoresAsync(!isTrial, cancel);
-        return parts.Missing;
-    }
-
-    // Refuses before anything is changed if the backup's KMS could not be put into use.
-    private void Prepare(DeployedCluster cluster, BackupFile backup, BegunRestore begun)
-    {
-        var (kms, hsms) = (new KmsInBackups(layout), _clusters.Hsms(cluster));
-        if (backup.HasKms && !options.WithoutKms)
-        {
-            if (!hsms.Any(hsm => layout.HasJoined(hsm.Id)))
-            {
-                kms.RequireRoom(cluster.Cluster, options.ReplaceEndpoint);
-            }
-            else if (begun.Options?.Contains("--without-kms") == true)
-            {
-                throw new RefusalException(
-                    $"{cluster.Cluster} was already restored into {layout.Root} without its KMS.",
-                    "Restore the backup into another --dir, or delete this cluster first."
-                );
-            }
-        }
-
-        if (
-            options.WithoutRegionStore
-            && begun.Options is { } first
-            && !first.Intersect(["--without-region-store", "--without-kms"]).Any()
-            && hsms.Any(hsm => layout.HasJoined(hsm.Id))
+    internal Procedure Procedure =>
+        new(
+            LoadedBackup.Command,
+            [
+                Check("check that the backup fits this deployment", CheckDeployment),
+                Prepare("create an empty etcd", CreateEtcdAsync).Unless(() => _options.Machine is null || HasHsm()),
+                Prepare("create the HSM", CreateHsmAsync).Unless(HasHsm),
+                Ensure("start and unseal the HSM", StartHsmAsync),
+                Check("check that the HSM has no other cluster", () => _checks.RequireSameRestore(Hsm, _stateAtStart)).Unless(() => !WasLoaded()),
+                Prepare("certify the HSM", cancel => _provisioner.CertifyAsync(Hsm, _wanted.Ceremony, input.RootsPassphrase, cancel)).Unless(WasLoaded),
+                Change("load the backup", LoadAsync).Unless(WasLoaded),
+                Ensure("forget the secrets", ForgetSecrets),
+                Change("put the KMS into use", InstallKmsAsync).Unless(() => _wasAccepted),
+                Change("put the repository and the settings into use", InstallSettingsAsync).Unless(() => _wasAccepted),
+                Change("let the admins accept the cluster", AcceptAsync).Unless(() => !Accepts || _options.IsDoubtful),
+            ]
         )
         {
+            Cluster = input.Backup.Cluster,
+            OptionsToContinue = input.OptionsToContinue,
+            Pauses = () => !Accepts || _options.IsDoubtful || _checks.IsKmsWaiting,
+        };
+
+    private DeployedCluster Cluster => _clusters.Adopt(input.Backup.Cluster, input.Backup.Mode, time);
+
+    private HsmRecord Hsm => _clusters.Hsms(Cluster)[0];
+
+    private string AcceptCommand => OwnCommand.In(layout, "store accept", "--cluster", Cluster.Cluster);
+
+    // A copy without the KMS is for copying keys from, so it must not write to the original's repository and receivers either.
+    private bool IsTrial => _options.WithoutRegionStore || _options.WithoutKms;
+
+    /// <returns>The parts that could not be restored.</returns>
+    public async Task<IReadOnlyList<RefusalException>> RunAsync(CancellationToken cancel)
+    {
+        await new ProcedureRunner(layout, progress, time).RunAsync(Procedure, cancel);
+        if (Accepts && _options.IsDoubtful)
+        {
             throw new RefusalException(
-                $"{cluster.Cluster} was already restored into {layout.Root} with its store for backups.",
-                "For a trial, stop that deployment, and restore into another --dir."
+                "The cluster is restored but not accepted, because of the warning above. If this is the right backup, run:",
+                AcceptCommand
             );
         }
 
-        if (hsms is [])
+        return _parts?.Missing ?? [];
+    }
+
+    private bool HasHsm() => _clusters.Hsms(Cluster) is not [];
+
+    private bool WasLoaded() => _stateAtStart != HsmRunState.Blank;
+
+    private void CheckDeployment()
+    {
+        var hsms = _clusters.Hsms(Cluster);
+        _checks = new(layout, input, _journal.Find(LoadedBackup.Command, Cluster.Cluster), progress);
+        _checks.RequireRoom(hsms);
+        _wanted = _wanted with { RootOfTrust = _checks.ChooseRootOfTrust(hsms.FirstOrDefault()), Like = input.Path };
+        if (HasHsm())
         {
-            kms.DiscardWaiting(cluster.Cluster);
+            FipsFiles.Require(layout, Hsm, _wanted.Options);
         }
     }
 
-    // A backup must open on another machine, so it does not say whether its HSM had a TPM.
-    private string DefaultRoot(BackupFile backup, BackupShares? shares)
+    private async Task CreateEtcdAsync(CancellationToken cancel)
     {
-        const string Options = "add --root-of-trust tpm2 or --root-of-trust tpm2+passphrase";
-        if (shares is { Threshold: < 2 })
-        {
-            throw new RefusalException(
-                "One recovery share opens this backup. One share is too few to be the root of trust of the new HSM.",
-                $"To use the TPM of this machine, {Options}. If it has none, add --root-of-trust passphrase, or pkcs11 or kms with --external-key."
-            );
-        }
-
-        if (shares is not null)
-        {
-            progress.Note(
-                $"The new HSM uses no TPM or external key, even if {backup.Hsm} did. To use the TPM of this machine, {Options}, or run `strongroom hsm set-root-of-trust` later."
-            );
-        }
-
-        return backup.RootOfTrust;
+        var etcd = await new NewEtcd(layout, time).CreateAsync(Cluster, _options.Machine!, _wanted.Address!, cancel);
+        _wanted = _wanted with { Store = etcd.Location };
     }
 
-    // An HSM that is not blank is accepted only if an earlier run of this command has restored the backup into it.
-    private void RequireInterrupted(HsmRecord hsm, HsmRunState state, bool? isSameBackup)
+    private async Task CreateHsmAsync(CancellationToken cancel)
     {
-        var kms = new KmsInBackups(layout);
-        var isKmsWaiting = Directory.Exists(kms.Arrival) && (kms.WaitingCluster ?? hsm.Cluster) == hsm.Cluster;
-        if (
-            (state == HsmRunState.Unaccepted && isSameBackup == true)
-            || (state is HsmRunState.Unaccepted or HsmRunState.Active && isKmsWaiting && isSameBackup != false)
-        )
+        new KmsInBackups(layout).DiscardWaiting(Cluster.Cluster);
+        await _provisioner.CreateAsync(Cluster, _wanted, cancel);
+    }
+
+    // The HSM's program keeps the secret from a pipe, because the same one usually opens the backup.
+    private async Task StartHsmAsync(CancellationToken cancel)
+    {
+        var needsPipe = commands.Source != SecretSource.Terminal && RootsOfTrust.NeedsPerson(Hsm.RootOfTrust);
+        _isUnsealedFromPipe = needsPipe && (await _provisioner.StartProcessAsync(Hsm, cancel)).State == HsmRunState.Sealed;
+        _stateAtStart = await _provisioner.StartAndKeepSecretsAsync(Hsm, _again, unsealsFromPipe: true, cancel);
+        _wasAccepted = _stateAtStart == HsmRunState.Active && !_checks.IsKmsWaiting;
+    }
+
+    private async Task LoadAsync(CancellationToken cancel)
+    {
+        CryptographicOperations.ZeroMemory(input.RootsPassphrase);
+        Remember(_ => new(BackupFingerprint.Of(input.Path), _options.WithoutKms, _options.WithoutRegionStore));
+        new SharedSettings(layout).PrepareRestore(Cluster.Cluster, IsTrial);
+        if (await new BackupLoading(layout, Cluster, commands) { IsByOperator = true }.RunAsync(layout.Hsm(Hsm.Id), input.Path, _options, cancel))
         {
             return;
         }
 
-        throw state == HsmRunState.Unaccepted && isSameBackup is null
-            ? new RefusalException(
-                $"{hsm.Hsm} of {hsm.Cluster} has a store that waits for an admin. If an earlier run has restored this backup, finish with:",
-                OwnCommand.In(layout, "store accept", "--cluster", hsm.Cluster)
-            )
-            : new RefusalException(
-                $"{hsm.Hsm} of {hsm.Cluster} is {state.ToText()} in {layout.Root} already; a backup is restored into a new HSM.",
-                $"Choose another --dir. If a restore into this one was interrupted at its end, finish it with: {OwnCommand.In(layout, "store accept")}"
-            );
-    }
-
-    private async Task<bool> LoadBackupAsync(DeployedCluster cluster, HsmRecord hsm, string path, BackupFile backup, CancellationToken cancel)
-    {
-        new SharedSettings(layout).PrepareRestore(cluster.Cluster, isTrial: options.WithoutRegionStore || options.WithoutKms);
-        var kms = new KmsInBackups(layout);
-        string[] parts =
-            backup.HasKms && !options.WithoutKms && kms.TryReserve(cluster, replacesKms: true)
-                ? ["--kms-store", kms.StoreFor(cluster), "--kms-files", kms.Arrival]
-                : ["--kms-store", "", "--kms-files", new StoresInBackups(layout, cluster).Arrival];
-        string[] atLeast = options.AtLeast is { } at ? ["--at-least", $"{at.Epoch}.{at.Sequence}.{at.KmsSequence ?? 0}"] : [];
-        string[] restore = ["restore", "--state", layout.Hsm(hsm.Id), "--backup", path, .. options.RootKeyArguments(), .. parts, .. atLeast];
-        switch (await commands.ProvisionAsync(restore, takesPassphrase: true, cancel))
+        // The HSM continues to load a backup if only the command is killed.
+        if (!await IsUnacceptedAsync(cancel))
         {
-            case 0:
-                return true;
-            case 4:
-                throw new UnusableBackupException("it is damaged, or older than its card says");
+            throw await ExplainFailureAsync(cancel);
         }
 
-        // An earlier run was interrupted, but the HSM may have completed that restore by itself in the meantime.
-        var isRestored = (HsmState)(await _clusters.DescribeHsmAsync(hsm, cancel)).State == HsmState.Unaccepted;
-        if (isRestored)
-        {
-            progress.Note($"{hsm.Hsm} was still restoring the backup from an earlier run.");
-        }
-
-        return isRestored;
+        progress.Note($"{Hsm.Hsm} was still restoring the backup from an earlier run.");
     }
 
-    // An HSM that got its secret through a pipe is sealed again. So the next run reads the same lines, and a mistyped new passphrase can't go unnoticed.
-    private async Task<RefusalException> RefusalAsync(HsmRecord hsm, bool isPiped, string again, CancellationToken cancel)
+    private void ForgetSecrets()
     {
-        var failed = $"{hsm.Hsm} did not restore the backup; the line above says why.";
-        if (!isPiped)
-        {
-            return new(
-                failed,
-                options.AtLeast is null
-                    ? "Correct that, and repeat the command."
-                    : "Correct that, and repeat the command. Or choose another backup with --backup."
-            );
-        }
-
-        await new SupervisorControl(layout, time).RestartAsync(hsm.Hsm, cancel);
-        await _provisioner.StartProcessAsync(hsm, cancel);
-        return new(
-            $"{failed} It is sealed again, and keeps the secret that it got first. If that was mistyped, begin again in an empty --dir. In a pipe, give the new HSM's passphrase or shares first, and then those of the backup if they differ. Or use two commands:",
-            $"{OwnCommand.In(layout, "unseal")}\n{again}"
-        );
+        CryptographicOperations.ZeroMemory(input.RootsPassphrase);
+        commands.ForgetSecrets();
+        _options.WhenLoaded?.Invoke();
     }
 
-    private async Task<IReadOnlyList<RefusalException>> CompleteAsync(DeployedCluster cluster, HsmRecord hsm, BackupFile backup, CancellationToken cancel)
+    private async Task InstallKmsAsync(CancellationToken cancel)
     {
-        var withKms = !options.WithoutKms;
-        var parts = new RestoredParts(layout, cluster, progress, time) { IsTrial = options.WithoutRegionStore };
-        new SharedSettings(layout).PrepareRestore(cluster.Cluster, isTrial: options.WithoutRegionStore || options.WithoutKms);
-        _clusters.KeepTrust(cluster, (await _clusters.GetCertificatesAsync(cluster, cancel)).TrustAnchor);
-        progress.Done($"{cluster.Cluster} is restored into {hsm.Hsm}, which will serve on {hsm.Address}");
-        if (withKms && backup.HasKms)
+        _parts = new(layout, Cluster, progress, time) { IsTrial = _options.WithoutRegionStore };
+        new SharedSettings(layout).PrepareRestore(Cluster.Cluster, IsTrial);
+        _clusters.KeepTrust(Cluster, (await _clusters.GetCertificatesAsync(Cluster, cancel)).TrustAnchor);
+        progress.Done($"{Cluster.Cluster} is restored into {Hsm.Hsm}, which will serve on {Hsm.Address}");
+        if (!_options.WithoutKms && input.Backup.HasKms)
         {
             new SharedSettings(layout).PrepareRestoreOfKms();
-            await parts.InstallKmsAsync(options.Address, options.ReplaceEndpoint, cancel);
+            await _parts.InstallKmsAsync(_options.Address, _options.ReplaceEndpoint, cancel);
         }
-        else if (new KmsFiles(layout).Read()?.Cluster == cluster.Cluster)
+        else if (new KmsFiles(layout).Read()?.Cluster == Cluster.Cluster)
         {
             progress.Warning(
                 $"No KMS was restored. {layout.Root} keeps the one that it has. Its keys work only if the restored cluster has their domain keys."
             );
         }
-        else if (withKms && backup.LacksKms)
+        else if (!_options.WithoutKms && input.Backup.LacksKms)
         {
-            parts.NoteBackupWithoutKms();
+            _parts.NoteBackupWithoutKms();
         }
+    }
 
-        await parts.InstallStoresAsync(withKms && !options.WithoutRegionStore, cancel, options.Source);
-        if (!options.IsAcceptedNext)
+    private async Task InstallSettingsAsync(CancellationToken cancel)
+    {
+        await _parts!.InstallStoresAsync(takesStores: !IsTrial, cancel, _options.Source);
+        if (!Accepts)
         {
             progress.Line("It serves once an admin of the cluster has accepted it:");
-            progress.Command(OwnCommand.In(layout, "store accept", "--cluster", cluster.Cluster));
+            progress.Command(AcceptCommand);
         }
 
-        if (parts.NeedsEnrolment)
+        if (_parts.NeedsEnrolment)
         {
             progress.Line("The backup is from a machine without a KMS server. So the KMS serves only after an admin has also enrolled this server:");
             progress.Command(OwnCommand.In(layout, "kms create"));
         }
 
         progress.Line("Applications keep their keys and passwords; only the HSM's address in their configuration changes.");
-        return parts.Missing;
+        _parts.Missing.ForEach(input.ShowMissing);
+    }
+
+    private async Task AcceptAsync(CancellationToken cancel)
+    {
+        Remember(loaded => loaded is null ? null : loaded with { AcceptedId = Path.GetFileNameWithoutExtension(input.Path) });
+        var acceptance = new StoreAcceptance(layout, Cluster, input.AskAdmins, progress, time)
+        {
+            WaivesFipsProvider = input.WaivesFipsProvider,
+            EndsRestore = false,
+        };
+        try
+        {
+            await acceptance.RunAsync(cancel);
+            await ClientFiles.WriteMissingAsync(layout, Cluster, cancel);
+        }
+        catch (RefusalException) when (acceptance.IsClusterAccepted)
+        {
+            // The refusal names the command that does the rest, such as `kms create`.
+            acceptance.EndRestore();
+            throw;
+        }
+    }
+
+    private void Remember(Func<LoadedBackup?, LoadedBackup?> change) =>
+        _journal.Change(LoadedBackup.Command, Cluster.Cluster, entry => entry is null ? null : entry with { Backup = change(entry.Backup) });
+
+    private async Task<bool> IsUnacceptedAsync(CancellationToken cancel) =>
+        (HsmState)(await _clusters.DescribeHsmAsync(Hsm, cancel)).State == HsmState.Unaccepted;
+
+    // An HSM that got its secret through a pipe is sealed again. So the next run reads the same lines, and a mistyped new passphrase can't go unnoticed.
+    private async Task<RefusalException> ExplainFailureAsync(CancellationToken cancel)
+    {
+        var failed = $"{Hsm.Hsm} did not restore the backup; the line above says why.";
+        if (!_isUnsealedFromPipe)
+        {
+            return new(
+                failed,
+                _options.AtLeast is null
+                    ? "Correct that, and repeat the command."
+                    : "Correct that, and repeat the command. Or choose another backup with --backup."
+            );
+        }
+
+        await new SupervisorControl(layout, time).RestartAsync(Hsm.Hsm, cancel);
+        await _provisioner.StartProcessAsync(Hsm, cancel);
+        return new(
+            $"{failed} It is sealed again, and keeps the secret that it got first. If that was mistyped, begin again in an empty --dir. In a pipe, give the new HSM's passphrase or shares first, and then those of the backup if they differ. Or use two commands:",
+            $"{OwnCommand.In(layout, "unseal")}\n{_again}"
+        );
     }
 }

@@ -8,8 +8,9 @@ using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Deployment.Backups.Restore;
 
-/// <summary>A cluster's newest backup, read from where it would be after the loss of this machine.</summary>
-internal sealed class NewestBackup(Layout layout, BackupEntry entry)
+/// <summary>The backup with which a restore would begin, read from where it would be after the loss of this machine.</summary>
+/// <param name="region">The region whose repository has it. Null if the backups stay in DIR.</param>
+internal sealed class NewestBackup(Layout layout, BackupEntry entry, string? region)
 {
     public const string RootKeyName = "root.key";
 
@@ -23,7 +24,7 @@ internal sealed class NewestBackup(Layout layout, BackupEntry entry)
     public bool HasOtherHash { get; private set; }
 
     /// <summary>Null if the region's backups stay in DIR.</summary>
-    public RegionRecord? Store => _regions.StoreOf(entry) is { } name ? _regions.Read(name) : null;
+    public RegionRecord? Store => region is null ? null : _regions.Read(region);
 
     /// <summary>Waits briefly for a backup that has just been made.</summary>
     /// <exception cref="RefusalException">There is none, or the newest one is not in the region's store.</exception>
@@ -36,24 +37,38 @@ internal sealed class NewestBackup(Layout layout, BackupEntry entry)
         {
             var made = IdsIn(folder, cluster);
             var record = ApiFile.ReadFrom(layout);
-            var newest = record.Find(cluster.Cluster) is { Deleted: null } known
-                ? record
-                    .BackupsOf(known)
-                    .LastOrDefault(backup => backup is { State: BackupState.Ready, IsDeleted: false } && BackupHistory.IsSinceCreation(known, backup))
-                : null;
+            var known = record.Find(cluster.Cluster);
+            var listed = known is { Deleted: null } ? record.BackupsOf(known).Where(backup => BackupHistory.IsSinceCreation(known, backup)) : [];
+            var newest = BackupOrder.Newest(listed.Where(backup => backup is { State: BackupState.Ready, IsDeleted: false }).Reverse());
             var isWaiting = newest is not null && regions.IsWaiting(newest);
             var unlisted = made.Except(record.Backups.Select(backup => backup.Backup)).FirstOrDefault();
-            if ((!isWaiting && unlisted is null) || poll.IsOver)
+            if ((isWaiting || unlisted is not null) && !poll.IsOver)
             {
-                return unlisted is not null
-                        ? throw new RefusalException(
-                            $"{unlisted} may be the newest backup, but the servers have not listed it. They may be down.",
-                            OwnCommand.In(layout, "status")
-                        )
-                    : newest is null ? throw new RefusalException($"{cluster.Cluster} has no backup in {region} that this machine has made.", backUp)
-                    : isWaiting ? throw new RefusalException($"{newest.Backup} has not reached the store of {region}.", OwnCommand.In(layout, "status"))
-                    : new(layout, newest);
+                continue;
             }
+
+            if (unlisted is not null)
+            {
+                throw new RefusalException(
+                    $"{unlisted} may be the newest backup, but the servers have not listed it. They may be down.",
+                    OwnCommand.In(layout, "status")
+                );
+            }
+
+            if (isWaiting)
+            {
+                throw new RefusalException($"{newest!.Backup} has not reached the store of {region}.", OwnCommand.In(layout, "status"));
+            }
+
+            // If the repository has lost this machine's newest backup, the test must fail with that one, and not pass with an older one.
+            if (await FindStoredAsync(regions.ReadTarget(region), cluster, cancel) is { } stored && (newest is null || BackupOrder.IsNewer(stored, newest)))
+            {
+                return new(layout, stored, regions.TargetOf(region));
+            }
+
+            return newest is not null
+                ? new(layout, newest, regions.StoreOf(newest))
+                : throw new RefusalException($"{cluster.Cluster} has no backup in {region}.", backUp);
         }
     }
 
@@ -80,7 +95,7 @@ internal sealed class NewestBackup(Layout layout, BackupEntry entry)
             }
 
             var card = StoredBackupCard.Parse(await store.ReadSmallAsync(entry.Backup + StoredBackupCard.Ending, null, cancel), entry.Backup);
-            var key = card.OpenRootKey(_regions.ReadKey(_regions.StoreOf(entry)!)) ?? throw new IOException("the store does not have its root key");
+            var key = card.OpenRootKey(_regions.ReadKey(region!)) ?? throw new IOException("the store does not have its root key");
             DurableFile.Replace(keyFile, key, PrivateFile.OwnerOnly);
             CryptographicOperations.ZeroMemory(key);
             return (file, keyFile);
@@ -98,4 +113,12 @@ internal sealed class NewestBackup(Layout layout, BackupEntry entry)
             where ResourceName.IsOf(id, "backup-") && BackupFile.ReadOrNull(file)?.Cluster == cluster.Cluster
             select id,
         ];
+
+    private static async Task<BackupEntry?> FindStoredAsync(RegionRecord? repository, DeployedCluster cluster, CancellationToken cancel)
+    {
+        var listed = repository is null ? [] : await ListedBackup.ListAsync(repository, cancel);
+        return listed is []
+            ? null
+            : ListedBackup.InOrderOfRestore(listed, cluster.Cluster, repository!.Store).FirstOrDefault(backup => backup.Fault is null)?.Entry;
+    }
 }

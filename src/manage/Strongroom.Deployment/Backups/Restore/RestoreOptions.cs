@@ -10,6 +10,15 @@ namespace Strongroom.Deployment.Backups.Restore;
 /// <param name="Address">The endpoint's address, if this machine does not have the one in the backup.</param>
 public sealed record RestoreOptions(string? RootKey, IPAddress? Address, bool WithoutKms, bool WithoutRegionStore, bool ReplaceEndpoint)
 {
+    /// <summary>Whether the new HSM gets an external key. That key also opens a backup that was made under it.</summary>
+    public bool HasExternalKey { get; init; }
+
+    /// <summary>Whether a backup that reached the repository later was not chosen, only because of its card. A person must check that before the acceptance.</summary>
+    internal bool IsDoubtful { get; init; }
+
+    /// <summary>Called when <see cref="RootKey"/> is no longer needed.</summary>
+    internal Action? WhenLoaded { get; init; }
+
     /// <summary>Whether the command continues with the admins' acceptance.</summary>
     public bool IsAcceptedNext { get; init; }
 
@@ -38,4 +47,7 @@ public sealed record RestoreOptions(string? RootKey, IPAddress? Address, bool Wi
             throw new RefusalException("No KMS would be restored, so there is no other endpoint.", "Leave out --replace-endpoint.");
         }
     }
+
+    /// <summary>The choices for a copy that must not write to the repository and the receivers of the original.</summary>
+    public static RestoreOptions ForTrial(string? rootKey) => new(rootKey, null, WithoutKms: false, WithoutRegionStore: true, ReplaceEndpoint: false);
 }

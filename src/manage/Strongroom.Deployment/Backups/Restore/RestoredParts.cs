@@ -75,7 +75,7 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
                 Missing.Add(new("The backup's KMS is missing, because the cluster was first restored without it.", "Restore the backup into another --dir."));
             }
         }
-        catch (DeploymentException refusal) when (refusal.Problem == Problem.KmsInTheWay)
+        catch (RefusalException refusal) when (refusal.Problem == Problem.KmsInTheWay)
         {
             Missing.Add(new(refusal.Message, BackupFindings.ToUseKms(layout)));
         }
@@ -103,7 +103,7 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
                 return;
             }
         }
-        catch (DeploymentException unusable)
+        catch (RefusalException unusable)
         {
             progress.Warning(
                 $"The backup's own settings for the store don't work here, so those of this command replace them. {unusable.Message}\n"
@@ -199,10 +199,9 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
                 progress.Line("If this is only a trial, stop here, and restore into another --dir with --without-region-store.");
             }
         }
-        catch (Exception refusal) when (refusal is DeploymentException or RefusalException)
+        catch (RefusalException refusal)
         {
-            var remedy = (refusal as RefusalException)?.Remedy
-                ?? "Make the store available on this machine, or choose another with `strongroom backup region store`.";
+            var remedy = refusal.Remedy ?? "Make the store available on this machine, or choose another with `strongroom backup region store`.";
             Missing.Add(new($"{unused} {refusal.Message}", remedy));
         }
     }

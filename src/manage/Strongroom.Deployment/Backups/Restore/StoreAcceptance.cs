@@ -8,6 +8,7 @@ using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes.Supervision;
 using Strongroom.Deployment.Servers.Endpoint;
@@ -36,14 +37,21 @@ public sealed partial class StoreAcceptance(
     /// <summary>Whether the admins also turn the setting require-fips-provider off.</summary>
     public bool WaivesFipsProvider { get; init; }
 
+    /// <summary>False if the restore itself is running, and ends its entry in the journal.</summary>
+    internal bool EndsRestore { get; init; } = true;
+
+    /// <summary>Whether no HSM waits for the admins any more. The KMS may still do so.</summary>
+    internal bool IsClusterAccepted { get; private set; }
+
     /// <summary>Succeeds only if the HSMs and the KMS serve afterwards.</summary>
     public async Task RunAsync(CancellationToken cancel)
     {
         await AwaitLostSidesAsync(cancel);
         var isDecided = await AcceptAtHsmsAsync(cancel);
-        if (new KmsInBackups(layout).WaitingCluster != cluster.Cluster)
+        IsClusterAccepted = true;
+        if (EndsRestore)
         {
-            new BegunRestore(layout, cluster.Cluster).End();
+            EndRestore();
         }
 
         // This also starts the KMS again. It is done even if there was nothing to accept, because an earlier run may have been interrupted here.
@@ -80,6 +88,15 @@ public sealed partial class StoreAcceptance(
         }
 
         await RestoredSettings.ApplyAsync(layout, cluster, time, cancel);
+    }
+
+    /// <summary>Removes a restore from the journal, unless its KMS still waits. A later acceptance has another cause.</summary>
+    internal void EndRestore()
+    {
+        if (new KmsInBackups(layout).WaitingCluster != cluster.Cluster)
+        {
+            new Journal(layout).End(LoadedBackup.Command, cluster.Cluster);
+        }
     }
 
     // Admins can always overrule a stop, so a missing backup only causes a warning. The machine keeps its database, and tries again.
@@ -169,7 +186,7 @@ public sealed partial class StoreAcceptance(
         _areSignaturesUsed = true;
 
         // The KMS opens its records as soon as an HSM serves, so it must be told first.
-        KmsReturn.Announce(layout, cluster);
+        var told = KmsReturn.Announce(layout, cluster);
         var shared = isFork && cluster.Member is not { IsRecovering: true } && FindSharedRecords() is { IsUndecided: false } records ? records : null;
         shared?.RequireDecision();
         var hsm = _clusters.Hsms(cluster).First(one => one.Hsm == id);
@@ -181,6 +198,7 @@ public sealed partial class StoreAcceptance(
         catch (HsmUnreachableException unsent) when (!unsent.MayHaveTakenEffect)
         {
             shared?.RequireNoDecision();
+            told?.NoteStaying();
             throw;
         }
         catch (HsmRefusedException)
@@ -188,6 +206,7 @@ public sealed partial class StoreAcceptance(
             if ((HsmState)(await _clusters.DescribeHsmAsync(hsm, cancel)).State is not (HsmState.Active or HsmState.Initialized))
             {
                 shared?.RequireNoDecision();
+                told?.NoteStaying();
                 throw;
             }
 

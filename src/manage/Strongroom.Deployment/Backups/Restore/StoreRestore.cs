@@ -6,6 +6,7 @@ using Strongroom.Deployment.Backups.Records;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Deployment.Backups.Restore;
@@ -43,9 +44,9 @@ public sealed class StoreRestore(
     public string? Cluster { get; init; }
 
     /// <summary>The id of the backup to restore. Null: the newest that is whole.</summary>
-    public string? Backup { get; init; }
+    public string? Backup { get; set; }
 
-    /// <summary>Whether a backup that reached the store later was not chosen, only because of its card. A person should check that before admins accept the cluster.</summary>
+    /// <inheritdoc cref="RestoreOptions.IsDoubtful"/>
     public bool IsDoubtful { get; private set; }
 
     // Lists the backups that an HSM has found unusable. A pipe has the secret of only one backup, so the next run must begin with the next backup.
@@ -80,6 +81,10 @@ public sealed class StoreRestore(
     {
         var key = keyFile is null ? null : RegionFiles.ReadKeyFile(keyFile);
         var listed = await ListedBackup.ListAsync(settings, cancel);
+
+        // A cluster that an interrupted run has accepted may have written newer backups since.
+        var accepted = new Journal(layout).Read().Where(entry => !entry.IsPaused && entry.Cluster == (Cluster ?? entry.Cluster));
+        Backup ??= accepted.Select(entry => entry.Backup?.AcceptedId).FirstOrDefault(id => listed.Any(backup => backup.Id == id));
         var candidates = Choose(listed);
         var needsKms = Backup is null && !options.WithoutKms && candidates.Any(backup => backup is { Fault: null, Entry.HasKms: true });
         var skipped = File.Exists(SkippedFile) && Backup is null ? await File.ReadAllLinesAsync(SkippedFile, cancel) : [];
@@ -142,19 +147,16 @@ public sealed class StoreRestore(
         }
     }
 
-    // Backups without a card come first, because they may be the newest. They are only named.
     private ListedBackup[] Choose(ListedBackup[] all)
     {
-        ListedBackup.RequireComplete(all.Any(backup => backup.Id == Backup) ? [.. all.Where(backup => backup.Id == Backup)] : all, settings.Store);
-        if (Backup is not null)
+        if (Backup is null)
         {
-            return [.. all.Where(backup => backup.Id == Backup && (Cluster is null || (backup.Entry?.Content ?? Cluster) == Cluster))];
+            return ListedBackup.InOrderOfRestore(all, Cluster, settings.Store);
         }
 
-        string[] clusters = [.. all.Select(backup => backup.Entry?.Content).OfType<string>().Distinct()];
-        return Cluster is null && clusters.Length > 1
-            ? throw new RefusalException($"{settings.Store} has backups of several clusters: {string.Join(", ", clusters)}.", "Choose one with --cluster.")
-            : [.. all.Where(backup => backup.Entry is null), .. all.Where(backup => backup.Entry?.Content is { } cluster && cluster == (Cluster ?? cluster))];
+        var named = Array.FindAll(all, backup => backup.Id == Backup);
+        ListedBackup.RequireComplete(named is [] ? all : named, settings.Store);
+        return Array.FindAll(named, backup => Cluster is null || (backup.Entry?.Content ?? Cluster) == Cluster);
     }
 
     private async Task<IReadOnlyList<RefusalException>> TryAsync(
@@ -197,6 +199,8 @@ public sealed class StoreRestore(
                 RootKey = options.RootKey ?? (file.RootOfTrust == RootsOfTrust.InFile ? WriteRootKey(backup, rootKey) : null),
                 AtLeast = Backup is null ? backup.Entry?.Position ?? new(0, 0) : new(0, 0),
                 Source = (settings, key),
+                IsDoubtful = IsDoubtful,
+                WhenLoaded = ShredRootKey,
             };
             return await restore(path, file, given);
         }
@@ -274,6 +278,11 @@ public sealed class StoreRestore(
             )
         );
         progress.Line($"You need {backup.OpensWith}, the identity CAs of the ceremony, and the admins' passwords of that time.");
+        if (backup.Card?.Shares is not null && options.HasExternalKey)
+        {
+            progress.Line($"You need no shares if {entry.Hsm} had the same external key, and that key works.");
+        }
+
         if (backup.IsDeletionScheduled)
         {
             progress.Warning($"The deletion of {backup.Id} is scheduled. If nobody has asked for that, a machine may have been compromised.");

@@ -8,18 +8,20 @@ using Strongroom.Deployment.Backups.Restore;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Deployment.Setup.Ceremony;
 using Strongroom.Kms;
 using Strongroom.Store;
 using Strongroom.Wire;
+using static Strongroom.Deployment.Procedures.ProcedureStep;
 
 namespace Strongroom.Deployment.Backups.TestRestore;
 
 /// <summary>
-/// Restores a cluster's newest backup into a temporary HSM and folder, opens all its keys, and uses a key of the cluster and a key of its KMS. It starts no
-/// supervisor and no server, because the backup's settings would connect these to the stores and ports of production.
+/// The procedure of <c>strongroom backup test</c>: restores the newest backup into a temporary HSM, opens all its keys, and uses one of the cluster and one of
+/// its KMS. It starts no supervisor and no server, because the backup's settings would connect these to production. An interrupted test begins again.
 /// </summary>
 /// <param name="ceremony">The folder of the roots that certify the temporary HSM.</param>
 /// <param name="user">The crypto user whose key is used. Null is allowed only if the cluster has no keys of its own.</param>
@@ -36,6 +38,33 @@ public sealed class BackupTest(
     private const string Keys = "strongroom_keys";
     private readonly HsmId[] _hsms = [.. new ClusterControl(layout).Hsms(cluster).Select(hsm => hsm.Id)];
     private readonly KmsFiles _restoredKms = new(layout.BackupTest);
+
+    // Earlier steps set these for later ones.
+    private TrialHsm _hsm = null!;
+    private BackupTestSecrets _secrets = null!;
+    private NewestBackup _newest = null!;
+    private (string Path, string? RootKey) _fetched;
+    private string _proof = "";
+
+    internal Procedure Procedure =>
+        new(
+            "backup test",
+            [
+                Prepare("create the temporary folder", _ => _hsm.PrepareAsync()),
+                Prepare("fetch the newest backup", FetchAsync),
+                Prepare("start and certify the temporary HSM", StartHsmAsync),
+                Prepare("load the backup", LoadAsync),
+                Check("let the admins accept the copy", AcceptAsync),
+                Check("open every key", OpenKeysAsync),
+                Check("use a key of the cluster and one of the KMS", UseKeysAsync),
+                Change("keep the HSM's audit log as the proof", KeepProofAsync),
+            ]
+        )
+        {
+            TakesTurn = false,
+        };
+
+    private BackupFile Backup => BackupFile.Read(_fetched.Path);
 
     /// <summary>For the supervisor: removes the secrets that a killed test or a power cut has left. `doctor` reports a folder that can't be removed.</summary>
     public static Task CleanUpAsync(Layout layout, TimeProvider time, CancellationToken stop) =>
@@ -63,36 +92,14 @@ public sealed class BackupTest(
     {
         RequireOwnRoots();
         await using var hsm = new TrialHsm(layout, time);
-        return await FailedBackupTest.RecordAsync(layout, cluster.Cluster, time, () => TestAsync(hsm, secrets, cancel));
-    }
+        (_hsm, _secrets) = (hsm, secrets);
+        return await FailedBackupTest.RecordAsync(layout, cluster.Cluster, time, TestAsync);
 
-    private async Task<string> TestAsync(TrialHsm hsm, BackupTestSecrets secrets, CancellationToken cancel)
-    {
-        await hsm.PrepareAsync();
-        var newest = await NewestBackup.FindAsync(layout, cluster, time, cancel);
-        var backup = await RestoreAsync(hsm, newest, secrets, cancel);
-        await using (var control = new ControlClient(hsm.Socket))
+        async Task<string> TestAsync()
         {
-            var accepted = await control.AcceptStoreAsync([.. secrets.Admins], cancel);
-            if (newest.HasOtherHash || (newest.Entry.Position is { } listed && (listed.Epoch, listed.Sequence) != (accepted.Epoch, accepted.Sequence)))
-            {
-                throw Replaced(newest);
-            }
-
-            progress.Done($"the admins have accepted the copy at epoch {accepted.Epoch}, sequence {accepted.Sequence}");
-            await OpenKeysAsync(control, Path.Combine(hsm.Folder, "check"), backup, cancel);
-            var client = await hsm.ClientOptionsAsync(cluster, secrets.ClientCertificate, cancel);
-            if (await MtlsProbe.FindRefusalAsync(client, cancel) is { } cause)
-            {
-                throw new RefusalException(cause, "Keep a certificate and its key away from the site. Name them with --client-cert and --client-key.");
-            }
-
-            await UseKeysAsync(client, await control.DescribeAsync(cancel), backup, secrets, cancel);
+            await new ProcedureRunner(layout, progress, time).RunAsync(Procedure, cancel);
+            return _proof;
         }
-
-        var proof = await hsm.KeepLogAsync(cancel);
-        progress.Done($"{newest.Entry.Backup} has passed the test. `strongroom evidence` includes the proof in {proof}");
-        return proof;
     }
 
     private static RefusalException Replaced(NewestBackup newest) =>
@@ -100,52 +107,70 @@ public sealed class BackupTest(
 
     private static bool Has(DescribeHsmReply hsm, string counter) => hsm.Counters.Any(one => one.Name == counter && one.Value > 0);
 
-    private async Task<BackupFile> RestoreAsync(TrialHsm hsm, NewestBackup newest, BackupTestSecrets secrets, CancellationToken cancel)
+    private async Task FetchAsync(CancellationToken cancel)
     {
-        var (file, rootKey) = await newest.FetchAsync(hsm.Folder, cancel);
-        var backup = BackupFile.Read(file);
-        if (backup.Cluster != cluster.Cluster)
+        _newest = await NewestBackup.FindAsync(layout, cluster, time, cancel);
+        _fetched = await _newest.FetchAsync(_hsm.Folder, cancel);
+        if (Backup.Cluster != cluster.Cluster)
         {
-            throw Replaced(newest);
+            throw Replaced(_newest);
         }
 
-        progress.Done($"fetched {newest.Entry.Backup} of {backup.Made:u} from {newest.Store?.Store ?? layout.Regions}");
-        RequireKms(backup, new KmsFiles(layout).Read()?.Cluster == cluster.Cluster);
-        if (newest.Store is null)
+        progress.Done($"fetched {_newest.Entry.Backup} of {Backup.Made:u} from {_newest.Store?.Store ?? layout.Regions}");
+        RequireKms(Backup, new KmsFiles(layout).Read()?.Cluster == cluster.Cluster);
+        if (_newest.Store is null)
         {
             progress.Warning("The backup would be lost with this machine. `strongroom backup region store` sends backups elsewhere.");
         }
+    }
 
-        await hsm.StartAsync(_hsms.Where(own => FipsFiles.Of(layout, own) is not null).Select(layout.Hsm).FirstOrDefault(), cancel);
-        await HsmCertification.RunAsync(hsm.Socket, new CeremonyRoots(ceremony), secrets.RootsPassphrase, time, cancel);
-        string[] key = rootKey is null ? [] : ["--root-key", rootKey];
+    private async Task StartHsmAsync(CancellationToken cancel)
+    {
+        await _hsm.StartAsync(_hsms.Where(own => FipsFiles.Of(layout, own) is not null).Select(layout.Hsm).FirstOrDefault(), cancel);
+        await HsmCertification.RunAsync(_hsm.Socket, new CeremonyRoots(ceremony), _secrets.RootsPassphrase, time, cancel);
+    }
 
+    private async Task LoadAsync(CancellationToken cancel)
+    {
         // The copy is on SQLite, whatever the cluster uses.
-        var (kms, copy) = (new KmsInBackups(layout.BackupTest), cluster with { Etcd = null });
-        kms.TryReserve(copy);
-        string[] restore = ["restore", "--state", hsm.State, "--backup", file, .. key, "--kms-store", kms.StoreFor(copy), "--kms-files", kms.Arrival];
-        if (!await commands.RunAsync(restore, takesPassphrase: true, cancel))
+        var copy = cluster with { Etcd = null };
+        var isLoaded = await new BackupLoading(layout.BackupTest, copy, commands).RunAsync(
+            _hsm.State,
+            _fetched.Path,
+            RestoreOptions.ForTrial(_fetched.RootKey),
+            cancel
+        );
+
+        if (!isLoaded)
         {
             throw new RefusalException(
-                $"{newest.Entry.Backup} was not restored.",
-                $"The temporary HSM has printed the cause above. The backup opens with the root of trust that {backup.Hsm} had at that time. If that is lost or the file is damaged, make a new backup now."
+                $"{_newest.Entry.Backup} was not restored.",
+                $"The temporary HSM has printed the cause above. The backup opens with the root of trust that {Backup.Hsm} had at that time. If that is lost or the file is damaged, make a new backup now."
             );
         }
 
-        if (backup.HasKms)
+        new KmsInBackups(layout.BackupTest).Install(copy, address: null, time);
+    }
+
+    private async Task AcceptAsync(CancellationToken cancel)
+    {
+        await using var control = new ControlClient(_hsm.Socket);
+        var accepted = await control.AcceptStoreAsync([.. _secrets.Admins], cancel);
+        if (_newest.HasOtherHash || (_newest.Entry.Position is { } listed && (listed.Epoch, listed.Sequence) != (accepted.Epoch, accepted.Sequence)))
         {
-            kms.Install(copy, address: null, time);
+            throw Replaced(_newest);
         }
 
-        return backup;
+        progress.Done($"the admins have accepted the copy at epoch {accepted.Epoch}, sequence {accepted.Sequence}");
     }
 
     // An HSM opens every key when it verifies a backup. The HSM that made this one may be of a release that did not.
-    private async Task OpenKeysAsync(ControlClient control, string file, BackupFile backup, CancellationToken cancel)
+    private async Task OpenKeysAsync(CancellationToken cancel)
     {
         try
         {
-            await control.BackupAsync(file, backup.HasKms ? _restoredKms.Store : "", [], cancel);
+            await using var control = new ControlClient(_hsm.Socket);
+            await control.BackupAsync(Path.Combine(_hsm.Folder, "check"), Backup.HasKms ? _restoredKms.Store : "", [], cancel);
             var unusable = await ClusterBackup.CountUnusableKeysAsync(control, cancel);
             if (unusable > 0)
             {
@@ -160,9 +185,17 @@ public sealed class BackupTest(
         }
     }
 
-    private async Task UseKeysAsync(HsmClientOptions client, DescribeHsmReply restored, BackupFile backup, BackupTestSecrets secrets, CancellationToken cancel)
+    private async Task UseKeysAsync(CancellationToken cancel)
     {
-        RequireKms(backup, Has(restored, "strongroom_kms_servers"));
+        var client = await _hsm.ClientOptionsAsync(cluster, _secrets.ClientCertificate, cancel);
+        if (await MtlsProbe.FindRefusalAsync(client, cancel) is { } cause)
+        {
+            throw new RefusalException(cause, "Keep a certificate and its key away from the site. Name them with --client-cert and --client-key.");
+        }
+
+        await using var control = new ControlClient(_hsm.Socket);
+        var restored = await control.DescribeAsync(cancel);
+        RequireKms(Backup, Has(restored, "strongroom_kms_servers"));
         RequireUser(Has(restored, Keys));
         if (user is null)
         {
@@ -170,10 +203,10 @@ public sealed class BackupTest(
         }
         else
         {
-            progress.Done(await ClusterKeyTrial.RunAsync(client, user, secrets.UserPassword, cancel));
+            progress.Done(await ClusterKeyTrial.RunAsync(client, user, _secrets.UserPassword, cancel));
         }
 
-        var (arn, isEnrolled) = backup.HasKms ? await UseKmsAsync(client, cancel) : (null, true);
+        var (arn, isEnrolled) = Backup.HasKms ? await UseKmsAsync(client, cancel) : (null, true);
         if (arn is not null)
         {
             progress.Done($"the KMS has used {arn}");
@@ -192,6 +225,12 @@ public sealed class BackupTest(
         {
             progress.Line("The backup has no KMS keys.");
         }
+    }
+
+    private async Task KeepProofAsync(CancellationToken cancel)
+    {
+        _proof = await _hsm.KeepLogAsync(cancel);
+        progress.Done($"{_newest.Entry.Backup} has passed the test. `strongroom evidence` includes the proof in {_proof}");
     }
 
     private async Task<(string? Arn, bool IsEnrolled)> UseKmsAsync(HsmClientOptions client, CancellationToken cancel)

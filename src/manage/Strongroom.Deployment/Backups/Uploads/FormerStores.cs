@@ -39,7 +39,7 @@ internal sealed class FormerStores(Layout layout, string region)
     public void Add(RegionRecord former) =>
         PrivateFile.Write(FileOf(Uncopied, former), JsonSerializer.Serialize(former, RegionJson.Default.RegionRecord) + "\n");
 
-    /// <exception cref="DeploymentException">Some backups were not copied.</exception>
+    /// <exception cref="RefusalException">Some backups were not copied.</exception>
     public async Task CopyToAsync(RegionRecord present, CancellationToken cancel)
     {
         // A killed copy leaves its download, which would keep deleted keys for ever.
@@ -63,7 +63,7 @@ internal sealed class FormerStores(Layout layout, string region)
 
         if (failure is not null)
         {
-            throw new DeploymentException(failure);
+            throw new RefusalException(failure);
         }
     }
 
@@ -109,7 +109,7 @@ internal sealed class FormerStores(Layout layout, string region)
         }
         catch (JsonException error)
         {
-            throw new DeploymentException($"{file} can't be read: {error.Message}", inner: error);
+            throw new RefusalException($"{file} can't be read: {error.Message}", inner: error);
         }
     }
 

@@ -44,7 +44,7 @@ public sealed class ListedBackup
     internal StoredFile[] Files { get; }
 
     /// <summary>Returns the backups of a store, by cluster and then in the <see cref="BackupOrder"/>.</summary>
-    /// <exception cref="DeploymentException">The store can't be read.</exception>
+    /// <exception cref="RefusalException">The store can't be read.</exception>
     public static async Task<ListedBackup[]> ListAsync(RegionRecord settings, CancellationToken cancel)
     {
         try
@@ -54,7 +54,7 @@ public sealed class ListedBackup
         }
         catch (IOException failed)
         {
-            throw new DeploymentException($"The store can't be read: {failed.Message}", inner: failed);
+            throw new RefusalException($"The store can't be read: {failed.Message}", inner: failed);
         }
     }
 
@@ -70,6 +70,24 @@ public sealed class ListedBackup
         {
             throw new RefusalException($"{unread.Id} may be the newest backup, but {unread.Fault}", "Repeat the command when the store works.");
         }
+    }
+
+    /// <summary>Returns the backups that a restore tries, the newest first. Those without a card come before all, because they may be newer.</summary>
+    /// <param name="cluster">Null: the only one in the repository.</param>
+    internal static ListedBackup[] InOrderOfRestore(ListedBackup[] listed, string? cluster, string store)
+    {
+        RequireComplete(listed, store);
+        string[] clusters = [.. listed.Select(backup => backup.Entry?.Content).OfType<string>().Distinct()];
+        if (cluster is null && clusters.Length > 1)
+        {
+            throw new RefusalException($"{store} has backups of several clusters: {string.Join(", ", clusters)}.", "Choose one with --cluster.");
+        }
+
+        return
+        [
+            .. listed.Where(backup => backup.Entry is null),
+            .. listed.Where(backup => backup.Entry is { } entry && entry.Content == (cluster ?? clusters[0])),
+        ];
     }
 
     internal static async Task<ListedBackup[]> ListAsync(IRegionStore store, IReadOnlyList<StoredFile> files, CancellationToken cancel)

@@ -69,7 +69,7 @@ public sealed class RegionFiles(Layout layout)
     public RegionRecord? ReadTarget(string region) => TargetOf(region) is { } name ? Read(name) : null;
 
     /// <returns>Null if the region has no store of its own.</returns>
-    /// <exception cref="DeploymentException">The region's record can't be read.</exception>
+    /// <exception cref="RefusalException">The region's record can't be read.</exception>
     public RegionRecord? Read(string region) => ReadFile(RecordFile(region));
 
     /// <summary>The region that gets a cluster's automatic backups.</summary>
@@ -87,15 +87,15 @@ public sealed class RegionFiles(Layout layout)
         CheckKey(
             File.Exists(file)
                 ? System.Text.Encoding.UTF8.GetString(SavedText.ToUtf8(File.ReadAllBytes(file)))
-                : throw new DeploymentException($"There is no file {file}."),
+                : throw new RefusalException($"There is no file {file}."),
             file
         );
 
-    /// <exception cref="DeploymentException">The file does not contain a region key.</exception>
+    /// <exception cref="RefusalException">The file does not contain a region key.</exception>
     internal static string CheckKey(string text, string file) =>
         text.Trim() is { Length: 2 * KeyBytes } key && key.All(char.IsAsciiHexDigit)
             ? key
-            : throw new DeploymentException($"{file} is not a region key: it must have {2 * KeyBytes} hexadecimal digits.");
+            : throw new RefusalException($"{file} is not a region key: it must have {2 * KeyBytes} hexadecimal digits.");
 
     /// <summary>Sets a region's store on this machine. Call <see cref="CopyBackupsAsync"/> afterwards.</summary>
     internal void Replace(string region, RegionRecord record, string key)
@@ -137,16 +137,16 @@ public sealed class RegionFiles(Layout layout)
                 : SavedJson.Read(file, RegionJson.Default.RegionRecord) switch
                 {
                     { Format: RegionRecord.CurrentFormat, Store: not null } record => record,
-                    { Format: > RegionRecord.CurrentFormat } record => throw new DeploymentException(
+                    { Format: > RegionRecord.CurrentFormat } record => throw new RefusalException(
                         $"{file} has format {record.Format}; this version knows {RegionRecord.CurrentFormat}.",
                         Problem.NewerFormat
                     ),
-                    _ => throw new DeploymentException($"{file} is incomplete."),
+                    _ => throw new RefusalException($"{file} is incomplete."),
                 };
         }
         catch (JsonException error)
         {
-            throw new DeploymentException($"{file} can't be read: {error.Message}", inner: error);
+            throw new RefusalException($"{file} can't be read: {error.Message}", inner: error);
         }
     }
 
@@ -169,14 +169,14 @@ public sealed class RegionFiles(Layout layout)
         {
             return Read(region);
         }
-        catch (DeploymentException damaged) when (damaged.Problem != Problem.NewerFormat)
+        catch (RefusalException damaged) when (damaged.Problem != Problem.NewerFormat)
         {
             return null;
         }
     }
 
     /// <summary>Checks that a store's files can be listed.</summary>
-    /// <exception cref="DeploymentException">The store can't be used.</exception>
+    /// <exception cref="RefusalException">The store can't be used.</exception>
     public static async Task TryAsync(RegionRecord record, CancellationToken cancel)
     {
         try
@@ -186,7 +186,7 @@ public sealed class RegionFiles(Layout layout)
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw new DeploymentException($"The store can't be used: {error.Message}", inner: error);
+            throw new RefusalException($"The store can't be used: {error.Message}", inner: error);
         }
     }
 }

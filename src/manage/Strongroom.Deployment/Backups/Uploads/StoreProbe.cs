@@ -13,7 +13,7 @@ internal static class StoreProbe
 
     /// <summary>Checks that the key fits the backups in the store. Then writes, reads and opens a probe.</summary>
     /// <param name="keyFile">For messages.</param>
-    /// <exception cref="DeploymentException">The store or the key can't be used.</exception>
+    /// <exception cref="RefusalException">The store or the key can't be used.</exception>
     public static async Task RunAsync(RegionRecord record, byte[] key, string keyFile, CancellationToken cancel)
     {
         try
@@ -21,7 +21,7 @@ internal static class StoreProbe
             using var store = RegionFiles.Open(record with { IsMarked = false });
             if (await FindMisfitAsync(store, key, cancel) is { } misfit)
             {
-                throw new DeploymentException(
+                throw new RefusalException(
                     $"{(File.Exists(keyFile) ? $"The key in {keyFile}" : $"{keyFile} does not exist, and a new key")} opens no backup in {record.Store}, such as {misfit}. "
                         + "Nothing was changed. Give the key of these backups with --key, or choose an empty folder or prefix."
                 );
@@ -35,7 +35,7 @@ internal static class StoreProbe
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw new DeploymentException($"The store can't be used: {error.Message}", inner: error);
+            throw new RefusalException($"The store can't be used: {error.Message}", inner: error);
         }
     }
 

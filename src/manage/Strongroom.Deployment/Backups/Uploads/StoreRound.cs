@@ -99,7 +99,7 @@ internal sealed class StoreRound(Layout layout, ApiFile records, string name, IR
             await (new FormerStores(layout, name).Pending is [] ? Task.CompletedTask : _regions.CopyBackupsAsync(name, settings, cancel));
             return null;
         }
-        catch (Exception failed) when (failed is DeploymentException or IOException)
+        catch (Exception failed) when (failed is RefusalException or IOException)
         {
             return failed.Message;
         }

@@ -14,7 +14,7 @@ public static class RequestApproval
     {
         try
         {
-            var key = Machines.Joining.JoinRequest.IdentityKeyOf(request.Question);
+            var key = HsmAdmission.IdentityKeyOf(request.Question);
             return request.Acts.Split('\n').Any(act => act.Split(' ') is ["admit", var hsm, ..] && act == ApprovalActs.AdmitHsm(hsm, key, cluster));
         }
         catch (Exception broken) when (broken is System.Security.Cryptography.CryptographicException or ArgumentException)

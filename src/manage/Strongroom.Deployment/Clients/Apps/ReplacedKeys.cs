@@ -53,7 +53,7 @@ public sealed class ReplacedKeys(Layout layout, TimeProvider time)
                 _files.Records.Change(all => Setting.Write(all, setting.Name, null));
             }
         }
-        catch (Exception away) when (away is IdentityException or DeploymentException or IOException or UnauthorizedAccessException)
+        catch (Exception away) when (away is IdentityException or RefusalException or IOException or UnauthorizedAccessException)
         {
             // The status shows why the records can't be changed. The next round tries again.
         }

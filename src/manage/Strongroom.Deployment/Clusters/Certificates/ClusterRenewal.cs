@@ -22,7 +22,7 @@ public sealed class ClusterRenewal(Layout layout, DeployedCluster cluster)
         var file = Path.Combine(layout.Hsm(hsm.Id), "cluster.csr");
         return File.Exists(file)
             ? await File.ReadAllTextAsync(file, cancel)
-            : throw new DeploymentException($"{hsm.Hsm} does not have the key of {cluster.Cluster} yet. `strongroom status` shows the next step.");
+            : throw new RefusalException($"{hsm.Hsm} does not have the key of {cluster.Cluster} yet. `strongroom status` shows the next step.");
     }
 
     /// <summary>Installs the cluster's new certificate, and gives its CA to the clients of this machine.</summary>
@@ -96,7 +96,7 @@ public sealed class ClusterRenewal(Layout layout, DeployedCluster cluster)
         }
         catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported)
         {
-            throw new DeploymentException(
+            throw new RefusalException(
                 $"{hsm.Hsm} runs an older version, which can't renew this certificate. Restart it first with `strongroom hsm restart`.",
                 inner: refusal
             );

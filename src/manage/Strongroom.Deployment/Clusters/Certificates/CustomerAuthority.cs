@@ -46,7 +46,7 @@ public sealed class CustomerAuthority(string folder)
     /// <param name="passphrase">The passphrase of the CA's key; empty if the key is not encrypted.</param>
     /// <param name="now">The start of the validity.</param>
     /// <returns>The certificate in PEM.</returns>
-    /// <exception cref="DeploymentException">The CA's key can't be opened.</exception>
+    /// <exception cref="RefusalException">The CA's key can't be opened.</exception>
     public string SignCluster(string requestPem, ReadOnlySpan<byte> passphrase, DateTimeOffset now)
     {
         var asked = CertificateRequest.LoadSigningRequestPem(requestPem, HashAlgorithmName.SHA256);
@@ -93,7 +93,7 @@ public sealed class CustomerAuthority(string folder)
         catch (Exception error) when (error is CryptographicException or ArgumentException)
         {
             key.Dispose();
-            throw new DeploymentException($"The CA's key {KeyFile} can't be opened: {error.Message}", inner: error);
+            throw new RefusalException($"The CA's key {KeyFile} can't be opened: {error.Message}", inner: error);
         }
     }
 }

@@ -2,6 +2,7 @@ using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Clients;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines.Etcd;
+using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Processes.Supervision;
 
 namespace Strongroom.Deployment.Clusters.Deleting;
@@ -43,6 +44,7 @@ public sealed class ClusterDeletion(Layout layout, TimeProvider? time = null)
         }
 
         HsmDraft.DeleteLeft(layout);
+        new Journal(layout).EndAllOf(cluster.Cluster);
         ClientFiles.Remove(layout, cluster);
         DeploymentFile.Change(layout, deployment => deployment with { Clusters = [.. deployment.Clusters.Where(known => known.Cluster != cluster.Cluster)] });
     }

@@ -2,6 +2,7 @@ using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Clusters.Users;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Servers.Kms;
 
@@ -36,10 +37,17 @@ public sealed class ConfirmedClusterDeletion(Layout layout, IProgress<ProgressRe
             await new ClusterDeletion(layout, time).RunAsync(cluster, cancel);
         }
 
+        if (cluster.Member is not null)
+        {
+            progress.Done($"{cluster.Cluster} is deleted from this machine. Other machines were not changed");
+            progress.Line($"This folder can't join a cluster again. {MachineList.HowToBeginAgain}");
+            return;
+        }
+
         progress.Done($"{cluster.Cluster} is deleted");
         if (isShared)
         {
-            progress.Line("Its sealed records are still in etcd, since HSMs of other machines may use them. docs/operate/etcd.md says how to remove them.");
+            progress.Line("Its sealed records are still in etcd. Leave them there while any machine has an HSM of this cluster: they are its keys.");
         }
     }
 

@@ -19,7 +19,7 @@ public sealed partial record KeyRuleFile(IReadOnlyDictionary<string, KeyRule> Cl
     /// <summary>Reads the deployment's own file. Returns <see cref="None"/> if it has none.</summary>
     public static KeyRuleFile Read(Layout layout) => File.Exists(PathIn(layout)) ? Read(PathIn(layout)) : None;
 
-    /// <exception cref="DeploymentException">The file is not valid. An unknown name is an error, because a misspelled rule would hide violations.</exception>
+    /// <exception cref="RefusalException">The file is not valid. An unknown name is an error, because a misspelled rule would hide violations.</exception>
     public static KeyRuleFile Read(string path)
     {
         try
@@ -31,7 +31,7 @@ public sealed partial record KeyRuleFile(IReadOnlyDictionary<string, KeyRule> Cl
         }
         catch (Exception error) when (error is JsonException or ArgumentException) // ArgumentException: an object has a name twice
         {
-            throw new DeploymentException($"Cannot read the key rules in {path}: {error.Message}", inner: error);
+            throw new RefusalException($"Cannot read the key rules in {path}: {error.Message}", inner: error);
         }
     }
 

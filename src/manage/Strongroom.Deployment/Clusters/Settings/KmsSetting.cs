@@ -37,9 +37,9 @@ public sealed class KmsSetting : SharedSetting
         {
             (_, null) => null,
             (_, var file) when NamesAuthorities => SettingFile.ReadAuthorities((string)file!),
-            ("trail_gigabytes" or "trail_days", var size) when (int)size < 1 => throw new DeploymentException($"{_member} must be at least 1."),
+            ("trail_gigabytes" or "trail_days", var size) when (int)size < 1 => throw new RefusalException($"{_member} must be at least 1."),
             ("proxy_addresses", var hosts) when !hosts.AsObject().All(host => IPEndPoint.TryParse((string?)host.Value ?? "", out _)) =>
-                throw new DeploymentException("Each value in proxy_addresses must be an IP address with a port."),
+                throw new RefusalException("Each value in proxy_addresses must be an IP address with a port."),
             var (_, value) => value,
         };
 

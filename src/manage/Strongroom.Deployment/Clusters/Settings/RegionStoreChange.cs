@@ -11,14 +11,14 @@ public sealed class RegionStoreChange(Layout layout)
 
     /// <param name="keyFile">The file with the region key: 64 hexadecimal digits, which must be the same in all deployments that share the store. Created if it
     /// does not exist.</param>
-    /// <exception cref="DeploymentException">The store can't be used, the file does not contain a region key, or backups were not copied.</exception>
+    /// <exception cref="RefusalException">The store can't be used, the file does not contain a region key, or backups were not copied.</exception>
     public async Task RunAsync(string region, RegionRecord record, string keyFile, CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(record);
         var isNew = !File.Exists(keyFile);
         if (isNew && !Directory.Exists(Path.GetDirectoryName(keyFile)))
         {
-            throw new DeploymentException($"There is no folder {Path.GetDirectoryName(keyFile)} for the new key. Nothing was changed.");
+            throw new RefusalException($"There is no folder {Path.GetDirectoryName(keyFile)} for the new key. Nothing was changed.");
         }
 
         var key = isNew ? Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(RegionFiles.KeyBytes)) : RegionFiles.ReadKeyFile(keyFile);

@@ -156,7 +156,7 @@ public sealed class SharedSettings(Layout layout, params SharedSetting[] more)
         {
             return new KmsFiles(layout).Read()?.Cluster;
         }
-        catch (DeploymentException)
+        catch (RefusalException)
         {
             return null; // The state of the KMS names the file.
         }

@@ -52,7 +52,7 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
         }
     }
 
-    /// <exception cref="DeploymentException">The change was not committed, or it is not known whether it was.</exception>
+    /// <exception cref="RefusalException">The change was not committed, or it is not known whether it was.</exception>
     public RecordSet Change(Func<RecordSet, RecordSet> change)
     {
         for (var attempt = 0; attempt < Attempts; attempt++)
@@ -131,7 +131,7 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
     {
         if (Array.Find(writes, write => write.Content?.Length > MaxContent) is { } large)
         {
-            throw new DeploymentException($"{large.Path} is not shared with other machines, because it has more than {MaxContent} bytes.");
+            throw new RefusalException($"{large.Path} is not shared with other machines, because it has more than {MaxContent} bytes.");
         }
 
         try
@@ -156,6 +156,6 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
             .GetAwaiter()
             .GetResult();
 
-    private DeploymentException NotCommitted(string text) =>
+    private RefusalException NotCommitted(string text) =>
         new($"{text.TrimEnd('.')}. Use another machine, or run: {OwnCommand.In(layout, "status")}", Problem.NotCommitted);
 }

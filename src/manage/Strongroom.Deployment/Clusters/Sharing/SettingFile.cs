@@ -20,18 +20,18 @@ internal static class SettingFile
     }
 
     /// <summary>Returns the certificates of a PEM file, and nothing else of it. Other machines get them instead of the file's path.</summary>
-    /// <exception cref="DeploymentException">The file has no certificate.</exception>
+    /// <exception cref="RefusalException">The file has no certificate.</exception>
     public static string ReadAuthorities(string file)
     {
         var found = new X509Certificate2Collection();
         try
         {
             found.ImportFromPem(SavedText.ReadPemFile(file));
-            return found.Count > 0 ? found.ExportCertificatePems() + "\n" : throw new DeploymentException($"{file} contains no certificate.");
+            return found.Count > 0 ? found.ExportCertificatePems() + "\n" : throw new RefusalException($"{file} contains no certificate.");
         }
         catch (CryptographicException broken)
         {
-            throw new DeploymentException($"{file} can't be read: {broken.Message}", inner: broken);
+            throw new RefusalException($"{file} can't be read: {broken.Message}", inner: broken);
         }
         finally
         {

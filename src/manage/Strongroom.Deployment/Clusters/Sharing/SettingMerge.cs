@@ -43,8 +43,7 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
 
     public static bool IsFailure(Exception failed) =>
         failed
-            is DeploymentException
-                or RefusalException
+            is RefusalException
                 or IdentityException
                 or IOException
                 or UnauthorizedAccessException
@@ -221,7 +220,7 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
         using var held = Lock();
         if (store.Read() is not var (records, _))
         {
-            throw new DeploymentException($"{setting.Title} is not updated, because its store does not answer any more.");
+            throw new RefusalException($"{setting.Title} is not updated, because its store does not answer any more.");
         }
 
         var ((step, own), shared, common) = (Compare(setting, records), Find(records, setting), CommonOf(setting));

@@ -31,7 +31,7 @@ public abstract class SharedSetting(string name, string file)
     public virtual string? PendingCheck => null;
 
     /// <summary>Returns the value in a form that is the same on all machines. Returns null if nobody has set it here.</summary>
-    /// <exception cref="DeploymentException">The value is not valid.</exception>
+    /// <exception cref="RefusalException">The value is not valid.</exception>
     public abstract JsonNode? Read();
 
     /// <summary>Replaces the value, so that <see cref="Read"/> returns it. Null removes it.</summary>

@@ -14,7 +14,7 @@ public static class UsageFile
 
     public static string PathIn(Layout layout) => Path.Combine(layout.Root, "usage.json");
 
-    /// <exception cref="DeploymentException">The file can't be read.</exception>
+    /// <exception cref="RefusalException">The file can't be read.</exception>
     public static UsageRecord Read(Layout layout)
     {
         var path = PathIn(layout);
@@ -28,16 +28,16 @@ public static class UsageFile
             return SavedJson.Read(path, UsageJson.Default.UsageRecord) switch
             {
                 { Months: not null, Format: UsageRecord.CurrentFormat } record => record,
-                { Format: > UsageRecord.CurrentFormat } newer => throw new DeploymentException(
+                { Format: > UsageRecord.CurrentFormat } newer => throw new RefusalException(
                     $"{path} has format {newer.Format}; this version knows {UsageRecord.CurrentFormat}.",
                     Problem.NewerFormat
                 ),
-                _ => throw new DeploymentException($"{path} is incomplete."),
+                _ => throw new RefusalException($"{path} is incomplete."),
             };
         }
         catch (JsonException error)
         {
-            throw new DeploymentException($"{path} can't be read: {error.Message}", inner: error);
+            throw new RefusalException($"{path} can't be read: {error.Message}", inner: error);
         }
     }
 

@@ -22,6 +22,6 @@ public static class RoleName
         {
             "admin" => Role.Admin,
             "crypto-user" => Role.CryptoUser,
-            _ => throw new DeploymentException($"'{name}' is not a role; the roles are {string.Join(" and ", Creatable)}."),
+            _ => throw new RefusalException($"'{name}' is not a role; the roles are {string.Join(" and ", Creatable)}."),
         };
 }

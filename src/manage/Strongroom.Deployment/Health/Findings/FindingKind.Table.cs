@@ -55,6 +55,9 @@ public sealed partial record FindingKind
             "A running part has lost a file that its next start needs.",
             "Don't restart this machine. Put back a copy of the file, or replace the machine: docs/operate/machines.md"
         );
+    public static FindingKind ProcedureUnfinished { get; } =
+        Warning("procedure-unfinished", "A set-up, join or restore has stopped halfway.", "Repeat the command, as `strongroom status` prints it.");
+
     public static FindingKind CheckFailed { get; } =
         Warning("check-failed", "A check could not run, so the list may lack findings.", "Remove the cause that `strongroom status` prints.");
 

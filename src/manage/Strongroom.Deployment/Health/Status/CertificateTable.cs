@@ -137,14 +137,7 @@ public sealed class CertificateTable(Layout layout, Func<IEnumerable<DatedCertif
             return [.. part()];
         }
         catch (Exception damaged)
-            when (damaged
-                    is DeploymentException
-                        or IdentityException
-                        or IOException
-                        or UnauthorizedAccessException
-                        or JsonException
-                        or InvalidOperationException
-            )
+            when (damaged is RefusalException or IdentityException or IOException or UnauthorizedAccessException or JsonException or InvalidOperationException)
         {
             return [];
         }

@@ -15,7 +15,7 @@ public sealed class KmsKeyArrival(Layout layout, TimeProvider time)
     private static readonly TimeSpan Within = TimeSpan.FromSeconds(60);
 
     /// <summary>Waits until an HSM that has joined could be the only HSM of its cluster.</summary>
-    /// <exception cref="DeploymentException">The HSM does not serve, or the keys have not arrived.</exception>
+    /// <exception cref="RefusalException">The HSM does not serve, or the keys have not arrived.</exception>
     public async Task WaitAsync(HsmRecord hsm, CancellationToken cancel)
     {
         var clusters = new ClusterControl(layout) { Liveness = new(time) };
@@ -32,7 +32,7 @@ public sealed class KmsKeyArrival(Layout layout, TimeProvider time)
             if (poll.IsOver || state is HsmState.Failed or HsmState.Unaccepted)
             {
                 var cause = serves ? "it lacks the KMS's domain keys. It gets them when another HSM serves and the disks have room" : seen.Cause;
-                throw new DeploymentException(
+                throw new RefusalException(
                     $"{hsm.Hsm} can't replace the other HSMs of {hsm.Cluster} yet: {cause}. Keep the other HSMs until `strongroom doctor` reports nothing about {hsm.Hsm}."
                 );
             }

@@ -1,6 +1,7 @@
 using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes.Supervision;
 using Strongroom.Store.Anchors;
@@ -15,9 +16,19 @@ public static class NextCommand
         hsm.State switch
         {
             HsmRunState.Sealed => In(directory, "unseal"),
+            HsmRunState.Blank or HsmRunState.Uninitialized or HsmRunState.Initialized when FindProcedure(directory, hsm) is { } entry => In(
+                directory,
+                entry.Command,
+                entry.Options
+            ),
+            HsmRunState.Unaccepted when FindProcedure(directory, hsm) is { Backup: { AcceptedId: null } } restore => In(
+                directory,
+                restore.Command,
+                restore.Options
+            ),
             HsmRunState.Blank when hsm.JoinsFromElsewhere => In(directory, "host enroll", "--cluster", hsm.Cluster),
             HsmRunState.Blank when hsm.JoinsHere => In(directory, "hsm add", ["--cluster", hsm.Cluster, .. Ceremony(hsm), "--as", "admin"]),
-            HsmRunState.Blank when new BegunRestore(new Layout(directory), hsm.Cluster).Options is { } options => In(directory, "restore", options),
+
             HsmRunState.Blank => In(directory, "cluster create", ["--cluster", hsm.Cluster, .. Ceremony(hsm)]),
             HsmRunState.Uninitialized => In(directory, "cluster csr", "--cluster", hsm.Cluster, "--out", "cluster.csr"),
             HsmRunState.Initialized => In(directory, "cluster activate", "--cluster", hsm.Cluster),
@@ -42,6 +53,18 @@ public static class NextCommand
     // Only the status of all machines shows whether an acceptance would give up keys that still exist.
     internal static bool MayHaveNewerCopy(string directory, HsmStatus hsm) =>
         new ForkFiles(new Layout(directory).Hsm(hsm.Id)).Missing.Any(seen => !seen.IsOwn || FindMember(directory, hsm) is not null);
+
+    private static JournalEntry? FindProcedure(string directory, HsmStatus hsm)
+    {
+        try
+        {
+            return Array.Find(new Journal(new Layout(directory)).Read(), entry => !entry.IsPaused && (entry.Cluster == hsm.Cluster || entry.Cluster == ""));
+        }
+        catch (Exception unread) when (unread is RefusalException or IOException or UnauthorizedAccessException)
+        {
+            return null; // Another finding names the file.
+        }
+    }
 
     private static ManagedMember? FindMember(string directory, HsmStatus hsm) =>
         MachineList.Find(new Layout(directory)) is { } list && list.Cluster.Cluster == hsm.Cluster ? list.Member : null;

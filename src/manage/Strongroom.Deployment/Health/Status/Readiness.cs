@@ -88,6 +88,6 @@ public sealed class Readiness(Layout layout, TimeProvider? time = null)
         {
             EndpointEnvironment.Write(layout);
         }
-        catch (Exception broken) when (broken is DeploymentException or IdentityException or IOException or UnauthorizedAccessException) { }
+        catch (Exception broken) when (broken is RefusalException or IdentityException or IOException or UnauthorizedAccessException) { }
     }
 }

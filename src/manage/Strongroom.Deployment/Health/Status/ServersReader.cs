@@ -69,7 +69,7 @@ internal sealed class ServersReader(Layout layout)
 
             return new EndpointStatus(endpoint.Url, endpoint.Region, report?.State == ChildState.Running, report?.Cause ?? trouble ?? "");
         }
-        catch (Exception broken) when (broken is DeploymentException or IOException or UnauthorizedAccessException)
+        catch (Exception broken) when (broken is RefusalException or IOException or UnauthorizedAccessException)
         {
             return new EndpointStatus("", "", false, broken.Message) { Code = CodeIfRunning(reports.GetValueOrDefault(ChildReport.EndpointName)) };
         }
@@ -97,7 +97,7 @@ internal sealed class ServersReader(Layout layout)
                 }
                 : null;
         }
-        catch (Exception broken) when (broken is DeploymentException or IOException or UnauthorizedAccessException)
+        catch (Exception broken) when (broken is RefusalException or IOException or UnauthorizedAccessException)
         {
             return new KmsStatus("", false, broken.Message) { Code = CodeIfRunning(report) };
         }

@@ -18,7 +18,7 @@ public sealed class UsageMeter(Layout layout, TimeProvider time, ILogger log)
             Interval,
             time,
             LookAsync,
-            error => error is DeploymentException or IOException or UnauthorizedAccessException,
+            error => error is RefusalException or IOException or UnauthorizedAccessException,
             log.NotMetered,
             stop
         );

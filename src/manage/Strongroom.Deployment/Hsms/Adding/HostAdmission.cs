@@ -1,49 +1,69 @@
+using System.Net;
 using Strongroom.Client;
+using Strongroom.Deployment.Clients;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Clusters.Approvals;
+using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Machines.Joining;
 using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Servers;
 using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Deployment.Servers.Kms;
+using Strongroom.Deployment.Setup.Ceremony;
+using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Hsms.Adding;
 
-/// <summary>
-/// Admits the HSM and the KMS server of a machine that runs no member of etcd, such as a pod. Admins approve one request for both, as for
-/// <see cref="MachineJoin"/>.
-/// </summary>
+/// <summary>Carries an <see cref="HsmAdmission"/> in files, for a machine that runs no member of etcd. Each method that writes one returns its SHA-256.</summary>
 public sealed class HostAdmission(Layout layout, IProgress<ProgressReport> progress, TimeProvider time)
 {
     /// <summary>Whether to wait for the admins. Otherwise the command fails until they have approved.</summary>
     public bool Waits { get; init; } = true;
 
-    /// <summary>Writes the admission to a file, and returns the file's SHA-256.</summary>
+    /// <summary>Reads the application, if the file is the one that the new machine wrote.</summary>
+    public static SentApplication Read(string file, string sha256) => SentFile.Read(file, sha256, SentJson.Default.SentApplication);
+
+    /// <summary>Admits only an HSM, with the identity CAs in the folder <paramref name="ceremony"/>.</summary>
+    /// <param name="passphrase">Empty if the CAs' keys are not encrypted.</param>
+    public async Task<string> AdmitAsync(
+        SentApplication application,
+        string ceremony,
+        ReadOnlyMemory<byte> passphrase,
+        WireAdminWord[] credentials,
+        string file,
+        CancellationToken cancel
+    )
+    {
+        var admission = new HsmAdmission(layout, new ClusterControl(layout).Find(application.Cluster));
+        admission.Check(application);
+        var issued = HsmCertificates.Issue(new CeremonyRoots(ceremony), application.IdentityRequest, passphrase.Span, time.GetUtcNow());
+        return SentFile.Write(
+            file,
+            await admission.AdmitAsync(application with { KmsServer = null }, issued, credentials, cancel),
+            SentJson.Default.SentAdmission
+        );
+    }
+
+    /// <summary>Admits an HSM and its KMS server, such as those of a pod. Admins approve one request for both, and one of them certifies the HSM.</summary>
     public async Task<string> RunAsync(SentApplication application, string file, CancellationToken cancel)
     {
-        var clusters = new ClusterControl(layout);
-        var cluster = clusters.Find(application.Cluster);
-        RemoteJoining.RefuseWeakerRoot(application, clusters.RootOfTrust(cluster));
-        if (application is not { KmsServer: { } server, KmsKey: [_, ..] key } || !server.All(letter => letter is > ' ' and <= '~'))
-        {
-            throw new RefusalException("The request to join has no valid KMS server.", "Repeat `strongroom host enroll`.");
-        }
-
+        var cluster = new ClusterControl(layout).Find(application.Cluster);
+        var admission = new HsmAdmission(layout, cluster);
+        admission.Check(application);
         if (new KmsFiles(layout).Read()?.Cluster != cluster.Cluster || new EndpointFiles(layout).Read() is not { } endpoint)
         {
             throw new RefusalException($"This machine has no KMS for {cluster.Cluster}.", "Repeat `strongroom host enroll` without --with-servers.");
         }
 
-        var admit = ApprovalActs.AdmitHsm(HsmId.Parse(application.Hsm).Value, JoinRequest.IdentityKeyOf(application.IdentityRequest), cluster.Cluster);
-        var acts = $"{admit}\n{ApprovalActs.EnrolKmsServer(server, key)}";
-        var approved = await new PendingRequests(layout, cluster).AwaitAsync(acts, Waits, progress, time, cancel, application.IdentityRequest);
-        var admission = await new RemoteJoining(layout, time).AdmitAsync(
-            application,
-            HsmCertificates.Parse(approved.Answer),
-            PendingRequests.Credentials,
-            cancel
+        var approved = await new PendingRequests(layout, cluster).AwaitAsync(
+            HsmAdmission.ActsOf(application),
+            Waits,
+            progress,
+            time,
+            cancel,
+            application.IdentityRequest
         );
-        await using var control = new ControlClient(clusters.ControlSocket(await clusters.ServingHsmAsync(cluster, except: null, cancel)));
-        await control.ChangeKmsServerAsync(server, key, PendingRequests.Credentials, cancel);
-        return SentFile.Write(file, admission with { Endpoint = endpoint }, SentJson.Default.SentAdmission);
+        var answer = await admission.AdmitAsync(application, HsmCertificates.Parse(approved.Answer), PendingRequests.Credentials, cancel);
+        return SentFile.Write(file, answer with { Endpoint = endpoint }, SentJson.Default.SentAdmission);
     }
 }

@@ -88,6 +88,6 @@ public sealed class HsmAddition(Layout layout, IHsmCommands commands, IProgress<
         var again = OwnCommand.In(layout, "host enroll", ["--cluster", id.Value, .. rootOption, .. fileOption, .. serversOption]);
         await _provisioner.StartAsync(hsm, again, cancel, unsealsFromPipe: withServers);
         file ??= $"{hsm.Hsm}.application";
-        return (hsm, file, await new RemoteJoining(layout, time).ApplyAsync(hsm, root is not null, Path.GetFullPath(file), cancel, withServers));
+        return (hsm, file, await new HsmApplicant(layout, time).ApplyAsync(hsm, root is not null, Path.GetFullPath(file), cancel, withServers));
     }
 }

@@ -28,9 +28,6 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
     public Task<HsmRecord> CreateAsync(DeployedCluster cluster, NewHsm wanted, CancellationToken cancel) =>
         new HsmCreation(layout, commands).RunAsync(cluster, wanted, cancel);
 
-    public async Task<HsmRecord> FindOrCreateFirstAsync(DeployedCluster cluster, NewHsm wanted, CancellationToken cancel) =>
-        _clusters.Hsms(cluster) is [var first, ..] ? FipsFiles.Require(layout, first, wanted.Options) : await CreateAsync(cluster, wanted, cancel);
-
     /// <summary>Returns an HSM that was created for the cluster but has not joined it. Returns null if there is none.</summary>
     public async Task<HsmRecord?> FindUnjoinedAsync(DeployedCluster cluster, CancellationToken cancel)
     {
@@ -86,43 +83,6 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
     public Task CertifyAsync(HsmRecord hsm, string ceremony, ReadOnlyMemory<byte> passphrase, CancellationToken cancel) =>
         HsmCertification.RunAsync(_clusters.ControlSocket(hsm), new CeremonyRoots(ceremony), passphrase, time, cancel);
 
-    /// <summary>Returns the first HSM of a new cluster when that HSM is running, blank and certified.</summary>
-    public async Task<HsmRecord> PrepareFirstAsync(
-        DeployedCluster cluster,
-        NewHsm wanted,
-        ReadOnlyMemory<byte> passphrase,
-        string again,
-        CancellationToken cancel
-    )
-    {
-        var hsm = await FindOrCreateFirstAsync(cluster, wanted, cancel);
-        if (await StartAsync(hsm, again, cancel) != HsmRunState.Blank)
-        {
-            throw new RefusalException(
-                $"{cluster.Cluster} already exists. Its activation code was shown once, and nobody can get it again.",
-                $"If you have no code, nobody has used the cluster. Delete it, and create another one:\n{OwnCommand.In(layout, "cluster delete", "--cluster", cluster.Cluster)}"
-            );
-        }
-
-        await CertifyAsync(hsm, wanted.Ceremony, passphrase, cancel);
-        return hsm;
-    }
-
-    /// <summary>Creates an UNINITIALIZED cluster with one HSM. Clears <paramref name="passphrase"/> when the HSM is certified.</summary>
-    public async Task<CreatedCluster> CreateClusterAsync(DeployedCluster cluster, NewHsm wanted, byte[] passphrase, string again, CancellationToken cancel)
-    {
-        await PrepareFirstAsync(cluster, wanted, passphrase, again, cancel);
-        CryptographicOperations.ZeroMemory(passphrase);
-        try
-        {
-            return await _clusters.CreateClusterAsync(cluster, cancel);
-        }
-        catch (HsmRefusedException refused)
-        {
-            throw new RefusalException($"The HSM was created, but not {cluster.Cluster}: {refused.Message}", again);
-        }
-    }
-
     /// <summary>Adds an HSM to an active cluster. If an interrupted run has already created one, this continues with that HSM.</summary>
     /// <param name="credentials">The admins who approve this. Empty if the cluster's setting auto-join is on.</param>
     public async Task AddAsync(
@@ -156,7 +116,10 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
             async () =>
             {
                 await CertifyAsync(hsm, ceremony, passphrase, cancel);
-                await new HsmMembership(layout, time).JoinAsync(cluster, hsm, ceremony, credentials, cancel);
+                var applicant = new HsmApplicant(layout, time);
+                var certificates = await ReadCertificatesAsync(hsm, new CeremonyRoots(ceremony), cancel);
+                var admission = await new HsmAdmission(layout, cluster).AdmitAsync(await applicant.ApplyAsync(hsm, cancel), certificates, credentials, cancel);
+                await applicant.JoinAsync(hsm, admission, cancel);
                 return hsm;
             },
             joined => $"{joined.Hsm} has joined {cluster.Cluster}; it runs on {joined.Address} in zone {joined.Zone}"
@@ -172,8 +135,8 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
     private HsmRunState RequireRunning(HsmStatus hsm) =>
         hsm.State switch
         {
-            HsmRunState.Down when IsInServer => throw new DeploymentException($"{hsm.Hsm} does not start: The HSM does not answer."),
-            HsmRunState.Failed or HsmRunState.Starting or HsmRunState.Sealed when IsInServer => throw new DeploymentException(
+            HsmRunState.Down when IsInServer => throw new RefusalException($"{hsm.Hsm} does not start: The HSM does not answer."),
+            HsmRunState.Failed or HsmRunState.Starting or HsmRunState.Sealed when IsInServer => throw new RefusalException(
                 $"{hsm.Hsm} does not start: {hsm.Cause}"
             ),
             HsmRunState.Down or HsmRunState.Failed => throw new RefusalException(
@@ -186,4 +149,16 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
             ),
             _ => hsm.State,
         };
+
+    private async Task<HsmCertificates> ReadCertificatesAsync(HsmRecord hsm, CeremonyRoots roots, CancellationToken cancel)
+    {
+        await using var control = new ControlClient(_clusters.ControlSocket(hsm));
+        var own = await control.GetCertificatesAsync(cancel);
+        return new(
+            own.OwnerHardwareCertificate,
+            own.ManufacturerHardwareCertificate,
+            roots.Certificate(RootKind.Owner),
+            roots.Certificate(RootKind.Manufacturer)
+        );
+    }
 }

@@ -12,6 +12,9 @@ public sealed record SentApplication(string Cluster, string Hsm, string Address,
     /// </summary>
     public string? UnchosenRootOfTrust { get; init; }
 
+    /// <summary>The HSM's root of trust, as its machine states it. Null before release 0.10.0.</summary>
+    public string? RootOfTrust { get; init; }
+
     /// <summary>DIR on the new HSM's machine, for the command that must be run there next. Null if an earlier release wrote the application.</summary>
     public string? Directory { get; init; }
 

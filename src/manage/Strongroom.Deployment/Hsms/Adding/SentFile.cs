@@ -27,21 +27,19 @@ internal static class SentFile
         return Convert.ToHexStringLower(SHA256.HashData(File.ReadAllBytes(path)));
     }
 
-    /// <exception cref="DeploymentException">The file is not the one that was written, or has another kind of content.</exception>
+    /// <exception cref="RefusalException">The file is not the one that was written, or has another kind of content.</exception>
     public static T Read<T>(string path, string sha256, JsonTypeInfo<T> type)
         where T : class
     {
         if (!File.Exists(path) || new FileInfo(path).Length > MaxFileLength)
         {
-            throw new DeploymentException(
-                File.Exists(path) ? $"{path} is too large to be the file that the other machine wrote." : $"There is no file {path}."
-            );
+            throw new RefusalException(File.Exists(path) ? $"{path} is too large to be the file that the other machine wrote." : $"There is no file {path}.");
         }
 
         var bytes = File.ReadAllBytes(path);
         if (!string.Equals(Convert.ToHexStringLower(SHA256.HashData(bytes)), sha256.Trim(), StringComparison.OrdinalIgnoreCase))
         {
-            throw new DeploymentException($"{path} is not the file that was written on the other machine: it has another SHA-256.", Problem.WrongFile);
+            throw new RefusalException($"{path} is not the file that was written on the other machine: it has another SHA-256.", Problem.WrongFile);
         }
 
         try
@@ -50,7 +48,7 @@ internal static class SentFile
         }
         catch (JsonException broken)
         {
-            throw new DeploymentException($"{path} is of another kind, or of another version of strongroom: {broken.Message}", inner: broken);
+            throw new RefusalException($"{path} is of another kind, or of another version of strongroom: {broken.Message}", inner: broken);
         }
     }
 }

@@ -19,7 +19,7 @@ public sealed record PoolHost(string Address, string Zone, string[] Reach, strin
     /// <summary>Runs a shell command on the machine.</summary>
     /// <param name="line">The command. Its standard output is returned. Messages must go to standard error.</param>
     /// <param name="input">The text for its standard input.</param>
-    /// <exception cref="DeploymentException">The command failed, or the machine can't be reached.</exception>
+    /// <exception cref="RefusalException">The command failed, or the machine can't be reached.</exception>
     public async Task<string> RunAsync(string line, string input, CancellationToken cancel)
     {
         var start = new ProcessStartInfo(Reach[0], [.. BatchMode(), .. Reach[1..], line])
@@ -37,7 +37,7 @@ public sealed record PoolHost(string Address, string Zone, string[] Reach, strin
         }
         catch (System.ComponentModel.Win32Exception missing)
         {
-            throw new DeploymentException($"{Address} can't be reached: {Reach[0]}: {missing.Message}", inner: missing);
+            throw new RefusalException($"{Address} can't be reached: {Reach[0]}: {missing.Message}", inner: missing);
         }
 
         using (process)
@@ -55,16 +55,16 @@ public sealed record PoolHost(string Address, string Zone, string[] Reach, strin
 
                 var errorText = (await errors).Trim();
                 var cause = errorText.Length > 0 ? errorText : $"{Reach[0]} failed with exit code {process.ExitCode} and said nothing.";
-                throw new DeploymentException($"{Address}: {cause}");
+                throw new RefusalException($"{Address}: {cause}");
             }
             catch (IOException closed)
             {
-                throw new DeploymentException($"{Address} can't be reached: {closed.Message}", inner: closed);
+                throw new RefusalException($"{Address} can't be reached: {closed.Message}", inner: closed);
             }
             catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
             {
                 process.Kill(entireProcessTree: true);
-                throw new DeploymentException($"{Address} did not finish within {Within.TotalMinutes:0} minutes.");
+                throw new RefusalException($"{Address} did not finish within {Within.TotalMinutes:0} minutes.");
             }
         }
     }

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Hsms.Adding;
+using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Deployment.Hsms.Pool;
 
@@ -12,7 +13,7 @@ public sealed class PoolHosts(Layout layout, TimeProvider time)
 {
     private string RecordFile => Path.Combine(layout.Root, "hosts.json");
 
-    /// <exception cref="DeploymentException">hosts.json can't be read.</exception>
+    /// <exception cref="RefusalException">hosts.json can't be read.</exception>
     public PoolRecord Read()
     {
         try
@@ -22,16 +23,16 @@ public sealed class PoolHosts(Layout layout, TimeProvider time)
                 : SavedJson.Read(RecordFile, PoolJson.Default.PoolRecord) switch
                 {
                     { Format: PoolRecord.CurrentFormat, Hosts: not null, Hsms: not null } record => record,
-                    { Format: > PoolRecord.CurrentFormat } record => throw new DeploymentException(
+                    { Format: > PoolRecord.CurrentFormat } record => throw new RefusalException(
                         $"{RecordFile} has format {record.Format}; this version knows {PoolRecord.CurrentFormat}.",
                         Problem.NewerFormat
                     ),
-                    _ => throw new DeploymentException($"{RecordFile} is incomplete."),
+                    _ => throw new RefusalException($"{RecordFile} is incomplete."),
                 };
         }
         catch (JsonException error)
         {
-            throw new DeploymentException($"{RecordFile} can't be read: {error.Message}", inner: error);
+            throw new RefusalException($"{RecordFile} can't be read: {error.Message}", inner: error);
         }
     }
 
@@ -45,12 +46,12 @@ public sealed class PoolHosts(Layout layout, TimeProvider time)
     }
 
     /// <summary>Removes a machine.</summary>
-    /// <exception cref="DeploymentException">The machine is not in the pool, or has HSMs.</exception>
+    /// <exception cref="RefusalException">The machine is not in the pool, or has HSMs.</exception>
     public void Remove(string address) =>
         Change(record =>
             record.Hsms.FirstOrDefault(hsm => hsm.Host == address) is { } used
-                ? throw new DeploymentException($"{address} has {used.Hsm} of {used.Cluster}: delete that HSM first.")
-            : record.Hosts.All(host => host.Address != address) ? throw new DeploymentException($"There is no machine {address} in the pool.")
+                ? throw new RefusalException($"{address} has {used.Hsm} of {used.Cluster}: delete that HSM first.")
+            : record.Hosts.All(host => host.Address != address) ? throw new RefusalException($"There is no machine {address} in the pool.")
             : record with { Hosts = [.. record.Hosts.Where(host => host.Address != address)] }
         );
 
@@ -118,8 +119,8 @@ public sealed class PoolHosts(Layout layout, TimeProvider time)
         try
         {
             var (sent, admission) = (Path.Combine(folder, "application"), Path.Combine(folder, "admission"));
-            var joining = new RemoteJoining(layout, time);
-            await joining.AdmitAsync(RemoteJoining.Read(sent, SentFile.Keep(sent, application)), ceremony, default, [], admission, cancel);
+            var joining = new HostAdmission(layout, ProgressReport.Ignored, time);
+            await joining.AdmitAsync(HostAdmission.Read(sent, SentFile.Keep(sent, application)), ceremony, default, [], admission, cancel);
             var text = await File.ReadAllTextAsync(admission, cancel);
             await host.RunAsync(
                 $"f=$(mktemp) && cat >\"$f\" && {Line("strongroom", "host", "join", "--dir", host.Directory, "--admission")} \"$f\" --sha256 $(sha256sum <\"$f\" | cut -c 1-64) >&2; s=$?; rm -f \"$f\"; exit $s",
@@ -166,7 +167,7 @@ public sealed class PoolHosts(Layout layout, TimeProvider time)
     {
         if (Attended is [var cluster, ..] && InEtcd.All(IsAttended))
         {
-            throw new DeploymentException(
+            throw new RefusalException(
                 $"The HSMs of {cluster.Cluster} wait for a passphrase after every start, which the CloudHSM API can't type on {host.Address}.",
                 Problem.PassphraseNeeded,
                 $"host enroll --cluster {cluster.Cluster} --zone {host.Zone} --address {host.Address} --root-of-trust passphrase"

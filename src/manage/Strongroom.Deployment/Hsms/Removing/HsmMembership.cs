@@ -10,34 +10,10 @@ using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Hsms.Removing;
 
-/// <summary>Joins HSMs of DIR to an existing cluster, and removes them from it. Each step can be repeated after an interruption.</summary>
+/// <summary>Takes HSMs out of their cluster. Each step can be repeated after an interruption.</summary>
 public sealed class HsmMembership(Layout layout, TimeProvider time)
 {
     private readonly ClusterControl _clusters = new(layout);
-
-    /// <summary>Has a member admit a running, certified HSM. Returns when the new HSM serves and has all keys.</summary>
-    /// <param name="cluster">An initialized cluster.</param>
-    /// <param name="ceremony">The folder of the roots that certified both HSMs.</param>
-    /// <param name="credentials">The admins' approvals. None is needed if the cluster's setting auto-join is on.</param>
-    public async Task JoinAsync(DeployedCluster cluster, HsmRecord hsm, string ceremony, WireAdminWord[] credentials, CancellationToken cancel)
-    {
-        var member = await _clusters.ServingHsmAsync(cluster, except: hsm.Hsm, cancel);
-        await using var joining = new ControlClient(_clusters.ControlSocket(hsm));
-        await using var admitting = new ControlClient(_clusters.ControlSocket(member));
-        InheritedSettings.Of(layout, cluster, except: hsm.Hsm).GiveTo(layout, hsm.Id);
-        var application = await joining.RequestMembershipAsync(cluster.Cluster, cancel);
-        var roots = new CeremonyRoots(ceremony);
-        var admission = await admitting.AdmitHsmAsync(
-            application,
-            roots.Certificate(RootKind.Owner),
-            roots.Certificate(RootKind.Manufacturer),
-            credentials,
-            cancel
-        );
-        await joining.JoinAsync(admission, cancel);
-        ClientFiles.FollowHsms(layout, cluster);
-        await new KmsKeyArrival(layout, time).WaitAsync(hsm, cancel);
-    }
 
     /// <summary>
     /// Removes an HSM from its cluster. First, another member releases it, which requires the admins' approval. Then the HSM destroys its keys, the other HSMs
@@ -49,7 +25,7 @@ public sealed class HsmMembership(Layout layout, TimeProvider time)
     {
         if (_clusters.Hsms(cluster).All(known => known.Hsm == hsm.Hsm))
         {
-            throw new DeploymentException($"{hsm.Hsm} is the only HSM that {cluster.Cluster} has on this machine.", Problem.LastHsm, cluster.Cluster);
+            throw new RefusalException($"{hsm.Hsm} is the only HSM that {cluster.Cluster} has on this machine.", Problem.LastHsm, cluster.Cluster);
         }
 
         await using var remaining = await RemainingAsync(cluster, hsm.Hsm, cancel);
@@ -88,7 +64,7 @@ public sealed class HsmMembership(Layout layout, TimeProvider time)
         }
         else if (!isLeftHere)
         {
-            throw new DeploymentException($"{cluster.Cluster} has no HSM {hsm}.");
+            throw new RefusalException($"{cluster.Cluster} has no HSM {hsm}.");
         }
 
         if (isLeftHere)
@@ -99,12 +75,12 @@ public sealed class HsmMembership(Layout layout, TimeProvider time)
 
     /// <summary>On the machine of an HSM that must leave the cluster: makes the HSM destroy its keys.</summary>
     /// <returns>The receipt for the other HSMs.</returns>
-    /// <exception cref="DeploymentException">The HSM does not answer, or can't use its keys.</exception>
+    /// <exception cref="RefusalException">The HSM does not answer, or can't use its keys.</exception>
     /// <exception cref="HsmRefusedException">The HSM stays in the cluster, for example because no other HSM would have the cluster's keys.</exception>
     public async Task<ReadOnlyMemory<byte>> LeaveAsync(HsmRecord hsm, CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(hsm);
-        return await EraseAsync(hsm, cancel) ?? throw new DeploymentException($"{hsm.Hsm} does not serve, so nobody can prove that its keys are destroyed.");
+        return await EraseAsync(hsm, cancel) ?? throw new RefusalException($"{hsm.Hsm} does not serve, so nobody can prove that its keys are destroyed.");
     }
 
     /// <summary>Stops an HSM that is not a member of the cluster, and deletes its directory. Its audit log is kept.</summary>
@@ -133,7 +109,7 @@ public sealed class HsmMembership(Layout layout, TimeProvider time)
         var state = (HsmState)(await _clusters.DescribeHsmAsync(member, cancel)).State;
         return state is HsmState.Active or HsmState.Initialized
             ? new ControlClient(_clusters.ControlSocket(member))
-            : throw new DeploymentException(
+            : throw new RefusalException(
                 $"{leaving} was not removed, because no other HSM of {cluster.Cluster} serves on this machine now: {member.Hsm} is {state.ToString().ToLowerInvariant()}.",
                 Problem.NoOtherHsmServes,
                 cluster.Cluster
@@ -162,7 +138,7 @@ public sealed class HsmMembership(Layout layout, TimeProvider time)
         }
         catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported)
         {
-            throw new DeploymentException(
+            throw new RefusalException(
                 $"{hsm} was not removed: the cluster's other HSMs run an older version, which can't make sure that one of them keeps the keys. Restart them first with `strongroom hsm restart`.",
                 inner: refusal
             );

@@ -62,7 +62,7 @@ internal sealed class MemberData(MemberFiles files, string store)
         var (needed, free) = ((4 * new FileInfo(database).Length) + NewLogBytes, new DriveInfo(files.Folder).AvailableFreeSpace);
         if (free < needed)
         {
-            throw new DeploymentException(
+            throw new RefusalException(
                 $"The disk of {files.Folder} has {free >> 20} MiB free, but a copy of the store needs {needed >> 20} MiB. Make room, and try again."
             );
         }

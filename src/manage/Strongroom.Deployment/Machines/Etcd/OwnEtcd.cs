@@ -44,12 +44,12 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
 
     /// <summary>Throws if the program etcd is not installed.</summary>
     /// <param name="path">The folders in which programs are searched, as in PATH.</param>
-    /// <exception cref="DeploymentException">etcd is not installed.</exception>
+    /// <exception cref="RefusalException">etcd is not installed.</exception>
     public static void RequireInstalled(string path = HsmLauncher.ProgramPath)
     {
         if (!path.Split(':').Any(folder => System.IO.File.Exists(Path.Combine(folder, "etcd"))))
         {
-            throw new DeploymentException("etcd is not installed.", Problem.EtcdMissing);
+            throw new RefusalException("etcd is not installed.", Problem.EtcdMissing);
         }
     }
 
@@ -125,7 +125,7 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
     public string LogFile(EtcdMember member) => File($"{member.Name}.log");
 
     /// <summary>Waits until a majority of the members has elected a leader.</summary>
-    /// <exception cref="DeploymentException">There is no leader after a minute. The message contains the end of a member's log.</exception>
+    /// <exception cref="RefusalException">There is no leader after a minute. The message contains the end of a member's log.</exception>
     public async Task WaitAsync(CancellationToken cancel)
     {
         for (
@@ -136,7 +136,7 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
         {
             if (poll.IsOver)
             {
-                throw new DeploymentException(
+                throw new RefusalException(
                     $"etcd was not ready within {ReadyWithin.TotalSeconds:0} s. The end of {LogFile(members[0])}:\n{string.Join('\n', LogTail.Read(LogFile(members[0]), 5))}"
                 );
             }

@@ -64,7 +64,7 @@ internal sealed record ForkFacts(WitnessedHead[] OfHsms, WitnessedHead[] OfKms)
             return (hasKms, hasKms ? await MaintenanceSocket.AskAsync(layout.KmsSocket, new(), deadline.Token) : null);
         }
         catch (Exception silent)
-            when (silent is DeploymentException or IOException or UnauthorizedAccessException or OperationCanceledException && !cancel.IsCancellationRequested)
+            when (silent is RefusalException or IOException or UnauthorizedAccessException or OperationCanceledException && !cancel.IsCancellationRequested)
         {
             return (true, null); // The status of the KMS names the cause.
         }

@@ -66,8 +66,7 @@ public sealed class ForkService(Layout layout, ILogger log) : IDisposable
 
     private static bool IsExpected(Exception failed) =>
         failed
-            is DeploymentException
-                or RefusalException
+            is RefusalException
                 or StoreException
                 or HsmRefusedException
                 or HsmUnreachableException

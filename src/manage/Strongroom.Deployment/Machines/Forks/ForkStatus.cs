@@ -31,7 +31,7 @@ public sealed record ForkStatus(string Cluster, string Text, string[] Steps)
             var regions = new RegionFiles(layout);
             return regions.ReadTarget(regions.RegionOf(cluster))?.Store;
         }
-        catch (DeploymentException)
+        catch (RefusalException)
         {
             return null; // The status of the backups names the damaged file.
         }

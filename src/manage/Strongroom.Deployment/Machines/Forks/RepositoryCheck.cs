@@ -91,7 +91,7 @@ internal sealed class RepositoryCheck(Layout layout, HsmRecord hsm)
             cause = Array.Find(all, backup => backup.IsUnread)?.Fault;
         }
         catch (Exception failed)
-            when (failed is DeploymentException or UnauthorizedAccessException or OperationCanceledException && !cancel.IsCancellationRequested)
+            when (failed is RefusalException or UnauthorizedAccessException or OperationCanceledException && !cancel.IsCancellationRequested)
         {
             cause = failed is OperationCanceledException ? "the repository does not answer" : failed.Message;
         }

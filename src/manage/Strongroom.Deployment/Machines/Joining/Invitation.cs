@@ -25,7 +25,7 @@ public sealed class Invitation(Layout layout, MachineList list, TimeProvider tim
         {
             if (Array.Find(list.Read(), machine => machine.Name == list.Member.Name) is { } own && await MachinePort.FindStateAsync(own, cancel) is not null)
             {
-                return $"strongroom join {own.Address} --zone ZONE --token {JoinToken.Create(_cluster, list.Files, time.GetUtcNow() + validFor).Text}";
+                return $"strongroom join {own.Address} --zone ZONE{DescribeExternalKey()} --token {JoinToken.Create(_cluster, list.Files, time.GetUtcNow() + validFor).Text}";
             }
 
             if (poll.IsOver)
@@ -34,28 +34,6 @@ public sealed class Invitation(Layout layout, MachineList list, TimeProvider tim
                     $"This machine does not answer on port {MachinePort.Port}, so no other one could apply.",
                     OwnCommand.In(layout, "status")
                 );
-            }
-        }
-    }
-
-    /// <summary>Returns those of the ports that don't accept a connection.</summary>
-    internal static async Task<int[]> FindClosedAsync(IPAddress address, IEnumerable<int> ports, CancellationToken cancel)
-    {
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        deadline.CancelAfter(TimeSpan.FromSeconds(5));
-        return [.. (await Task.WhenAll(ports.Select(TryAsync))).OfType<int>()];
-
-        async Task<int?> TryAsync(int port)
-        {
-            using var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-            try
-            {
-                await socket.ConnectAsync(address, port, deadline.Token);
-                return null;
-            }
-            catch (Exception closed) when (closed is SocketException or OperationCanceledException && !cancel.IsCancellationRequested)
-            {
-                return port;
             }
         }
     }
@@ -125,7 +103,7 @@ public sealed class Invitation(Layout layout, MachineList list, TimeProvider tim
 
         var machines = list.Read();
         RequireRoom(machines, question.Name, question.Address);
-        if (await FindClosedAsync(address, question.Listens.Intersect(MachinePort.AllPorts), cancel) is [_, ..] closed)
+        if (await MachinePort.FindClosedAsync(question.Address, question.Listens.Intersect(MachinePort.AllPorts), cancel) is [_, ..] closed)
         {
             throw new RefusalException(
                 $"{here} can't reach this machine on port {string.Join(", ", closed)}.",
@@ -146,4 +124,8 @@ public sealed class Invitation(Layout layout, MachineList list, TimeProvider tim
             )
         );
     }
+
+    // The new machine gets the same kind of root of trust, but needs its own access to a key.
+    private string DescribeExternalKey() =>
+        RootsOfTrust.IsExternal(new ClusterControl(layout).RootOfTrust(list.Cluster)) ? " --external-key KEY --external-key-env FILE" : "";
 }

@@ -15,20 +15,14 @@ internal sealed record JoinRequest(string Token, Machine Machine, SentApplicatio
 
     /// <summary>What admins approve. It covers everything that the cluster will trust.</summary>
     public string Acts =>
-        string.Join(
-            '\n',
-            [
-                $"add the machine {Machine.Name} at {Machine.Address} in zone {Machine.Zone}, with the root of trust {RootOfTrust} and the certificate {Convert.ToHexStringLower(MachinePort.PinOf(Machine.Certificate))}",
-                ApprovalActs.AdmitHsm(Hsm.Hsm, IdentityKeyOf(Hsm.IdentityRequest), Hsm.Cluster),
-                .. Machine.KmsServer is { } server ? [ApprovalActs.EnrolKmsServer(server, KmsKey)] : Array.Empty<string>(),
-            ]
+        HsmAdmission.ActsOf(
+            Application,
+            $"add the machine {Machine.Name} at {Machine.Address} in zone {Machine.Zone}, with the root of trust {RootOfTrust} and the certificate {Convert.ToHexStringLower(MachinePort.PinOf(Machine.Certificate))}"
         );
+
+    internal SentApplication Application => Hsm with { RootOfTrust = RootOfTrust, KmsServer = Machine.KmsServer, KmsKey = KmsKey };
 
     /// <summary>Returns the address of the machine that these acts add; null if they add none.</summary>
     public static IPAddress? FindAddress(string acts) =>
         acts.Split(' ') is ["add", "the", "machine", _, "at", var text, ..] && IPAddress.TryParse(text, out var address) ? address : null;
-
-    /// <exception cref="CryptographicException">The text is not a certificate signing request.</exception>
-    public static byte[] IdentityKeyOf(string request) =>
-        CertificateRequest.LoadSigningRequestPem(request, HashAlgorithmName.SHA384).PublicKey.ExportSubjectPublicKeyInfo();
 }

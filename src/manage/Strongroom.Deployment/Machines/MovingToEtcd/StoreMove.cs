@@ -5,14 +5,18 @@ using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Hsms.Adding;
+using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Servers;
 using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Deployment.Servers.Kms;
+using static Strongroom.Deployment.Procedures.ProcedureStep;
 
 namespace Strongroom.Deployment.Machines.MovingToEtcd;
 
-/// <summary>Moves the records of a cluster and of its KMS from SQLite to etcd, so that other machines can join. An interrupted move can be repeated.</summary>
-public sealed class StoreMove(Layout layout, IHsmCommands commands, IProgress<ProgressReport> progress, TimeProvider time)
+/// <summary>The procedure of <c>strongroom store move</c>: moves the records of a cluster and of its KMS from SQLite to etcd, so that other machines can join.</summary>
+/// <param name="name">The name of this machine.</param>
+public sealed class StoreMove(Layout layout, string? clusterId, string name, IHsmCommands commands, IProgress<ProgressReport> progress, TimeProvider time)
 {
     public const string Command = "store move";
 
@@ -20,57 +24,37 @@ public sealed class StoreMove(Layout layout, IHsmCommands commands, IProgress<Pr
     private readonly NewEtcd _etcd = new(layout, time);
     private readonly KmsFiles _kms = new(layout);
 
-    /// <param name="name">The name of this machine.</param>
-    public async Task RunAsync(string? clusterId, string name, CancellationToken cancel)
+    internal Procedure Procedure =>
+        new(
+            Command,
+            [
+                Check("check the store, the address and the ports", CheckAsync).Unless(HasBegun),
+                Ensure("make a backup", cancel => new ManualBackups(layout).MakeAsync(Cluster, new BackupOptions(), progress, time, cancel)).Unless(HasBegun),
+                Change("stop the HSMs and the servers", PauseAsync).Unless(IsCopied),
+                Change("copy the records into etcd", CopyAsync).Unless(IsCopied).Reporting(() => $"the records of {Cluster.Cluster} are in etcd"),
+                Change("take the endpoint off loopback", MoveEndpoint).Unless(() => ToMoveEndpoint(layout, Cluster.Member!.Address) is []),
+                Ensure("start and unseal the HSMs", StartAsync),
+                Change("delete the SQLite files", DeleteOldFiles),
+            ]
+        )
+        {
+            Cluster = Cluster.Cluster,
+            OptionsToContinue = ["--cluster", Cluster.Cluster],
+        };
+
+    private DeployedCluster Cluster => _clusters.Find(clusterId);
+
+    private string Database => layout.Store(Cluster.Id);
+
+    private bool HasKms => _kms.Read()?.Cluster == Cluster.Cluster;
+
+    private IPAddress Address => _clusters.Hsms(Cluster).Select(hsm => IPAddress.Parse(hsm.Address)).OrderBy(IPAddress.IsLoopback).First();
+
+    public async Task RunAsync(CancellationToken cancel)
     {
-        using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
-        var cluster = _clusters.Find(clusterId);
-        var (file, hasKms) = (layout.Store(cluster.Id), _kms.Read()?.Cluster == cluster.Cluster);
-        if (cluster.Member is null or { Transfer: Command })
-        {
-            cluster = await _etcd.PauseAsync(cluster, cluster.Member ?? await PrepareAsync(cluster, name, file, cancel), cancel);
-            cluster = await progress.StepAsync(
-                time,
-                "copying the records",
-                () => _etcd.FillAsync(cluster, CopyAsync, cancel),
-                _ => $"the records of {cluster.Cluster} are in etcd"
-            );
-        }
-
-        MachineList.Require(layout);
-        var provisioner = new HsmProvisioner(layout, commands, progress, time);
-        foreach (var hsm in _clusters.Hsms(cluster))
-        {
-            await provisioner.StartAsync(hsm, OwnCommand.In(layout, Command), cancel, unsealsFromPipe: true);
-        }
-
-        if (await new Readiness(layout, time).StartAsync(cancel) is not { IsServing: true, ServersServe: true })
-        {
-            throw new RefusalException(
-                "The records are moved, but not everything serves yet. Repeat the command when this shows that it does:",
-                OwnCommand.In(layout, "status")
-            );
-        }
-
-        // These copies would keep deleted keys.
-        foreach (var old in hasKms ? [file, _kms.Store] : new[] { file })
-        {
-            Array.ForEach(Directory.GetFiles(Path.GetDirectoryName(old)!, Path.GetFileName(old) + "*"), File.Delete);
-        }
-
-        WarnOfLocalEndpoint(cluster.Member!.Address);
-        progress.Done($"{cluster.Cluster} serves from etcd. To add machines:");
+        await new ProcedureRunner(layout, progress, time).RunAsync(Procedure, cancel);
+        progress.Done($"{Cluster.Cluster} serves from etcd. To add machines:");
         progress.Command(OwnCommand.In(layout, "machine invite"));
-
-        async Task CopyAsync(string location)
-        {
-            await NewEtcd.CopyAsync(File.Exists(file) ? file : throw new RefusalException($"There is no file {file}."), location, cancel);
-            if (hasKms)
-            {
-                await NewEtcd.CopyAsync(_kms.Store, new ClusterStore(layout, cluster).OfKms(location), cancel);
-                _kms.SetShared(true);
-            }
-        }
     }
 
     /// <summary>Returns the commands that take the endpoint off loopback. Empty if it is not there.</summary>
@@ -90,41 +74,98 @@ public sealed class StoreMove(Layout layout, IHsmCommands commands, IProgress<Pr
         ];
     }
 
-    private void WarnOfLocalEndpoint(string address)
+    // strongroom.json has this state, because the supervisor must not start the HSMs while their store is copied.
+    private bool HasBegun() => Cluster.Member is not null;
+
+    private bool IsCopied() => Cluster.Member is { Transfer: not Command };
+
+    private async Task CheckAsync(CancellationToken cancel)
     {
-        var files = new EndpointFiles(layout);
-        if (ToMoveEndpoint(layout, address) is [_, ..] commands)
+        if (new ClusterStore(layout, Cluster).IsEtcd || !File.Exists(Database))
         {
-            progress.Warning(
-                $"A load balancer can't reach {files.Read()!.Url}. To move the endpoint with its users and keys, run this, and update the bundles:"
+            throw new RefusalException($"The records of {Cluster.Cluster} are not in {Database}, so there is nothing to move.");
+        }
+
+        await _etcd.CheckAsync(name, Address, cancel);
+        if (IPAddress.IsLoopback(Address))
+        {
+            throw new RefusalException(
+                $"Only this machine reaches {Address}, and a member of etcd can't change its address.",
+                "First give the HSM an address that other machines reach, with `strongroom hsm set-address`."
             );
-            Array.ForEach(commands, progress.Command);
-            if (File.Exists(files.InstalledAuthority))
+        }
+    }
+
+    private async Task PauseAsync(CancellationToken cancel)
+    {
+        progress.Note("The HSMs and the servers stop now. They serve again when the records are copied, and the HSMs are unsealed.");
+        await _etcd.PauseAsync(Cluster, Cluster.Member ?? new(name, Address.ToString(), ResourceName.Draw()) { Transfer = Command }, cancel);
+    }
+
+    private async Task CopyAsync(CancellationToken cancel)
+    {
+        if (!File.Exists(Database))
+        {
+            throw new RefusalException($"There is no file {Database}.");
+        }
+
+        await _etcd.FillAsync(Cluster, CopyToAsync, cancel);
+
+        async Task CopyToAsync(string location)
+        {
+            await NewEtcd.CopyAsync(Database, location, cancel);
+            if (HasKms)
             {
-                progress.Warning("That replaces your own certificate. Install one for the new address with `strongroom endpoint install-certificate`.");
+                await NewEtcd.CopyAsync(_kms.Store, new ClusterStore(layout, Cluster).OfKms(location), cancel);
+                _kms.SetShared(true);
             }
         }
     }
 
-    private async Task<ManagedMember> PrepareAsync(DeployedCluster cluster, string name, string file, CancellationToken cancel)
+    private void MoveEndpoint()
     {
-        if (new ClusterStore(layout, cluster).IsEtcd || !File.Exists(file))
+        var (files, address) = (new EndpointFiles(layout), IPAddress.Parse(Cluster.Member!.Address));
+        var endpoint = files.Read()!;
+        var hasOwnCertificate = File.Exists(files.InstalledAuthority);
+        if (!endpoint.PlainHttp && !hasOwnCertificate && HsmAddress.TryBind(address, endpoint.Port) is null)
         {
-            throw new RefusalException($"The records of {cluster.Cluster} are not in {file}, so there is nothing to move.");
+            progress.Done($"the endpoint has moved to {new EndpointSetup(layout, time).Move(address).Url}, so that a load balancer can reach it");
+            progress.Line($"Its users, keys and CA stay. Restart this machine's clients with {layout.EnvironmentFile}, and update the bundles.");
+            return;
         }
 
-        var address = IPAddress.Parse(_clusters.Hsms(cluster).OrderBy(hsm => IPAddress.IsLoopback(IPAddress.Parse(hsm.Address))).First().Address);
-        await _etcd.CheckAsync(name, address, cancel);
-        if (IPAddress.IsLoopback(address))
+        progress.Warning($"A load balancer can't reach {endpoint.Url}. To move the endpoint with its users and keys, run this, and update the bundles:");
+        Array.ForEach(ToMoveEndpoint(layout, Cluster.Member.Address), progress.Command);
+        if (hasOwnCertificate)
+        {
+            progress.Warning("That replaces your own certificate. Install one for the new address with `strongroom endpoint install-certificate`.");
+        }
+    }
+
+    private async Task StartAsync(CancellationToken cancel)
+    {
+        MachineList.Require(layout);
+        foreach (var hsm in _clusters.Hsms(Cluster))
+        {
+            await new HsmProvisioner(layout, commands, progress, time).StartAsync(hsm, OwnCommand.In(layout, Command), cancel, unsealsFromPipe: true);
+        }
+
+        if (await new Readiness(layout, time).StartAsync(cancel) is not { IsServing: true, ServersServe: true })
         {
             throw new RefusalException(
-                $"Only this machine reaches {address}, and a member of etcd can't change its address.",
-                "First give the HSM an address that other machines reach, with `strongroom hsm set-address`."
+                "The records are moved, but not everything serves yet. Repeat the command when this shows that it does:",
+                OwnCommand.In(layout, "status")
             );
         }
+    }
 
-        await new ManualBackups(layout).MakeAsync(cluster, new BackupOptions(), progress, time, cancel);
-        progress.Note("The HSMs and the servers stop now. They serve again when the records are copied, and the HSMs are unsealed.");
-        return new(name, address.ToString(), ResourceName.Draw()) { Transfer = Command };
+    // Keys that are deleted later must not survive in these files.
+    private void DeleteOldFiles()
+    {
+        string[] databases = HasKms ? [Database, _kms.Store] : [Database];
+        foreach (var database in databases)
+        {
+            Array.ForEach(Directory.GetFiles(Path.GetDirectoryName(database)!, Path.GetFileName(database) + "*"), File.Delete);
+        }
     }
 }

@@ -107,7 +107,7 @@ public sealed class MachineServer(
                 {
                     "/state" => WriteAsync(
                         http,
-                        (await state.AskAsync() ?? throw new DeploymentException("This machine does not find its state in time.")) with
+                        (await state.AskAsync() ?? throw new RefusalException("This machine does not find its state in time.", Problem.Unavailable)) with
                         {
                             Trust = list.Files.LoadedTrust,
                             IsBusy = keeper.IsBusy,
@@ -141,12 +141,12 @@ public sealed class MachineServer(
                     ),
                     "/join" => WriteAsync(
                         http,
-                        await new Admission(layout, list, time).ContinueAsync(await ReadAsync(http, JoinJson.Default.JoinRequest), cancel),
+                        await new MachineAdmission(layout, list, time).ContinueAsync(await ReadAsync(http, JoinJson.Default.JoinRequest), cancel),
                         JoinJson.Default.JoinAnswer
                     ),
                     "/undo" => WriteAsync(
                         http,
-                        await new Admission(layout, list, time).UndoAsync(await ReadAsync(http, JoinJson.Default.JoinRequest), cancel),
+                        await new MachineAdmission(layout, list, time).UndoAsync(await ReadAsync(http, JoinJson.Default.JoinRequest), cancel),
                         JoinJson.Default.JoinAnswer
                     ),
                     "/erase" => WriteAsync(
@@ -160,7 +160,7 @@ public sealed class MachineServer(
         }
         catch (Exception refused)
             when (refused
-                    is RefusalException
+                    is RefusalException { Problem: not (Problem.Unavailable or Problem.NotCommitted) }
                         or JsonException
                         or CryptographicException
                         or ArgumentException
@@ -173,7 +173,7 @@ public sealed class MachineServer(
                 http.RequestAborted
             );
         }
-        catch (Exception failed) when (failed is DeploymentException or StoreException or HsmRefusedException or HsmUnreachableException or IOException)
+        catch (Exception failed) when (failed is RefusalException or StoreException or HsmRefusedException or HsmUnreachableException or IOException)
         {
             http.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
             await http.Response.WriteAsync(failed.Message.ReplaceLineEndings(" "), http.RequestAborted);

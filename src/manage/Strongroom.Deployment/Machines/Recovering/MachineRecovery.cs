@@ -9,19 +9,23 @@ using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Hsms.Adding;
 using Strongroom.Deployment.Machines.Forks;
 using Strongroom.Deployment.Machines.Removing;
+using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Store;
 using Strongroom.Wire;
+using static Strongroom.Deployment.Procedures.ProcedureStep;
 
 namespace Strongroom.Deployment.Machines.Recovering;
 
 /// <summary>
-/// Continues a cluster on one machine after most machines are lost. The records move into a new etcd with a new identity, and the HSM treats them as a
-/// restored backup. So the lost machines reach neither the store nor later keys. An interrupted recovery can be repeated.
+/// The procedure of <c>strongroom machine recover</c>: continues a cluster on one machine after most machines are lost. The records move into a new etcd with
+/// a new identity, and the HSM treats them as a restored backup. So the lost machines reach neither the store nor later keys.
 /// </summary>
 /// <param name="askAdmins">Returns the admins' credentials.</param>
+/// <param name="lost">The names of all other machines. A person confirms with them that these machines are off.</param>
 public sealed class MachineRecovery(
     Layout layout,
+    IReadOnlyCollection<string> lost,
     IHsmCommands commands,
     Func<WireAdminWord[]> askAdmins,
     IProgress<ProgressReport> progress,
@@ -39,37 +43,34 @@ public sealed class MachineRecovery(
     /// <summary>Whether to continue although a backup is newer than this machine's copy of the store.</summary>
     public bool IgnoresNewerBackup { get; init; }
 
-    /// <param name="lost">The names of all other machines. A person confirms with them that these machines are off.</param>
-    public async Task RunAsync(IReadOnlyCollection<string> lost, CancellationToken cancel)
+    internal Procedure Procedure =>
+        new(
+            Command,
+            [
+                Check("check that the other machines are off", RequireAloneAsync).Unless(HasBegun),
+                Check("check that no backup is newer than this copy", CheckLossAsync).Unless(HasBegun),
+                Check("check the admins' passwords", CheckAdminsAsync).Unless(HasBegun),
+                Change("stop the HSM, the servers and the member of etcd", PauseAsync).Unless(IsRebuilt),
+                Change("copy the records into a new etcd", RebuildAsync)
+                    .Unless(IsRebuilt)
+                    .Reporting(() => "the records are in a new etcd, which trusts only this machine"),
+                Change("let the admins accept the records", AcceptAsync).Unless(IsFinished),
+                Change("withdraw the lost KMS servers, and replace their keys", ReplaceKmsKeysAsync).Unless(IsFinished),
+                Change("delete the old etcd", Finish).Unless(IsFinished),
+                Ensure("make a backup", cancel => new ManualBackups(layout).TryStoreAsync(Machines.Cluster, progress, time, cancel)),
+            ]
+        )
+        {
+            Cluster = Machines.Cluster.Cluster,
+            OptionsToContinue = [.. lost.SelectMany(name => new[] { "--off", name })],
+        };
+
+    private MachineList Machines => MachineList.Find(layout) is { Member.Transfer: Command } begun ? begun : MachineList.Require(layout);
+
+    public async Task RunAsync(CancellationToken cancel)
     {
-        using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
-        var list = MachineList.Find(layout) is { Member.Transfer: Command } begun ? begun : MachineList.Require(layout);
-        var cluster = list.Cluster;
-        if (!list.Member.IsRecovering)
-        {
-            await CheckAsync(list, lost, cancel);
-            await new RecoveryLoss(layout, list, progress).CheckAsync(await ReadPositionAsync(list, cancel), IgnoresNewerBackup, cancel);
-            askAdmins(); // Only an HSM with a store can check them, but a missing password must stop the command now.
-        }
-
-        if (!list.Member.IsRecovering || list.Member.Transfer is not null)
-        {
-            cluster = await _etcd.PauseAsync(cluster, list.Member with { Transfer = Command, IsRecovering = true }, cancel);
-            cluster = await progress.StepAsync(
-                time,
-                "rebuilding the store",
-                () => RebuildAsync(cluster, cancel),
-                _ => "the records are in a new etcd, which trusts only this machine"
-            );
-        }
-
-        await AcceptAsync(cluster, cancel);
-        list = new(layout, cluster);
-        await new KmsKeyChange(layout, cluster, progress, time).RunAsync(list.ReadFormer(), askAdmins(), cancel);
-        new OwnMember(layout, list, time).DeleteData(except: list.Member.Store);
-        new ForkSides(layout, list, time).Forget();
-        DeploymentFile.Change(layout, cluster, known => known with { Member = known.Member! with { IsRecovering = false } });
-        await new ManualBackups(layout).TryStoreAsync(cluster, progress, time, cancel);
+        await new ProcedureRunner(layout, progress, time).RunAsync(Procedure, cancel);
+        var (list, cluster) = (Machines, Machines.Cluster);
         progress.Done($"{cluster.Cluster} serves on {list.Member.Name}, which is its only machine now");
         progress.Line(
             $"Leave only {list.Member.Address} in the load balancer, and run `strongroom connect FILE --address {list.Member.Address}` on each client. Restart programs that stay connected elsewhere."
@@ -80,8 +81,18 @@ public sealed class MachineRecovery(
 
     private static string ExportFolder(MachineList list) => Path.Combine(list.Files.Folder, "recovered");
 
-    private static async Task CheckAsync(MachineList list, IReadOnlyCollection<string> lost, CancellationToken cancel)
+    // strongroom.json has this state, because the supervisor must not start the HSM while its store is copied.
+    private bool HasBegun() => Machines.Member.IsRecovering || IsFinished();
+
+    private bool IsRebuilt() => HasBegun() && Machines.Member.Transfer is null;
+
+    // Only the backup is left. A machine that has got other machines since then needs a new recovery.
+    private bool IsFinished() =>
+        Machines is { Member.IsRecovering: false, Known.Length: <= 1 } && new Journal(layout).Find(Command, Machines.Cluster.Cluster) is not null;
+
+    private async Task RequireAloneAsync(CancellationToken cancel)
     {
+        var list = Machines;
         MemberExport.RequireProgram();
         if (HsmAddress.TryBind(IPAddress.Parse(list.Member.Address), 0) is not null)
         {
@@ -137,34 +148,38 @@ public sealed class MachineRecovery(
             : throw new RefusalException($"This machine's copy of the store has no records of {list.Cluster.Cluster}.", "Restore a backup into another --dir.");
     }
 
-    private async Task<BackupPosition> ReadPositionAsync(MachineList list, CancellationToken cancel)
+    private async Task CheckLossAsync(CancellationToken cancel)
     {
         try
         {
-            return await (await ExportAsync(list, cancel)).ReadPositionAsync(cancel);
+            var position = await (await ExportAsync(Machines, cancel)).ReadPositionAsync(cancel);
+            await new RecoveryLoss(layout, Machines, progress).CheckAsync(position, IgnoresNewerBackup, cancel);
         }
         finally
         {
-            MemberExport.Delete(ExportFolder(list));
+            MemberExport.Delete(ExportFolder(Machines));
         }
     }
 
-    private async Task<DeployedCluster> RebuildAsync(DeployedCluster cluster, CancellationToken cancel)
+    private Task CheckAdminsAsync(CancellationToken cancel) => Task.FromResult(askAdmins());
+
+    private async Task PauseAsync(CancellationToken cancel) =>
+        await _etcd.PauseAsync(Machines.Cluster, Machines.Member with { Transfer = Command, IsRecovering = true }, cancel);
+
+    private async Task RebuildAsync(CancellationToken cancel)
     {
-        var list = new MachineList(layout, cluster);
+        var (list, cluster) = (Machines, Machines.Cluster);
 
         // An interrupted attempt may have left half an identity.
         list.Files.CreateIdentity(list.Member.Name, IPAddress.Parse(list.Member.Address));
         var copy = await ExportAsync(list, cancel);
         MarkHsm(cluster);
-        var rebuilt = await _etcd.FillAsync(cluster, location => copy.CopyToAsync(StorePair.InEtcd(layout, cluster, location), cancel), cancel);
+        await _etcd.FillAsync(cluster, location => copy.CopyToAsync(StorePair.InEtcd(layout, cluster, location), cancel), cancel);
         MemberExport.Delete(ExportFolder(list));
         if (ForkReport.FindOpen(list) is not null)
         {
             list.Data.SetAside(time.GetUtcNow());
         }
-
-        return rebuilt;
     }
 
     // As after a restore, only one HSM continues.
@@ -192,8 +207,9 @@ public sealed class MachineRecovery(
         }
     }
 
-    private async Task AcceptAsync(DeployedCluster cluster, CancellationToken cancel)
+    private async Task AcceptAsync(CancellationToken cancel)
     {
+        var cluster = Machines.Cluster;
         var hsm = _clusters.Hsms(cluster)[0];
         await new HsmProvisioner(layout, commands, progress, time).StartAsync(hsm, "and repeat this command", cancel, unsealsFromPipe: true);
         await using (var control = new ControlClient(_clusters.ControlSocket(hsm)))
@@ -203,5 +219,15 @@ public sealed class MachineRecovery(
 
         await new StoreAcceptance(layout, cluster, askAdmins, progress, time).RunAsync(cancel);
         ClientFiles.FollowHsms(layout, cluster);
+    }
+
+    private Task ReplaceKmsKeysAsync(CancellationToken cancel) =>
+        new KmsKeyChange(layout, Machines.Cluster, progress, time).RunAsync(Machines.ReadFormer(), askAdmins(), cancel);
+
+    private void Finish()
+    {
+        new OwnMember(layout, Machines, time).DeleteData(except: Machines.Member.Store);
+        new ForkSides(layout, Machines, time).Forget();
+        DeploymentFile.Change(layout, Machines.Cluster, known => known with { Member = known.Member! with { IsRecovering = false } });
     }
 }

@@ -89,7 +89,7 @@ internal sealed class RecoveryLoss(Layout layout, MachineList list, IProgress<Pr
                     ? ($"{unread.Id} may be newer than this machine's copy, but {unread.Fault}", Repair)
                 : null;
         }
-        catch (DeploymentException unread)
+        catch (RefusalException unread)
         {
             return ($"Cannot look for a newer backup: {unread.Message}", Repair);
         }

@@ -4,25 +4,77 @@ using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Hsms.Removing;
 using Strongroom.Deployment.Machines.Etcd;
+using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Store;
 using Strongroom.Wire;
+using static Strongroom.Deployment.Procedures.ProcedureStep;
 
 namespace Strongroom.Deployment.Machines.Removing;
 
-/// <summary>Takes another machine out of the cluster, and replaces the keys that it knew. An interrupted removal can be repeated.</summary>
-public sealed class MachineRemoval(Layout layout, IProgress<ProgressReport> progress, TimeProvider time)
+/// <summary>
+/// The procedure of <c>strongroom machine remove</c>: takes other machines out of the cluster, and replaces the keys that they knew. Its progress is in the
+/// cluster's list of machines instead of this machine's journal, so every machine shows it and can continue it.
+/// </summary>
+public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> names, IProgress<ProgressReport> progress, TimeProvider time)
 {
+    private const string Command = "machine remove";
+
     private static readonly TimeSpan StepWithin = TimeSpan.FromMinutes(2);
 
     private readonly ClusterControl _clusters = new(layout);
-    private readonly MachineList _list = MachineList.Require(layout);
 
-    /// <summary>Whether somebody else may control the machine. Then its word that it has destroyed its keys does not count.</summary>
+    // The first step sets these. The states are by the machines' names, and null for one that has not answered.
+    private MachineList _list = null!;
+    private Machine[] _leaving = [];
+    private Dictionary<string, MachineState?> _states = [];
+
+    /// <summary>Whether somebody else may control the machines. Then their word that they have destroyed their keys does not count.</summary>
     public bool IsStolen { get; init; }
 
     /// <summary>Whether to wait for the admins. Otherwise the command fails until they have approved.</summary>
     public bool Waits { get; init; } = true;
+
+    internal Procedure Procedure =>
+        new(
+            Command,
+            [
+                Check("find the machines", FindAsync).WithoutTurn(),
+                Check("check that the others have a majority", RequireMajorityAsync).Unless(AreOut).WithoutTurn(),
+                Check("get the admins' approvals", AwaitApprovalsAsync).Unless(AreOut).WithoutTurn(),
+                Check("check the majority again", RequireMajorityAsync).Unless(AreOut),
+                Change("mark the machines", Mark).Unless(AreOut),
+                // The HSMs go first. Without them, a machine can't read the list of machines, so it does not add its member again.
+                Change("remove their HSMs, and replace the cluster key", WithdrawHsmsAsync).Unless(AreOut),
+                Change("withdraw their KMS servers", cancel => KmsKeys.WithdrawAsync(StillIn, PendingRequests.Credentials, cancel)).Unless(AreOut),
+                Change("remove their members of etcd", RemoveMembersAsync).Unless(AreOut),
+                Ensure("wait until etcd refuses their certificates", AwaitRestartsAsync).WithoutTurn(),
+                Change("replace the KMS's keys", cancel => KmsKeys.RunAsync(_leaving, PendingRequests.Credentials, cancel)).WithoutTurn(),
+                Change("take them off the list of machines", Forget).WithoutTurn(),
+                Ensure("make a backup", cancel => new ManualBackups(layout).TryStoreAsync(_list.Cluster, progress, time, cancel)).WithoutTurn(),
+            ]
+        );
+
+    private KmsKeyChange KmsKeys => new(layout, _list.Cluster, progress, time);
+
+    // The machines that etcd still trusted when this run began.
+    private Machine[] StillIn => Array.FindAll(_leaving, machine => machine.Stage != MachineStage.Leaving);
+
+    private string Names => string.Join(" and ", names);
+
+    public async Task RunAsync(CancellationToken cancel)
+    {
+        await new ProcedureRunner(layout, progress, time).RunAsync(Procedure, cancel);
+        Array.ForEach(_leaving, machine => progress.Done($"{machine.Name} is removed"));
+        progress.Line(
+            IsStolen
+                ? "The thief has the files of that machine. Replace what clients hold, in this order: the endpoints' CA, all access keys, the passwords of applications, Vault tokens, KMIP certificates, and the credentials for backups. If the thief can unseal its HSM, also replace the cluster's TLS key. docs/operate/incidents.md has the commands, under \"An HSM's disk is stolen\"."
+                : "If a removed machine still exists, run `strongroom stop` there, and move its folder away. It can join again with an empty folder. If somebody else may have it, follow \"An HSM's disk is stolen\" in docs/operate/incidents.md."
+        );
+        progress.Line(
+            $"Take {string.Join(" and ", _leaving.Select(machine => machine.Address))} out of the load balancer. `strongroom config haproxy` prints the new configuration."
+        );
+    }
 
     /// <summary>What admins approve.</summary>
     internal static string ActsOf(Machine machine, DeployedCluster cluster) =>
@@ -35,57 +87,56 @@ public sealed class MachineRemoval(Layout layout, IProgress<ProgressReport> prog
             ]
         );
 
-    public async Task RunAsync(string name, CancellationToken cancel)
+    private bool AreOut() => StillIn is [];
+
+    private bool CanErase(Machine machine) => !IsStolen && _states[machine.Name] is { Hsm: MachineState.Active };
+
+    private async Task FindAsync(CancellationToken cancel)
     {
+        _list = MachineList.Require(layout);
         var machines = _list.Read();
-        var machine = Array.Find(machines, one => one.Name == name)
-            ?? throw new RefusalException($"The cluster has no machine {name}. It has: {string.Join(", ", machines.Select(one => one.Name))}.");
-        if (name == _list.Member.Name)
+        var named = Array.FindAll(machines, machine => names.Contains(machine.Name));
+
+        // An interrupted run may have finished with some of them.
+        Machine[] known = named is [] ? [] : [.. named, .. _list.ReadFormer()];
+        if (names.Except(known.Select(machine => machine.Name)).FirstOrDefault() is { } unknown)
         {
-            throw new RefusalException($"{name} is this machine.", "Run the command on a machine that stays.");
+            throw new RefusalException($"The cluster has no machine {unknown}. It has: {string.Join(", ", machines.Select(one => one.Name))}.");
         }
 
-        if (machine.Stage != MachineStage.Leaving)
+        if (names.Contains(_list.Member.Name))
         {
-            await RequireMajorityAsync(machine, cancel);
-            var canErase = !IsStolen && await MachinePort.FindStateAsync(machine, cancel) is { Hsm: MachineState.Active };
-            Warn(machine, canErase);
-            await new PendingRequests(layout, _list.Cluster).AwaitAsync(ActsOf(machine, _list.Cluster), Waits, progress, time, cancel);
-            using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
-            await RequireMajorityAsync(machine, cancel);
-            Begin(machine);
-            await WithdrawAsync(machine, canErase, cancel);
+            throw new RefusalException($"{_list.Member.Name} is this machine.", "Run the command on a machine that stays.");
         }
 
-        await AwaitRestartsAsync(machine, cancel);
-        await new KmsKeyChange(layout, _list.Cluster, progress, time).RunAsync([machine], PendingRequests.Credentials, cancel);
-
-        // The record stays as one of no etcd, so that the machine can't join with an approval from before.
-        _list.Keep(_list.Change(machine, one => one with { Store = "removed", Hsms = [], KmsServer = null }));
-        await new ManualBackups(layout).TryStoreAsync(_list.Cluster, progress, time, cancel);
-        progress.Done($"{name} is removed");
-        progress.Line(
-            IsStolen
-                ? "The thief has the files of that machine. Replace what clients hold, in this order: the endpoints' CA, all access keys, the passwords of applications, Vault tokens, KMIP certificates, and the credentials for backups. If the thief can unseal its HSM, also replace the cluster's TLS key. docs/operate/incidents.md has the commands, under \"An HSM's disk is stolen\"."
-                : $"If {name} still exists, run `strongroom cluster delete` and `strongroom stop` there. It can join again with an empty folder. If somebody else may have it, follow \"An HSM's disk is stolen\" in docs/operate/incidents.md."
-        );
-        progress.Line($"Take {machine.Address} out of the load balancer. `strongroom config haproxy` prints the new configuration.");
+        // Silent machines go first, so that etcd keeps its majority in between.
+        _states = (await Task.WhenAll(machines.Select(async machine => (machine.Name, await MachinePort.FindStateAsync(machine, cancel))))).ToDictionary();
+        _leaving = [.. named.OrderBy(machine => _states[machine.Name] is not null)];
     }
 
-    // Checks and marks in one transaction, before any HSM destroys its keys.
-    private void Begin(Machine leaving) =>
-        _list.Change(all =>
-            Array.Find(all, one => one.Name == _list.Member.Name) is { IsBeingRemoved: false, Stage: MachineStage.Member }
-                ? all.Select(one => one.Certificate == leaving.Certificate ? one with { IsBeingRemoved = true } : one)
-                : throw new RefusalException(
-                    $"{_list.Member.Name} is being removed itself, so {leaving.Name} was not removed.",
-                    "Run the command on a machine that stays."
-                )
-        );
-
-    private void Warn(Machine machine, bool canErase)
+    private async Task RequireMajorityAsync(CancellationToken cancel)
     {
-        if (!canErase)
+        var machines = _list.Read();
+        var staying = Array.FindAll(machines, machine => !names.Contains(machine.Name));
+        await MachinesReader.RequireDiskRoomAsync(staying, cancel);
+        using var etcd = MemberView.Connect(_list.Files);
+        var view = await MemberView.ReadAsync(etcd, machines, cancel);
+        var voters = Array.FindAll(staying, machine => view.Find(machine) is { IsLearner: false });
+        if (view.Voter is null || voters.Count(view.Votes) <= voters.Length / 2)
+        {
+            throw new RefusalException(
+                $"Without {Names}, etcd would have no working majority.",
+                view.Voter is not null && voters is []
+                    ? "It has the only vote. Join a third machine first."
+                    : "Repair or remove the machines that don't answer first. `strongroom status` names them."
+            );
+        }
+    }
+
+    // Each machine has a request of its own, because it looks for that one before it destroys its keys. All are opened first, so that admins need one visit.
+    private async Task AwaitApprovalsAsync(CancellationToken cancel)
+    {
+        foreach (var machine in StillIn.Where(machine => !CanErase(machine)))
         {
             progress.Warning(
                 $"{machine.Name} can't prove that its keys are destroyed, so all login tickets end. Programs get a new ticket with their next calls. An idle program that loses its connection before that must log in again."
@@ -93,55 +144,59 @@ public sealed class MachineRemoval(Layout layout, IProgress<ProgressReport> prog
         }
 
         progress.Warning("The other members of etcd restart in turn, which can delay calls by a few seconds. Temporary AWS credentials end.");
-    }
-
-    private async Task RequireMajorityAsync(Machine leaving, CancellationToken cancel)
-    {
-        var machines = _list.Read();
-        await MachinesReader.RequireDiskRoomAsync(machines.Where(machine => machine.Name != leaving.Name), cancel);
-        using var etcd = MemberView.Connect(_list.Files);
-        var view = await MemberView.ReadAsync(etcd, machines, cancel);
-        var staying = machines.Where(machine => machine.Name != leaving.Name && view.Find(machine) is { IsLearner: false }).ToArray();
-        if (view.Voter is null || staying.Count(view.Votes) <= staying.Length / 2)
+        var requests = new PendingRequests(layout, _list.Cluster);
+        var acts = Array.ConvertAll(StillIn, machine => ActsOf(machine, _list.Cluster));
+        foreach (var later in acts[1..])
         {
-            throw new RefusalException(
-                $"Without {leaving.Name}, etcd would have no working majority.",
-                view.Voter is not null && staying is []
-                    ? "It has the only vote. Join a third machine first."
-                    : "Repair or remove the machines that don't answer first. `strongroom status` names them."
-            );
-        }
-    }
-
-    // The HSMs go first. Without them, the machine can't read the list of machines, so it does not add its member again.
-    private async Task WithdrawAsync(Machine machine, bool canErase, CancellationToken cancel)
-    {
-        foreach (var hsm in machine.Hsms.Intersect(await ListHsmsAsync(cancel)))
-        {
-            await new HsmMembership(layout, time).RemoveRemoteAsync(_list.Cluster, hsm, canErase ? EraseAsync : null, PendingRequests.Credentials, cancel);
-            progress.Done($"{hsm} {(canErase ? "has destroyed its keys, and " : "")}is removed; the cluster has a new key");
-
-            async Task<ReadOnlyMemory<byte>> EraseAsync() =>
-                await new MachinePort(machine).AskAsync("erase", hsm, MachineJson.Default.String, MachineJson.Default.ByteArray, cancel);
-        }
-
-        await new KmsKeyChange(layout, _list.Cluster, progress, time).WithdrawAsync([machine], PendingRequests.Credentials, cancel);
-        using var etcd = MemberView.Connect(_list.Files);
-        for (var poll = new PollTimer(StepWithin, time); ; await poll.PauseAsync(cancel))
-        {
-            try
+            if (PendingRequests.WaitOf(await requests.OpenAsync(later, "", QuorumService.Cluster, cancel)) is { } text)
             {
-                var machines = _list.Read();
-                await (await MemberView.ReadAsync(etcd, machines, cancel)).RemoveAsync(etcd, machine, machines, cancel);
-                _list.Change(machine, one => one with { Stage = MachineStage.Leaving });
-                return;
+                progress.Line($"The {text}.");
             }
-            catch (Exception passing) when (passing is StoreAwayException or DeploymentException { Problem: Problem.NotCommitted })
+        }
+
+        foreach (var act in acts)
+        {
+            await requests.AwaitAsync(act, Waits, progress, time, cancel);
+        }
+    }
+
+    // The check and the mark are one transaction. So two machines can't remove each other.
+    private void Mark()
+    {
+        foreach (var leaving in StillIn)
+        {
+            _list.Change(all =>
             {
-                if (poll.IsOver)
+                if (Array.Find(all, one => one.Name == _list.Member.Name) is not { IsBeingRemoved: false, Stage: MachineStage.Member })
                 {
-                    throw new RefusalException($"The member of etcd was not removed: {passing.Message}", "Repeat the command.", passing);
+                    throw new RefusalException(
+                        $"{_list.Member.Name} is being removed itself, so {leaving.Name} was not removed.",
+                        "Run the command on a machine that stays."
+                    );
                 }
+
+                return all.Select(one => one.Certificate == leaving.Certificate ? one with { IsBeingRemoved = true } : one);
+            });
+        }
+    }
+
+    private async Task WithdrawHsmsAsync(CancellationToken cancel)
+    {
+        foreach (var machine in StillIn)
+        {
+            foreach (var hsm in machine.Hsms.Intersect(await ListHsmsAsync(cancel)))
+            {
+                await new HsmMembership(layout, time).RemoveRemoteAsync(
+                    _list.Cluster,
+                    hsm,
+                    CanErase(machine) ? EraseAsync : null,
+                    PendingRequests.Credentials,
+                    cancel
+                );
+                progress.Done($"{hsm} {(CanErase(machine) ? "has destroyed its keys, and " : "")}is removed; the cluster has a new key");
+
+                async Task<ReadOnlyMemory<byte>> EraseAsync() =>
+                    await new MachinePort(machine).AskAsync("erase", hsm, MachineJson.Default.String, MachineJson.Default.ByteArray, cancel);
             }
         }
     }
@@ -152,33 +207,67 @@ public sealed class MachineRemoval(Layout layout, IProgress<ProgressReport> prog
         return [.. (await client.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), cancel)).Hsms.Select(hsm => hsm.Hsm)];
     }
 
-    private async Task AwaitRestartsAsync(Machine removed, CancellationToken cancel)
+    // All members go before the first mark, because the mark makes the other members restart.
+    private async Task RemoveMembersAsync(CancellationToken cancel)
     {
-        for (var poll = new PollTimer(StepWithin, time); ; await Task.Delay(TimeSpan.FromSeconds(0.5), time, cancel))
+        using var etcd = MemberView.Connect(_list.Files);
+        for (var poll = new PollTimer(StepWithin, time); ; await poll.PauseAsync(cancel))
         {
-            var machines = _list.TryRead();
-            var members = Array.FindAll(machines ?? _list.Known, machine => machine.Stage == MachineStage.Member);
-            var (states, trust) = (
-                await Task.WhenAll(members.Select(one => MachinePort.FindStateAsync(one, cancel))),
-                MemberFiles.HashOf(MachineList.CertificatesOf(machines ?? []))
-            );
-            var late = members
-                .Where((_, at) => states[at] is not { IsBusy: false, Hsm: MachineState.Active } state || state.Trust != trust)
-                .Select(one => one.Name)
-                .ToArray();
-            if (machines is not null && late is [])
+            try
             {
-                progress.Done($"etcd has no member on {removed.Name}, and refuses its certificate");
+                var machines = _list.Read();
+                foreach (var machine in StillIn)
+                {
+                    await (await MemberView.ReadAsync(etcd, machines, cancel)).RemoveAsync(etcd, machine, machines, cancel);
+                }
+
+                Array.ForEach(StillIn, machine => _list.Change(machine, one => one with { Stage = MachineStage.Leaving }));
                 return;
             }
-
-            if (poll.IsOver)
+            catch (Exception passing) when (passing is StoreAwayException or RefusalException { Problem: Problem.NotCommitted })
             {
+                if (poll.IsOver)
+                {
+                    throw new RefusalException($"The member of etcd was not removed: {passing.Message}", "Repeat the command.", passing);
+                }
+            }
+        }
+    }
+
+    private async Task AwaitRestartsAsync(CancellationToken cancel)
+    {
+        for (var poll = new PollTimer(StepWithin, time); await FindLateAsync(cancel) is [_, ..] late; await poll.PauseAsync(cancel))
+        {
+            var areAway = late.All(one => one.State is null && _states.GetValueOrDefault(one.Name) is null);
+            if (areAway || poll.IsOver)
+            {
+                var together = OwnCommand.In(layout, Command, [.. names, .. late.Select(one => one.Name)]);
                 throw new RefusalException(
-                    $"{removed.Name} is out of the cluster, but its certificate may still work at {string.Join(", ", late)}.",
-                    "Start and unseal all machines, or remove those that are lost. Then repeat the command."
+                    $"The cluster no longer has {Names}, but etcd may still trust that certificate at {string.Join(", ", late.Select(one => one.Name))}.",
+                    $"Start and unseal all machines, and repeat the command.{(areAway ? $" If those are lost too, run:\n{together}" : "")}"
                 );
             }
+        }
+
+        Array.ForEach(_leaving, machine => progress.Done($"etcd has no member on {machine.Name}, and refuses its certificate"));
+    }
+
+    // Returns the machines that have not restarted their members with the present list.
+    private async Task<(string Name, MachineState? State)[]> FindLateAsync(CancellationToken cancel)
+    {
+        var machines = _list.TryRead();
+        var trust = machines is null ? null : MemberFiles.HashOf(MachineList.CertificatesOf(machines));
+        var members = (machines ?? _list.Known).Where(machine => machine.Stage == MachineStage.Member);
+        var asked = await Task.WhenAll(members.Select(async machine => (machine.Name, State: await MachinePort.FindStateAsync(machine, cancel))));
+        return Array.FindAll(asked, one => one.State is not { IsBusy: false, Hsm: MachineState.Active } || one.State.Trust != trust);
+    }
+
+    // The record stays as one of no etcd, so that the machine can't join with an approval from before.
+    private void Forget()
+    {
+        foreach (var machine in _leaving)
+        {
+            _list.Keep(_list.Change(machine, one => one with { Store = "removed", Hsms = [], KmsServer = null }));
         }
     }
 }

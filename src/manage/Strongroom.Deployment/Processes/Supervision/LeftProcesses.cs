@@ -44,7 +44,7 @@ internal sealed class LeftProcesses(Layout layout, TimeProvider time)
         {
             return HsmLauncher.Program(layout, HsmId.Parse(Path.GetFileName(folder)));
         }
-        catch (DeploymentException)
+        catch (RefusalException)
         {
             return null;
         }

@@ -17,7 +17,7 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
     private readonly TimeProvider _time = time ?? TimeProvider.System;
 
     /// <summary>Ensures that a supervisor runs and has applied strongroom.json. If one already runs, it continues.</summary>
-    /// <exception cref="DeploymentException">The supervisor did not start within a minute. The message contains the end of its log.</exception>
+    /// <exception cref="RefusalException">The supervisor did not start within a minute. The message contains the end of its log.</exception>
     public async Task<ChildReport[]> StartAsync(CancellationToken cancel)
     {
         if (DeploymentFile.Read(layout).Clusters.Any(cluster => cluster.Etcd is not null || cluster.Member is not null))
@@ -53,7 +53,7 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
             started?.Dispose();
         }
 
-        throw new DeploymentException(
+        throw new RefusalException(
             $"The supervisor of {layout.Root} did not start. The end of {layout.SupervisorLog}:\n{string.Join('\n', LogTail.Read(layout.SupervisorLog, 10))}"
         );
     }
@@ -160,9 +160,9 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
     /// Makes the supervisor apply strongroom.json. This is for processes that the supervisor itself has started, because they must not start another
     /// supervisor.
     /// </summary>
-    /// <exception cref="DeploymentException">No supervisor answers.</exception>
+    /// <exception cref="RefusalException">No supervisor answers.</exception>
     public async Task ReloadAsync(CancellationToken cancel) =>
-        _ = await AskToReloadAsync(cancel) ?? throw new DeploymentException($"The supervisor of {layout.Root} does not answer.");
+        _ = await AskToReloadAsync(cancel) ?? throw new RefusalException($"The supervisor of {layout.Root} does not answer.");
 
     /// <summary>Stops the supervisor and everything that it runs, and processes that a killed supervisor has left. Returns false if nothing ran.</summary>
     public async Task<bool> StopAsync(CancellationToken cancel)
@@ -211,7 +211,7 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
         }
 
         ChildReport Find(ChildReport[] children) =>
-            Array.Find(children, child => child.Name == hsm) ?? throw new DeploymentException($"The supervisor of {layout.Root} does not run {hsm}.");
+            Array.Find(children, child => child.Name == hsm) ?? throw new RefusalException($"The supervisor of {layout.Root} does not run {hsm}.");
 
         async Task<ChildReport[]> ReportAsync() => await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel) ?? await StartAsync(cancel);
     }
@@ -237,7 +237,7 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
 
         if (children is null || DevelopmentMode.IsOn(layout) || children.Any(child => child.Name == ServersProgram.Name))
         {
-            throw new DeploymentException($"{string.Join(", ", hsms)}: not stopped within {StopWithin.TotalSeconds} s.");
+            throw new RefusalException($"{string.Join(", ", hsms)}: not stopped within {StopWithin.TotalSeconds} s.");
         }
 
         // A supervisor of an older release can only add HSMs. So stop everything and start the remaining HSMs again.
@@ -286,7 +286,7 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
 
             if (poll.IsOver)
             {
-                throw new DeploymentException($"The supervisor of {layout.Root} does not answer. It may be process {holder}.");
+                throw new RefusalException($"The supervisor of {layout.Root} does not answer. It may be process {holder}.");
             }
         }
     }
@@ -304,6 +304,6 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
             {
                 WorkingDirectory = "/",
             }
-        ) ?? throw new DeploymentException("The supervisor could not be started.");
+        ) ?? throw new RefusalException("The supervisor could not be started.");
     }
 }

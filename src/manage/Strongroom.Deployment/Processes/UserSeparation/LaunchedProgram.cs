@@ -16,7 +16,7 @@ public static class LaunchedProgram
     /// <summary>Copies the program's output until the program has ended.</summary>
     /// <param name="fips">The variable that names the FIPS provider.</param>
     /// <param name="stop">Ends the program.</param>
-    /// <exception cref="DeploymentException">The launcher does not run.</exception>
+    /// <exception cref="RefusalException">The launcher does not run.</exception>
     public static async Task RunAsync(Layout layout, bool isConsole, KeyValuePair<string, string> fips, Stream output, CancellationToken stop)
     {
         var name = isConsole ? ConsoleProgram.Name : ServersProgram.Name;
@@ -76,7 +76,7 @@ public static class LaunchedProgram
 
             if (poll.IsOver)
             {
-                throw new DeploymentException($"The servers' unit does not run. As root, run: {StartCommand(layout)}");
+                throw new RefusalException($"The servers' unit does not run. As root, run: {StartCommand(layout)}");
             }
         }
 

@@ -66,7 +66,7 @@ public sealed class ServersFolders(Layout layout, uint user, Func<string?[]> ofC
         {
             _lent.KeepOnly(OfKms().Concat(OfXks()).Concat(ofConsole()).Concat(OfEtcd()).OfType<string>().ToArray(), DateTime.UtcNow.AddMinutes(-5));
         }
-        catch (Exception invalid) when (invalid is DeploymentException or IdentityException)
+        catch (Exception invalid) when (invalid is RefusalException or IdentityException)
         {
             // The files may be needed again when the settings are repaired.
         }
@@ -132,7 +132,7 @@ public sealed class ServersFolders(Layout layout, uint user, Func<string?[]> ofC
         {
             return read();
         }
-        catch (Exception invalid) when (invalid is DeploymentException or IdentityException)
+        catch (Exception invalid) when (invalid is RefusalException or IdentityException)
         {
             return [];
         }

@@ -16,11 +16,11 @@ public static class ServersUser
     /// could have them started as the owner.
     /// </summary>
     /// <param name="name">The value of <see cref="Variable"/>.</param>
-    /// <exception cref="DeploymentException">The service names an unknown user.</exception>
+    /// <exception cref="RefusalException">The service names an unknown user.</exception>
     public static uint? Find(Layout layout, string? name) =>
         name is not { Length: > 0 } || FindObstacle(layout) is not null ? null
         : (uint.TryParse(name, out var id) ? id : UnixUser.Named(name)) is { } user && user != UnixUser.Own ? user
-        : throw new DeploymentException($"{Variable} names {name}, which is unknown or owns {layout.Root}. Name a user that only the servers have.");
+        : throw new RefusalException($"{Variable} names {name}, which is unknown or owns {layout.Root}. Name a user that only the servers have.");
 
     /// <summary>Warns if the servers of a production deployment run as DIR's owner.</summary>
     internal static IEnumerable<Finding> Check(Layout layout)

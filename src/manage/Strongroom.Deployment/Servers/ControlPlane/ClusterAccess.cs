@@ -73,7 +73,7 @@ public sealed record ClusterAccess(string Cluster, string[] Hsms, string TrustAn
             chain.ImportFromPem(pem);
             return CertificateContext.Create(X509Certificate2.CreateFromPem(pem, pem), chain);
         }
-        catch (DeploymentException)
+        catch (RefusalException)
         {
             return last; // The client asks again for its next connection.
         }

@@ -13,7 +13,7 @@ public sealed class ClusterAnswers(Layout layout, TimeProvider time)
     private readonly ClusterControl _clusters = new(layout);
     private volatile KmsMachine? _machine;
 
-    private KmsMachine Machine => _machine ?? throw new DeploymentException("The KMS has not started.");
+    private KmsMachine Machine => _machine ?? throw new RefusalException("The KMS has not started.");
 
     public void AddTo(ControlAnswers answers)
     {

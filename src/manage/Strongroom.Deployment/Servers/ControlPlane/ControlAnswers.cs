@@ -24,5 +24,5 @@ public sealed class ControlAnswers
         });
 
     internal Task<byte[]> RunAsync(string name, ReadOnlyMemory<byte> input, CancellationToken cancel) =>
-        _answers.TryGetValue(name, out var answer) ? answer(input, cancel) : throw new DeploymentException("The control plane has no such request.");
+        _answers.TryGetValue(name, out var answer) ? answer(input, cancel) : throw new RefusalException("The control plane has no such request.");
 }

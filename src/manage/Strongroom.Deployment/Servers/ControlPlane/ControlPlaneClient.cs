@@ -6,7 +6,7 @@ namespace Strongroom.Deployment.Servers.ControlPlane;
 /// <param name="answers">The control plane in this process. Null if it is in another one.</param>
 public sealed class ControlPlaneClient(Layout layout, ControlAnswers? answers = null)
 {
-    /// <exception cref="DeploymentException">The request has failed, or the control plane does not answer.</exception>
+    /// <exception cref="RefusalException">The request has failed, or the control plane does not answer.</exception>
     public async Task<TOutput> AskAsync<TInput, TOutput>(ControlRequest<TInput, TOutput> request, TInput input, CancellationToken cancel)
     {
         var json = JsonSerializer.SerializeToUtf8Bytes(input, request.Input);

@@ -69,7 +69,7 @@ public static class ControlPlaneSocket
         return Open(answer.ToArray());
     }
 
-    internal static DeploymentException Silent(Exception? cause) =>
+    internal static RefusalException Silent(Exception? cause) =>
         new("The control plane of this machine does not answer. Try again, or run: strongroom status", inner: cause);
 
     private static NetworkStream Send(Layout layout, string name, byte[] input)
@@ -102,7 +102,7 @@ public static class ControlPlaneSocket
         {
             Unreachable => new HsmUnreachableException(message, mayHaveTakenEffect: false),
             OfDisk => new IOException(message),
-            Failed => new DeploymentException(message),
+            Failed => new RefusalException(message),
             _ => new AwsException(kind[OfApi.Length..], message),
         };
     }

@@ -58,7 +58,7 @@ public sealed class EndpointFiles(Layout layout)
     private string RemovedFile => Path.Combine(Folder, "endpoint.removed");
 
     /// <returns>Null if the deployment has no endpoint.</returns>
-    /// <exception cref="DeploymentException">The endpoint's record can't be read.</exception>
+    /// <exception cref="RefusalException">The endpoint's record can't be read.</exception>
     public EndpointRecord? Read()
     {
         try
@@ -68,16 +68,16 @@ public sealed class EndpointFiles(Layout layout)
                 : Parsed.Read(new(RecordFile)) switch
                 {
                     { Format: EndpointRecord.CurrentFormat, Address: not null, Region: not null } record => record,
-                    { Format: > EndpointRecord.CurrentFormat } record => throw new DeploymentException(
+                    { Format: > EndpointRecord.CurrentFormat } record => throw new RefusalException(
                         $"{RecordFile} has format {record.Format}; this version knows {EndpointRecord.CurrentFormat}.",
                         Problem.NewerFormat
                     ),
-                    _ => throw new DeploymentException($"{RecordFile} is incomplete."),
+                    _ => throw new RefusalException($"{RecordFile} is incomplete."),
                 };
         }
         catch (JsonException error)
         {
-            throw new DeploymentException($"{RecordFile} can't be read: {error.Message}", inner: error);
+            throw new RefusalException($"{RecordFile} can't be read: {error.Message}", inner: error);
         }
     }
 

@@ -56,7 +56,7 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
     public KmsRecord Require() => Read() ?? throw new RefusalException($"{layout.Root} has no KMS.", OwnCommand.In(layout, "kms create"));
 
     /// <returns>Null if the deployment has no KMS.</returns>
-    /// <exception cref="DeploymentException">The KMS's record can't be read.</exception>
+    /// <exception cref="RefusalException">The KMS's record can't be read.</exception>
     public KmsRecord? Read()
     {
         try
@@ -65,27 +65,27 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
                 ? null
                 : Parsed.Read(new(RecordFile)) switch
                 {
-                    { Format: KmsRecord.CurrentFormat, ProxyTimeoutMs: < 1 or > MaxProxyTimeout } record => throw new DeploymentException(
+                    { Format: KmsRecord.CurrentFormat, ProxyTimeoutMs: < 1 or > MaxProxyTimeout } record => throw new RefusalException(
                         $"{RecordFile}: proxy_timeout_ms must be between 1 and {MaxProxyTimeout}, not {record.ProxyTimeoutMs}."
                     ),
-                    { Format: KmsRecord.CurrentFormat, TrailDays: < 1 or > 36500 } record => throw new DeploymentException(
+                    { Format: KmsRecord.CurrentFormat, TrailDays: < 1 or > 36500 } record => throw new RefusalException(
                         $"{RecordFile}: trail_days must be between 1 and 36500, not {record.TrailDays}."
                     ),
                     { Format: KmsRecord.CurrentFormat, Cluster: { } cluster, Server: { } server } record => (cluster + server).All(letter =>
                         letter is > ' ' and <= '~'
                     )
                         ? record
-                        : throw new DeploymentException($"{RecordFile}: cluster and server must be names without spaces."),
-                    { Format: > KmsRecord.CurrentFormat } record => throw new DeploymentException(
+                        : throw new RefusalException($"{RecordFile}: cluster and server must be names without spaces."),
+                    { Format: > KmsRecord.CurrentFormat } record => throw new RefusalException(
                         $"{RecordFile} has format {record.Format}; this version knows {KmsRecord.CurrentFormat}.",
                         Problem.NewerFormat
                     ),
-                    _ => throw new DeploymentException($"{RecordFile} is incomplete."),
+                    _ => throw new RefusalException($"{RecordFile} is incomplete."),
                 };
         }
         catch (JsonException error)
         {
-            throw new DeploymentException($"{RecordFile} can't be read: {error.Message}", inner: error);
+            throw new RefusalException($"{RecordFile} can't be read: {error.Message}", inner: error);
         }
     }
 
@@ -203,11 +203,11 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
     }
 
     /// <summary>The key by which the cluster recognizes this server. The caller keeps it in memory for as short a time as possible.</summary>
-    /// <exception cref="DeploymentException">The file with the key is damaged.</exception>
+    /// <exception cref="RefusalException">The file with the key is damaged.</exception>
     public byte[] InstanceKey() => KeyIn(IdentityFile);
 
     /// <summary>The server's first instance key; null if it still has this key.</summary>
-    /// <exception cref="DeploymentException">The file with the key is damaged.</exception>
+    /// <exception cref="RefusalException">The file with the key is damaged.</exception>
     public ReadOnlyMemory<byte>? FirstInstanceKey() => File.Exists(FirstIdentityFile) ? KeyIn(FirstIdentityFile) : default(ReadOnlyMemory<byte>?);
 
     /// <summary>Opens the identity and the anchor as the server's start does, and throws the same errors.</summary>
@@ -251,7 +251,7 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
         using var root = ServerRoot.Open(RootFile);
         return root.Open(Purpose, File.ReadAllBytes(file)) is { Length: KeySize } key
             ? key
-            : throw new DeploymentException($"{file} was changed, or was not encrypted with the root.key beside it.");
+            : throw new RefusalException($"{file} was changed, or was not encrypted with the root.key beside it.");
     }
 
     // Creates the identity if there is none, and returns its public key.

@@ -1,13 +1,18 @@
 using System.Globalization;
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
+using static Strongroom.Deployment.Procedures.ProcedureStep;
 
 namespace Strongroom.Deployment.Servers.Kms;
 
-/// <summary>Replaces the identity of this deployment's KMS server, and the key that encrypts the KMS's records.</summary>
+/// <summary>
+/// The procedure of <c>strongroom kms rotate-key</c>: replaces the identity of this KMS server, and the key that encrypts the KMS's records. The server finishes
+/// an interrupted rotation by itself. A repeated command begins another one.
+/// </summary>
 /// <param name="admin">A client that is logged in as an admin of the KMS's cluster.</param>
 /// <param name="approve">Runs a change with the approvals that the cluster's quorum requires.</param>
 public sealed class KmsRotation(
@@ -21,13 +26,27 @@ public sealed class KmsRotation(
     private static readonly TimeSpan MaxStandstill = TimeSpan.FromSeconds(60);
     private readonly KmsFiles _files = new(layout);
     private readonly KmsMaintenance _kms = new(layout, time);
+    private ulong _epoch;
+
+    internal Procedure Procedure =>
+        new(
+            "kms rotate-key",
+            [
+                Check("check that this server is enrolled", RequireEnrolledAsync),
+                Change("enrol a new identity, with the admins' approvals", BeginAsync),
+                Ensure("wait until all records have the new key", AwaitEndAsync)
+                    .Reporting(() => $"all records of the KMS are encrypted under metadata key {_epoch}"),
+            ]
+        )
+        {
+            TakesTurn = false,
+        };
 
     /// <summary>Begins a rotation, and waits until the old identity is withdrawn and all records are encrypted under the new key.</summary>
     /// <exception cref="RefusalException">The rotation makes no progress. It continues by itself when the cause is gone.</exception>
     public async Task RunAsync(CancellationToken cancel)
     {
-        await BeginAsync(cancel);
-        await progress.StepAsync(time, "rotating", () => AwaitEndAsync(cancel), epoch => $"all records of the KMS are encrypted under metadata key {epoch}");
+        await new ProcedureRunner(layout, progress, time).RunAsync(Procedure, cancel);
         progress.Done($"{_files.Require().Server} has a new identity, and the HSMs refuse the old one");
         if ((await admin.ListKmsServersAsync(cancel)).Where(server => !_files.IsAmong([server])).Select(server => server.Name).ToArray() is [_, ..] others)
         {
@@ -47,14 +66,6 @@ public sealed class KmsRotation(
     public async Task BeginAsync(CancellationToken cancel)
     {
         var kms = _files.Require();
-        await ReadAsync(cancel);
-        if (!(await admin.ListKmsServersAsync(cancel)).Any(server => server.Name == kms.Server))
-        {
-            throw new RefusalException(
-                $"{kms.Server} is not enrolled in {kms.Cluster}. Enrol it, and then repeat this command:",
-                OwnCommand.In(layout, "kms create", "--cluster", kms.Cluster)
-            );
-        }
 
         await approve(new(ApprovedOperation.RotateKmsKey, kms.Server), () =>
             _files.RotateAsync(next => admin.CallAsync<RotateKmsKeyRequest, RotateKmsKeyReply>(new(kms.Server, next), cancel), cancel)
@@ -91,8 +102,20 @@ public sealed class KmsRotation(
         progress.Done(days is null ? "the KMS has no schedule for rotations" : $"each KMS server replaces its identity and the metadata key every {days} days");
     }
 
-    // Returns the epoch of the new key.
-    private async Task<ulong> AwaitEndAsync(CancellationToken cancel)
+    private async Task RequireEnrolledAsync(CancellationToken cancel)
+    {
+        var kms = _files.Require();
+        await ReadAsync(cancel);
+        if (!(await admin.ListKmsServersAsync(cancel)).Any(server => server.Name == kms.Server))
+        {
+            throw new RefusalException(
+                $"{kms.Server} is not enrolled in {kms.Cluster}. Enrol it, and then repeat this command:",
+                OwnCommand.In(layout, "kms create", "--cluster", kms.Cluster)
+            );
+        }
+    }
+
+    private async Task AwaitEndAsync(CancellationToken cancel)
     {
         var (poll, shown) = (new PollTimer(MaxStandstill, time), "");
         for (; await FindRemainingAsync(cancel) is { } remaining; await poll.PauseAsync(cancel))
@@ -111,7 +134,7 @@ public sealed class KmsRotation(
             }
         }
 
-        return (await ReadAsync(cancel)).Wanted;
+        _epoch = (await ReadAsync(cancel)).Wanted;
     }
 
     private async Task<GetKmsRotationReply> ReadAsync(CancellationToken cancel)

@@ -80,8 +80,7 @@ internal sealed class KmsMachine(Layout layout, DeployedCluster cluster)
         }
         catch (Exception failed)
             when (failed
-                    is DeploymentException
-                        or RefusalException
+                    is RefusalException
                         or HsmRefusedException
                         or HsmUnreachableException
                         or IdentityException

@@ -21,17 +21,19 @@ internal static class KmsReturn
     private static readonly TimeSpan MaxRetry = TimeSpan.FromSeconds(12);
 
     /// <summary>Tells the cluster's KMS, also one that is restored but not yet in use, that the cluster goes back to an older state.</summary>
-    public static void Announce(Layout layout, DeployedCluster cluster)
+    /// <returns>Null if there is no KMS, or if it has been told before.</returns>
+    public static OlderRecords? Announce(Layout layout, DeployedCluster cluster)
     {
-        var (files, restored) = (new KmsFiles(layout), new KmsInBackups(layout));
-        var folder =
-            files.Read()?.Cluster == cluster.Cluster ? files.Folder
-            : restored.WaitingCluster == cluster.Cluster ? Path.Combine(restored.Arrival, Path.GetFileName(files.Folder))
-            : null;
-        if (Directory.Exists(folder))
+        var isInUse = new KmsFiles(layout).Read()?.Cluster == cluster.Cluster;
+        var folder = new KmsFiles(isInUse ? layout : layout.RestoredKms).Folder;
+        var records = new OlderRecords(folder);
+        if ((!isInUse && new KmsInBackups(layout).WaitingCluster != cluster.Cluster) || !Directory.Exists(folder) || records.WentBack)
         {
-            new OlderRecords(folder).NoteGoingBack();
+            return null;
         }
+
+        records.NoteGoingBack();
+        return records;
     }
 
     /// <param name="layout">A deployment with a KMS.</param>

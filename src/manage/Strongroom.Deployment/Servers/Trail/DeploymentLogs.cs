@@ -229,7 +229,7 @@ public sealed class DeploymentLogs
 
             return null;
         }
-        catch (Exception failed) when (failed is IOException or UnauthorizedAccessException or DeploymentException)
+        catch (Exception failed) when (failed is IOException or UnauthorizedAccessException or RefusalException)
         {
             return failed.Message.TrimEnd('.');
         }

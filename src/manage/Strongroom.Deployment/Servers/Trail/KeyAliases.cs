@@ -44,7 +44,7 @@ public sealed class KeyAliases(Layout layout)
                 request["Marker"] = marker;
             }
         }
-        catch (Exception silent) when (silent is KmsClientException or DeploymentException or IOException)
+        catch (Exception silent) when (silent is KmsClientException or RefusalException or IOException)
         {
             // Keys are then named by their ids.
         }

@@ -29,7 +29,7 @@ internal sealed class TrailForwarder(string folder, string machine, ForwardSetti
                 To = $"{receiver["to"]}",
                 Ca = (string?)receiver["ca"],
             }
-            select read.Check() is { } fault ? throw new DeploymentException($"{layout.HsmSettings(hsm.Id)}: {fault}") : read,
+            select read.Check() is { } fault ? throw new RefusalException($"{layout.HsmSettings(hsm.Id)}: {fault}") : read,
         ];
 
     public async Task SendAsync(CancellationToken cancel)

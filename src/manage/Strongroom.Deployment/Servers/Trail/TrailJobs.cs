@@ -38,7 +38,7 @@ internal sealed class TrailJobs(ILogger log)
                     is IOException
                         or UnauthorizedAccessException
                         or InvalidDataException
-                        or DeploymentException
+                        or RefusalException
                         or System.Text.Json.JsonException
                         or InvalidOperationException
                         or ArgumentException

@@ -201,8 +201,9 @@ public sealed class DeploymentPlan(
         DevelopmentCeremony.CreateMissingRoots(layout, progress, time);
         var cluster = ClusterControl.New(mode, time);
         var again = OwnCommand.In(layout, "cluster create", "--cluster", cluster.Cluster);
-        await _provisioner.PrepareFirstAsync(cluster, New(wanted, layout.Ceremony), default, again, cancel);
-        var created = await new ClusterControl(layout).CreateClusterAsync(cluster, cancel);
+        var setup = new ClusterSetup(layout, new UnclaimedCluster(cluster, New(wanted, layout.Ceremony), again), _provisioner, progress, time);
+        await setup.RunAsync(cancel);
+        var created = setup.Created!;
         progress.Line($"Activation code of {created.Cluster}, shown this once: {created.ActivationCode}");
         progress.Line("Next, have your CA sign the cluster's request:");
         progress.Command(OwnCommand.In(layout, "cluster csr", "--cluster", created.Cluster, "--out", "cluster.csr"));

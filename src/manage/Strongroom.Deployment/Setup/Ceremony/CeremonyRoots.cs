@@ -21,14 +21,14 @@ public sealed class CeremonyRoots(string folder)
 
     private string KeyFile(RootKind kind) => Path.Combine(folder, $"{Name(kind)}-root.key");
 
-    /// <exception cref="DeploymentException">This user has no access to the folder.</exception>
+    /// <exception cref="RefusalException">This user has no access to the folder.</exception>
     public bool Exist => !UnfinishedRoots.AreIn(folder) && Enum.GetValues<RootKind>().All(kind => IsThere(CertificateFile(kind)) && IsThere(KeyFile(kind)));
 
     /// <summary>Whether their keys can be opened only with a passphrase.</summary>
     public bool AreEncrypted => Enum.GetValues<RootKind>().Any(kind => File.Exists(KeyFile(kind)) && IsEncrypted(ReadKey(kind)));
 
     /// <summary>Checks that a passphrase opens both roots.</summary>
-    /// <exception cref="DeploymentException">The passphrase does not open both roots.</exception>
+    /// <exception cref="RefusalException">The passphrase does not open both roots.</exception>
     public void Check(ReadOnlySpan<byte> passphrase)
     {
         foreach (var kind in Enum.GetValues<RootKind>())
@@ -101,7 +101,7 @@ public sealed class CeremonyRoots(string folder)
         {
             if (!UnfinishedRoots.AreIn(folder) && (File.Exists(CertificateFile(kind)) || File.Exists(KeyFile(kind))))
             {
-                throw new DeploymentException($"{folder} already contains a {Name(kind)} root; HSMs may be certified under it.", Problem.RootExists);
+                throw new RefusalException($"{folder} already contains a {Name(kind)} root; HSMs may be certified under it.", Problem.RootExists);
             }
         }
     }
@@ -136,7 +136,7 @@ public sealed class CeremonyRoots(string folder)
     }
 
     // The message does not advise to run the command as root. That would not help, because the command then runs as the user who owns the deployment.
-    private DeploymentException Denied(UnauthorizedAccessException denied) =>
+    private RefusalException Denied(UnauthorizedAccessException denied) =>
         new(
             $"Cannot read the identity CAs in {folder}: permission denied for user {Environment.UserName}. Give this user access to the folder and its files while the command runs.",
             inner: denied
@@ -146,7 +146,7 @@ public sealed class CeremonyRoots(string folder)
     /// <param name="requestPem">The request (PKCS #10), signed by an EC key on P-256 or P-384. Only its name and key are used.</param>
     /// <param name="passphrase">The passphrase of the key files; empty if they are not encrypted.</param>
     /// <param name="now">The start of the validity.</param>
-    /// <exception cref="DeploymentException">The request is malformed, is not signed by its own key, or has another kind of key. Or the roots can't be
+    /// <exception cref="RefusalException">The request is malformed, is not signed by its own key, or has another kind of key. Or the roots can't be
     /// opened.</exception>
     public IdentityCertificates Certify(string requestPem, ReadOnlySpan<byte> passphrase, DateTimeOffset now)
     {
@@ -165,7 +165,7 @@ public sealed class CeremonyRoots(string folder)
             Check(passphrase);
             return true;
         }
-        catch (DeploymentException)
+        catch (RefusalException)
         {
             return false;
         }
@@ -176,7 +176,7 @@ public sealed class CeremonyRoots(string folder)
         using var root = OpenRoot(kind, passphrase);
         if (root.NotAfter <= now)
         {
-            throw new DeploymentException(
+            throw new RefusalException(
                 $"The {Name(kind)} root in {folder} has expired. Run `strongroom certificate renew-roots --ceremony {ShellWord.Quote(folder)}`, then repeat this command."
             );
         }
@@ -194,7 +194,7 @@ public sealed class CeremonyRoots(string folder)
     {
         if (UnfinishedRoots.AreIn(folder) || !IsThere(CertificateFile(kind)) || !IsThere(KeyFile(kind)))
         {
-            throw new DeploymentException($"There is no {Name(kind)} root in {folder}.", Problem.NoRoots, folder);
+            throw new RefusalException($"There is no {Name(kind)} root in {folder}.", Problem.NoRoots, folder);
         }
 
         var key = ReadKey(kind);
@@ -215,7 +215,7 @@ public sealed class CeremonyRoots(string folder)
         }
         catch (Exception error) when (error is CryptographicException or ArgumentException)
         {
-            throw new DeploymentException($"The {Name(kind)} root in {folder} can't be opened: {error.Message}", inner: error);
+            throw new RefusalException($"The {Name(kind)} root in {folder} can't be opened: {error.Message}", inner: error);
         }
     }
 
@@ -229,13 +229,13 @@ public sealed class CeremonyRoots(string folder)
         }
         catch (Exception error) when (error is CryptographicException or ArgumentException)
         {
-            throw new DeploymentException($"The identity request is not valid: {error.Message}", inner: error);
+            throw new RefusalException($"The identity request is not valid: {error.Message}", inner: error);
         }
 
         using var key = request.PublicKey.GetECDsaPublicKey();
         return key?.KeySize is 256 or 384
             ? request
-            : throw new DeploymentException(
+            : throw new RefusalException(
                 $"The identity request has a key that is not on P-256 or P-384 (algorithm {request.PublicKey.Oid.Value}, {key?.KeySize ?? 0} bits)."
             );
     }

@@ -12,12 +12,12 @@ internal static class RootRenewal
     /// </summary>
     /// <param name="root">The CA's certificate with its private key, RSA or ECDSA.</param>
     /// <param name="end">When the new certificate expires.</param>
-    /// <exception cref="DeploymentException">Another CA has signed the certificate.</exception>
+    /// <exception cref="RefusalException">Another CA has signed the certificate.</exception>
     public static string Extend(X509Certificate2 root, DateTimeOffset end)
     {
         if (!root.SubjectName.RawData.AsSpan().SequenceEqual(root.IssuerName.RawData))
         {
-            throw new DeploymentException($"The CA {root.Subject} can't be renewed here, because {root.Issuer} has signed it. Renew it there.");
+            throw new RefusalException($"The CA {root.Subject} can't be renewed here, because {root.Issuer} has signed it. Renew it there.");
         }
 
         using var rsa = root.GetRSAPrivateKey();
@@ -25,7 +25,7 @@ internal static class RootRenewal
         var signer =
             rsa is not null ? X509SignatureGenerator.CreateForRSA(rsa, RSASignaturePadding.Pkcs1)
             : ec is not null ? X509SignatureGenerator.CreateForECDsa(ec)
-            : throw new DeploymentException($"The CA {root.Subject} can't be renewed here, because its key is neither RSA nor ECDSA.");
+            : throw new RefusalException($"The CA {root.Subject} can't be renewed here, because its key is neither RSA nor ECDSA.");
         var request = new CertificateRequest(root.SubjectName, root.PublicKey, HashAlgorithmName.SHA384);
 
         // The authority key identifier may name the old serial number, and is optional in a root (RFC 5280 4.2.1.1).

@@ -16,7 +16,7 @@ internal sealed class UnfinishedRoots : IDisposable
 
     /// <summary>Prepares to create roots in a folder, and deletes the files that an interrupted run has left there.</summary>
     /// <param name="files">The names of the roots' files, without the folder.</param>
-    /// <exception cref="DeploymentException">Another command is creating roots there.</exception>
+    /// <exception cref="RefusalException">Another command is creating roots there.</exception>
     public static UnfinishedRoots Begin(string folder, IReadOnlyCollection<string> files)
     {
         var making = new UnfinishedRoots(MarkOf(folder), Hold(folder));
@@ -65,7 +65,7 @@ internal sealed class UnfinishedRoots : IDisposable
         }
         catch (IOException error) when (File.Exists(MarkOf(folder)))
         {
-            throw new DeploymentException($"Another command is creating identity CAs in {folder}. Wait until it has ended.", inner: error);
+            throw new RefusalException($"Another command is creating identity CAs in {folder}. Wait until it has ended.", inner: error);
         }
     }
 

@@ -47,7 +47,7 @@ public sealed class DevelopmentFolder : IDisposable
         {
             return Open(new Layout(directory ?? temporary), isTemporary: directory is null, isLink: false, reset, choose);
         }
-        catch (DeploymentException refused) when (refused.Problem == Problem.PathTooLong && directory is not null)
+        catch (RefusalException refused) when (refused.Problem == Problem.PathTooLong && directory is not null)
         {
             // The sockets get short paths through a link.
             Directory.CreateSymbolicLink(temporary, Directory.CreateDirectory(directory, PrivateFile.OwnerOnlyDirectory).FullName);

@@ -34,7 +34,7 @@ public static class DevelopmentMode
     {
         if (IsOn(layout) != IsOf(cluster))
         {
-            throw new DeploymentException(
+            throw new RefusalException(
                 IsOf(cluster)
                     ? $"{cluster} was made in development mode, so {layout.Root} can't have it. Create a new cluster."
                     : $"{layout.Root} is in development mode, so it takes only clusters that its own CloudHSM API has created. Choose another --dir."

@@ -49,7 +49,7 @@ public sealed record DevelopmentRecord(int Format, string Account, string Region
         }
         catch (JsonException error)
         {
-            throw new DeploymentException($"{layout.DevelopmentFile} can't be read: {error.Message}", inner: error);
+            throw new RefusalException($"{layout.DevelopmentFile} can't be read: {error.Message}", inner: error);
         }
     }
 

@@ -90,13 +90,13 @@ internal sealed class BackupSteps(
         };
     }
 
-    /// <exception cref="DeploymentException">No HSM has anything to back up.</exception>
+    /// <exception cref="RefusalException">No HSM has anything to back up.</exception>
     /// <returns>The backup's id.</returns>
     public async Task<string> MakeAsync(ClusterEntry cluster, CancellationToken cancel, bool isExtra = false)
     {
         if ((await fleet.DescribeAsync(cluster.Cluster, cancel)).Hsms is { Length: > 0 } hsms && hsms.All(hsm => hsm.State == HsmState.Unaccepted))
         {
-            throw new DeploymentException("there is no new backup until an admin has accepted the restored users and keys (strongroom store accept)");
+            throw new RefusalException("there is no new backup until an admin has accepted the restored users and keys (strongroom store accept)");
         }
 
         var backup = new BackupEntry(

@@ -32,11 +32,7 @@ public sealed class DeploymentFileTests : IDisposable
         const string Newer = """{"format":2,"clusters":[],"hsms":[]}""";
         File.WriteAllText(Layout.DeploymentFile, Newer);
 
-        Assert.Contains(
-            "format 2",
-            Assert.Throws<DeploymentException>(() => DeploymentFile.Change(Layout, record => record)).Message,
-            StringComparison.Ordinal
-        );
+        Assert.Contains("format 2", Assert.Throws<RefusalException>(() => DeploymentFile.Change(Layout, record => record)).Message, StringComparison.Ordinal);
         Assert.Equal(Newer, File.ReadAllText(Layout.DeploymentFile));
     }
 
@@ -48,7 +44,7 @@ public sealed class DeploymentFileTests : IDisposable
     {
         File.WriteAllText(Layout.DeploymentFile, text);
 
-        Assert.Contains(Layout.DeploymentFile, Assert.Throws<DeploymentException>(() => DeploymentFile.Read(Layout)).Message, StringComparison.Ordinal);
+        Assert.Contains(Layout.DeploymentFile, Assert.Throws<RefusalException>(() => DeploymentFile.Read(Layout)).Message, StringComparison.Ordinal);
     }
 
     public void Dispose() => _folder.Dispose();

@@ -22,5 +22,5 @@ public sealed class IdentifierTests
     [InlineData("cluster-abcdefghijk\n")]
     [InlineData("hsm-abcdefghijk")]
     [InlineData("")]
-    public void An_invalid_cluster_id_is_refused(string text) => Assert.Throws<DeploymentException>(() => ClusterId.Parse(text));
+    public void An_invalid_cluster_id_is_refused(string text) => Assert.Throws<RefusalException>(() => ClusterId.Parse(text));
 }

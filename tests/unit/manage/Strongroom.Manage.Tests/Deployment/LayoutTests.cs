@@ -7,7 +7,7 @@ public sealed class LayoutTests
     [Fact]
     public void Directory_is_refused_with_the_reason_when_its_socket_path_is_too_long()
     {
-        var refused = Assert.Throws<DeploymentException>(() => new Layout("/" + new string('x', 80)));
+        var refused = Assert.Throws<RefusalException>(() => new Layout("/" + new string('x', 80)));
 
         Assert.Contains("too long", refused.Message, StringComparison.Ordinal);
     }

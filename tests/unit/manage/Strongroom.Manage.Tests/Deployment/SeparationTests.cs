@@ -77,7 +77,7 @@ public sealed class SeparationTests : IDisposable
     [InlineData("aws", typeof(AwsException))]
     [InlineData("hsm", typeof(HsmUnreachableException))]
     [InlineData("disk", typeof(IOException))]
-    [InlineData("other", typeof(DeploymentException))]
+    [InlineData("other", typeof(RefusalException))]
     public Task Failure_keeps_its_kind_and_message_on_the_socket(string kind, Type expected) =>
         ServeAsync(async () =>
         {
@@ -106,7 +106,7 @@ public sealed class SeparationTests : IDisposable
         ServeAsync(async () =>
         {
             var asked = new ControlPlaneClient(Layout).AskAsync(ControlRequests.OwnsClusters, new string('a', 2 * ControlPlaneSocket.MaxRequest), Cancel);
-            Assert.Contains("does not answer", (await Assert.ThrowsAsync<DeploymentException>(() => asked)).Message);
+            Assert.Contains("does not answer", (await Assert.ThrowsAsync<RefusalException>(() => asked)).Message);
         });
 
     private static bool Fail(string kind) =>

@@ -60,7 +60,7 @@ public sealed class CeremonyRootsTests : IDisposable
         roots.Create("Test", [], Now);
         var before = File.ReadAllText(_folder["owner-root.key"]);
 
-        Assert.Contains("already", Assert.Throws<DeploymentException>(() => roots.Create("Test", [], Now)).Message, StringComparison.Ordinal);
+        Assert.Contains("already", Assert.Throws<RefusalException>(() => roots.Create("Test", [], Now)).Message, StringComparison.Ordinal);
         Assert.Equal(before, File.ReadAllText(_folder["owner-root.key"]));
     }
 
@@ -75,7 +75,7 @@ public sealed class CeremonyRootsTests : IDisposable
         File.WriteAllText(_folder["unfinished-roots"], "left");
         var roots = new CeremonyRoots(_folder.Path);
         Assert.False(roots.Exist);
-        Assert.Throws<DeploymentException>(() => roots.Check([]));
+        Assert.Throws<RefusalException>(() => roots.Check([]));
 
         roots.Create("Test", [], Now);
 
@@ -94,7 +94,7 @@ public sealed class CeremonyRootsTests : IDisposable
 
         Assert.Contains(
             "Another command",
-            Assert.Throws<DeploymentException>(() => new CeremonyRoots(_folder.Path).Create("Test", [], Now)).Message,
+            Assert.Throws<RefusalException>(() => new CeremonyRoots(_folder.Path).Create("Test", [], Now)).Message,
             StringComparison.Ordinal
         );
     }
@@ -118,7 +118,7 @@ public sealed class CeremonyRootsTests : IDisposable
         File.SetUnixFileMode(_folder.Path, (UnixFileMode)0b111_101_101);
         File.SetUnixFileMode(_folder[denied], UnixFileMode.None);
 
-        var refusal = AsAnotherUser(() => Assert.Throws<DeploymentException>(() => _ = roots.Exist && roots.AreEncrypted));
+        var refusal = AsAnotherUser(() => Assert.Throws<RefusalException>(() => _ = roots.Exist && roots.AreEncrypted));
 
         File.SetUnixFileMode(_folder.Path, PrivateFile.OwnerOnlyDirectory);
         Assert.Contains("permission denied for user", refusal.Message, StringComparison.Ordinal);
@@ -165,7 +165,7 @@ public sealed class CeremonyRootsTests : IDisposable
 
         Assert.Contains(
             "can't be opened",
-            Assert.Throws<DeploymentException>(() => roots.Certify(Request(identity), "wrong"u8, Now)).Message,
+            Assert.Throws<RefusalException>(() => roots.Certify(Request(identity), "wrong"u8, Now)).Message,
             StringComparison.Ordinal
         );
         Assert.NotEmpty(roots.Certify(Request(identity), "right"u8, Now).Owner);
@@ -183,7 +183,7 @@ public sealed class CeremonyRootsTests : IDisposable
 
         Assert.Contains(
             "is not valid",
-            Assert.Throws<DeploymentException>(() => roots.Certify(PemEncoding.WriteString("CERTIFICATE REQUEST", request), [], Now)).Message,
+            Assert.Throws<RefusalException>(() => roots.Certify(PemEncoding.WriteString("CERTIFICATE REQUEST", request), [], Now)).Message,
             StringComparison.Ordinal
         );
     }
@@ -196,7 +196,7 @@ public sealed class CeremonyRootsTests : IDisposable
         using var rsa = RSA.Create(2048);
         var request = new CertificateRequest("CN=hsm-test", rsa, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1).CreateSigningRequestPem();
 
-        Assert.Contains("P-256 or P-384", Assert.Throws<DeploymentException>(() => roots.Certify(request, [], Now)).Message, StringComparison.Ordinal);
+        Assert.Contains("P-256 or P-384", Assert.Throws<RefusalException>(() => roots.Certify(request, [], Now)).Message, StringComparison.Ordinal);
     }
 
     [Fact]

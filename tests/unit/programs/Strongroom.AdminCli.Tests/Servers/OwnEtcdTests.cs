@@ -10,7 +10,7 @@ public sealed class OwnEtcdTests
     [Fact]
     public void Error_for_a_missing_etcd_names_its_package()
     {
-        var missing = Assert.Throws<DeploymentException>(() => OwnEtcd.RequireInstalled("/nowhere:/nowhere/else"));
+        var missing = Assert.Throws<RefusalException>(() => OwnEtcd.RequireInstalled("/nowhere:/nowhere/else"));
 
         Assert.Equal("etcd is not installed.", missing.Message);
         Assert.Equal("As root: apt-get install etcd-server", NextStep.After(missing, new RootCommand().Parse("")));

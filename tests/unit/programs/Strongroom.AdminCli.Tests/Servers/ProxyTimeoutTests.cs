@@ -18,7 +18,7 @@ public sealed class ProxyTimeoutTests : IDisposable
     [InlineData("0")]
     [InlineData("60001")]
     public void A_limit_outside_the_range_is_refused(string setting) =>
-        Assert.Contains("proxy_timeout_ms", Assert.Throws<DeploymentException>(() => Read(setting)).Message, StringComparison.Ordinal);
+        Assert.Contains("proxy_timeout_ms", Assert.Throws<RefusalException>(() => Read(setting)).Message, StringComparison.Ordinal);
 
     public void Dispose() => _dir.Dispose();
 

@@ -30,7 +30,7 @@ public sealed class FormerStoresTests
         };
         stores.Add(new RegionFiles(world.Layout).Read(BackupWorld.Region)!);
 
-        await Assert.ThrowsAsync<DeploymentException>(() => stores.CopyToAsync(second, TestContext.Current.CancellationToken));
+        await Assert.ThrowsAsync<RefusalException>(() => stores.CopyToAsync(second, TestContext.Current.CancellationToken));
         Assert.Equal(originals, Contents(world.PathOf("first")));
         Assert.Empty(Directory.GetFiles(world.Layout.RegionBackups(BackupWorld.Region)));
 

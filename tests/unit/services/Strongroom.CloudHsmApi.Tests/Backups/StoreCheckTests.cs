@@ -54,7 +54,7 @@ public sealed class StoreCheckTests : IAsyncLifetime
         var store = _world.InS3(_server.Url);
         await File.WriteAllTextAsync(store.Credentials!, text, Cancel);
 
-        var refusal = await Assert.ThrowsAsync<DeploymentException>(() => _world.SetStoreAsync(store));
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => _world.SetStoreAsync(store));
 
         Assert.Contains("has no valid access key", refusal.Message, StringComparison.Ordinal);
         Assert.DoesNotContain("without-a-name", refusal.Message, StringComparison.Ordinal);

@@ -110,7 +110,7 @@ public sealed class WayBackTests : IDisposable
                 break;
             case "another folder, while the first is away":
                 Directory.Move(_world.PathOf("first"), _world.PathOf("away"));
-                var refusal = await Assert.ThrowsAsync<DeploymentException>(() => _world.SetStoreAsync("second"));
+                var refusal = await Assert.ThrowsAsync<RefusalException>(() => _world.SetStoreAsync("second"));
                 Assert.Contains(_world.PathOf("first"), refusal.Message, StringComparison.Ordinal);
                 await _world.SettleAsync();
                 Assert.True(_world.Status.IsFailing);

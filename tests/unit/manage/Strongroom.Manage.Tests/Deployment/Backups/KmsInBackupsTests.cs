@@ -68,7 +68,7 @@ public sealed class KmsInBackupsTests : IDisposable
 
         for (var repeated = 0; repeated < 2; repeated++)
         {
-            Assert.Equal(Problem.KmsInTheWay, Assert.Throws<DeploymentException>(() => Kms.Install(Cluster, null, TimeProvider.System)).Problem);
+            Assert.Equal(Problem.KmsInTheWay, Assert.Throws<RefusalException>(() => Kms.Install(Cluster, null, TimeProvider.System)).Problem);
             Assert.Equal("restored users", Read(Kms.Arrival, "endpoint"));
             Assert.Equal("restored records", Read(Kms.Arrival, "kms"));
             Assert.Equal("new users", Read(Layout.Root, "endpoint"));

@@ -16,7 +16,7 @@ public sealed class HsmAddressTests
 
         Assert.Equal(
             Problem.AddressUnusable,
-            Assert.Throws<DeploymentException>(() => HsmAddress.Check(address, new HashSet<string> { address.ToString() })).Problem
+            Assert.Throws<RefusalException>(() => HsmAddress.Check(address, new HashSet<string> { address.ToString() })).Problem
         );
     }
 
@@ -29,7 +29,7 @@ public sealed class HsmAddressTests
         using var other = new TcpListener(address, port);
         other.Start();
 
-        Assert.Contains($"port {port}", Assert.Throws<DeploymentException>(() => HsmAddress.Check(address, NoOthers)).Message, StringComparison.Ordinal);
+        Assert.Contains($"port {port}", Assert.Throws<RefusalException>(() => HsmAddress.Check(address, NoOthers)).Message, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -40,5 +40,5 @@ public sealed class HsmAddressTests
     [InlineData("ff02::1")]
     [InlineData("203.0.113.1")] // of documentation, RFC 5737: no machine has it
     public void Address_of_another_machine_is_refused(string address) =>
-        Assert.Equal(Problem.AddressUnusable, Assert.Throws<DeploymentException>(() => HsmAddress.Check(IPAddress.Parse(address), NoOthers)).Problem);
+        Assert.Equal(Problem.AddressUnusable, Assert.Throws<RefusalException>(() => HsmAddress.Check(IPAddress.Parse(address), NoOthers)).Problem);
 }

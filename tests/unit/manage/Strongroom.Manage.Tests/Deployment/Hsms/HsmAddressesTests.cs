@@ -61,7 +61,7 @@ public sealed class HsmAddressesTests : IDisposable
         Assert.Equal(Text.Replace("""" : "127.0.0.1"""", $"""" : "{free}"""", StringComparison.Ordinal), File.ReadAllText(Layout.HsmSettings(id)));
         Assert.Contains(
             "another HSM",
-            Assert.Throws<DeploymentException>(() => new HsmAddresses(Layout).Set(Hsm(First, "127.0.0.1"), IPAddress.Parse("127.0.0.2"))).Message,
+            Assert.Throws<RefusalException>(() => new HsmAddresses(Layout).Set(Hsm(First, "127.0.0.1"), IPAddress.Parse("127.0.0.2"))).Message,
             StringComparison.Ordinal
         );
     }

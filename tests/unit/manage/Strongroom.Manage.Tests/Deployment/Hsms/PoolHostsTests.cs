@@ -32,7 +32,7 @@ public sealed class PoolHostsTests : IDisposable
             hosts.AddAsync(new PoolHost("10.0.0.12", "b", ["true"], "/srv/strongroom", "", "", ""), TestContext.Current.CancellationToken)
         );
 
-        Assert.Equal(isRefused, refusal is DeploymentException { Problem: Problem.PassphraseNeeded });
+        Assert.Equal(isRefused, refusal is RefusalException { Problem: Problem.PassphraseNeeded });
         Assert.Equal(isRefused ? 0 : 1, hosts.Read().Hosts.Length);
     }
 
@@ -53,7 +53,7 @@ public sealed class PoolHostsTests : IDisposable
     [Fact]
     public async Task Run_reports_the_message_of_a_program_that_ends_before_it_reads_its_input()
     {
-        var refusal = await Assert.ThrowsAsync<DeploymentException>(() =>
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() =>
             Host("sh", "-c").RunAsync("echo Host key verification failed. >&2; exit 255", new string('x', 1 << 20), TestContext.Current.CancellationToken)
         );
         Assert.Equal("127.0.0.1: Host key verification failed.", refusal.Message);

@@ -68,7 +68,7 @@ public sealed class KeyRuleTests : IDisposable
     [InlineData("""{"clusters": {"*": {"except": ["web"]}}}""", "key references")]
     [InlineData("""{"accounts": {"*": {"second_approver": true}}}""", "KMS keys have no approvers")]
     public void Invalid_file_is_refused_with_the_cause(string rules, string cause) =>
-        Assert.Contains(cause, Assert.Throws<DeploymentException>(() => Read(rules)).Message, StringComparison.Ordinal);
+        Assert.Contains(cause, Assert.Throws<RefusalException>(() => Read(rules)).Message, StringComparison.Ordinal);
 
     private (string Rule, bool IsViolation)[] Check(string rules, KeyFacts key, ulong usersQuorum = 2) =>
         [

@@ -35,7 +35,7 @@ public sealed class SharedChoicesTests(TestHsm hsm) : TwoMachines(hsm)
         Assert.Empty(first.FollowSettings());
         Assert.All([first, second], api => Assert.Equal((7, "pki"), (api.Current.Clusters[0].RetentionDays, api.Current.Clusters[0].Tags[0].Value)));
         A.IsCutOff = true;
-        Assert.Equal(Problem.NotCommitted, Assert.Throws<DeploymentException>(() => Retain(first, 8)).Problem);
+        Assert.Equal(Problem.NotCommitted, Assert.Throws<RefusalException>(() => Retain(first, 8)).Problem);
         Assert.Equal(7, ApiFile.ReadFrom(A.Layout).Clusters[0].RetentionDays);
     }
 

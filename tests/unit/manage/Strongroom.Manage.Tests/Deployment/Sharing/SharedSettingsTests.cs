@@ -56,7 +56,7 @@ public sealed class SharedSettingsTests(TestHsm hsm) : TwoMachines(hsm)
     {
         A.IsCutOff = true;
 
-        var refusal = await Assert.ThrowsAsync<DeploymentException>(() => SetStoreAsync(A, "store"));
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => SetStoreAsync(A, "store"));
 
         Assert.Contains("several machines", refusal.Message, StringComparison.Ordinal);
         Assert.Null(StoreOf(A));
@@ -103,7 +103,7 @@ public sealed class SharedSettingsTests(TestHsm hsm) : TwoMachines(hsm)
         Stored = all;
 
         Assert.Empty(all.WritesTo(Stored));
-        Assert.Throws<DeploymentException>(() => Stored = all.Apply([new("test/large", new byte[60_001])]));
+        Assert.Throws<RefusalException>(() => Stored = all.Apply([new("test/large", new byte[60_001])]));
     }
 
     [Fact]

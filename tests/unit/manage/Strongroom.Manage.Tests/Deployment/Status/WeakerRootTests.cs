@@ -32,11 +32,11 @@ public sealed class WeakerRootTests
     {
         var application = new SentApplication("cluster-abcdefghijk", "hsm-abcdefghijk", "10.0.0.12", "", []) { UnchosenRootOfTrust = unchosen };
 
-        var refusal = Record.Exception(() => RemoteJoining.RefuseWeakerRoot(application, usual));
+        var refusal = Record.Exception(() => HsmAdmission.RefuseWeakerRoot(application, usual));
 
         Assert.Equal(isAdmitted, refusal is null);
         Assert.True(
-            isAdmitted || refusal is DeploymentException { Message: var message } && message.Contains("--root-of-trust passphrase", StringComparison.Ordinal)
+            isAdmitted || refusal is RefusalException { Message: var message } && message.Contains("--root-of-trust passphrase", StringComparison.Ordinal)
         );
     }
 

@@ -14,7 +14,7 @@ namespace Strongroom.Deployment.Machines.Joining;
 /// On a machine of the cluster: takes the next step for a <see cref="JoinRequest"/>. All state is in the cluster, so any machine can continue. The HSM is
 /// admitted last, because only admins can undo that.
 /// </summary>
-internal sealed class Admission(Layout layout, MachineList list, TimeProvider time)
+internal sealed class MachineAdmission(Layout layout, MachineList list, TimeProvider time)
 {
     private readonly ClusterControl _clusters = new(layout);
     private readonly PendingRequests _requests = new(layout, list.Cluster);
@@ -99,25 +99,25 @@ internal sealed class Admission(Layout layout, MachineList list, TimeProvider ti
     }
 
     // The record is built from checked parts only. A text with a second certificate would make the machines trust one that admins have not seen.
-    private Machine Check(JoinRequest request)
+    internal Machine Check(JoinRequest request)
     {
-        var (given, hsm) = (request.Machine, HsmId.Parse(request.Hsm.Hsm).Value);
+        new HsmAdmission(layout, list.Cluster).Check(request.Application);
+        var given = request.Machine;
         using var certificate = X509Certificate2.CreateFromPem(given.Certificate);
-        return
+        var isOneLeaf =
             given.Certificate == certificate.ExportCertificatePem() + "\n"
-            && certificate.Extensions.OfType<X509BasicConstraintsExtension>().ToArray() is [{ CertificateAuthority: false }]
-            && IPAddress.TryParse(given.Address, out var address)
-            && address.ToString() == given.Address
-            && request.Hsm.Cluster == list.Cluster.Cluster
-            && RootsOfTrust.All.Contains(request.RootOfTrust)
-            && given.KmsServer?.All(letter => letter is > ' ' and <= '~') != false
-            ? new(Machine.CheckName(given.Name), Machine.CheckName(given.Zone), given.Address, given.Certificate, list.Member.Store)
-            {
-                Hsms = [hsm],
-                KmsServer = given.KmsServer,
-                Stage = MachineStage.Joining,
-            }
-            : throw new RefusalException("The request to join is not valid.");
+            && certificate.Extensions.OfType<X509BasicConstraintsExtension>().ToArray() is [{ CertificateAuthority: false }];
+        if (!isOneLeaf || !IPAddress.TryParse(given.Address, out var address) || address.ToString() != given.Address)
+        {
+            throw new RefusalException("The request to join is not valid.");
+        }
+
+        return new(Machine.CheckName(given.Name), Machine.CheckName(given.Zone), given.Address, given.Certificate, list.Member.Store)
+        {
+            Hsms = [request.Hsm.Hsm],
+            KmsServer = given.KmsServer,
+            Stage = MachineStage.Joining,
+        };
     }
 
     // Returns what the machine must wait for; null if it has its record now.
@@ -156,21 +156,14 @@ internal sealed class Admission(Layout layout, MachineList list, TimeProvider ti
                 .Any(machine => machine.Certificate == request.Machine.Certificate)
         )
         {
-            throw new DeploymentException("The join was undone just now.");
+            throw new RefusalException("The join was undone just now.", Problem.Unavailable);
         }
 
-        var admission = await new RemoteJoining(layout, time).AdmitAsync(
-            request.Hsm,
+        return await new HsmAdmission(layout, list.Cluster).AdmitAsync(
+            request.Application,
             HsmCertificates.Parse(approved.Answer),
             PendingRequests.Credentials,
             cancel
         );
-        if (request.Machine.KmsServer is { } server)
-        {
-            await using var control = new ControlClient(_clusters.ControlSocket(await _clusters.ServingHsmAsync(list.Cluster, except: null, cancel)));
-            await control.ChangeKmsServerAsync(server, request.KmsKey, PendingRequests.Credentials, cancel);
-        }
-
-        return admission;
     }
 }

@@ -1,0 +1,128 @@
+using System.Security.Cryptography;
+using Strongroom.Deployment.Backups.Files;
+using Strongroom.Deployment.Backups.Parts;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Clusters.Settings;
+using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Hsms.Adding;
+using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Procedures;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Processes.Supervision;
+using Strongroom.Deployment.Servers.Kms;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Backups.Restore;
+
+/// <summary>Refuses a restore that does not fit the deployment or an earlier run. It changes nothing.</summary>
+/// <param name="earlier">The journal's entry of an earlier run; null if there is none.</param>
+internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEntry? earlier, IProgress<ProgressReport> progress)
+{
+    private readonly string _cluster = input.Backup.Cluster;
+    private readonly RestoreOptions _options = input.Options;
+    private readonly KmsInBackups _kms = new(layout);
+
+    public bool IsKmsWaiting => Directory.Exists(_kms.Arrival) && (_kms.WaitingCluster ?? _cluster) == _cluster;
+
+    /// <param name="hsms">The cluster's HSMs in this deployment.</param>
+    public void RequireRoom(HsmRecord[] hsms)
+    {
+        var wantsKms = input.Backup.HasKms && !_options.WithoutKms;
+        var isLoaded = hsms.Any(hsm => layout.HasJoined(hsm.Id));
+        if (wantsKms && !isLoaded)
+        {
+            _kms.RequireRoom(_cluster, _options.ReplaceEndpoint);
+        }
+
+        if (wantsKms && isLoaded && earlier is { Backup.WithoutKms: true })
+        {
+            throw new RefusalException(
+                $"{_cluster} was already restored into {layout.Root} without its KMS.",
+                "Restore the backup into another --dir, or delete this cluster first."
+            );
+        }
+
+        if (_options.WithoutRegionStore && isLoaded && earlier is { Backup: { WithoutKms: false, WithoutRegionStore: false } })
+        {
+            throw new RefusalException(
+                $"{_cluster} was already restored into {layout.Root} with its store for backups.",
+                "For a trial, stop that deployment, and restore into another --dir."
+            );
+        }
+
+        if (_options.Machine is not null && hsms is [] && input.Hsm.Address is null)
+        {
+            throw new RefusalException("Other machines need an address of this one to join it.", "Add --address IP.");
+        }
+    }
+
+    /// <summary>Returns the root of trust of the new HSM.</summary>
+    /// <param name="existing">The HSM that an earlier run has created; null if there is none.</param>
+    public string ChooseRootOfTrust(HsmRecord? existing)
+    {
+        var root = existing?.RootOfTrust ?? input.Hsm.RootOfTrust ?? DefaultRoot(input.Backup, BackupShares.Read(input.Path));
+        var isUnchosenFile = input.Hsm.RootOfTrust is null && root == RootsOfTrust.InFile;
+        if (_options.AtLeast is not null && isUnchosenFile && input.Backup.RootOfTrust != root)
+        {
+            throw new RefusalException(
+                $"The new HSM was created for another backup, whose root of trust is a file. The root of trust of {Path.GetFileName(input.Path)} is stronger.",
+                $"Restore it into an empty --dir, with --backup {Path.GetFileNameWithoutExtension(input.Path)}."
+            );
+        }
+
+        return root;
+    }
+
+    /// <summary>Refuses an HSM that has a cluster, unless an unfinished restore has loaded this backup into it.</summary>
+    public void RequireSameRestore(HsmRecord hsm, HsmRunState state)
+    {
+        var isRecorded = earlier?.Backup is not null;
+        var isSame = earlier?.Backup?.Fingerprint == BackupFingerprint.Of(input.Path);
+        if (isSame && (state == HsmRunState.Unaccepted || (state == HsmRunState.Active && !earlier!.IsPaused)))
+        {
+            return;
+        }
+
+        // The CloudHSM API leaves the KMS waiting, and has no entry in the journal.
+        if (IsKmsWaiting && (isSame || !isRecorded) && state is HsmRunState.Unaccepted or HsmRunState.Active)
+        {
+            return;
+        }
+
+        if (state == HsmRunState.Unaccepted && !isRecorded)
+        {
+            throw new RefusalException(
+                $"{hsm.Hsm} of {hsm.Cluster} has a store that waits for an admin. If an earlier run has restored this backup, finish with:",
+                OwnCommand.In(layout, "store accept", "--cluster", hsm.Cluster)
+            );
+        }
+
+        throw new RefusalException(
+            $"{hsm.Hsm} of {hsm.Cluster} is {state.ToText()} in {layout.Root} already; a backup is restored into a new HSM.",
+            $"Choose another --dir. If a restore into this one was interrupted at its end, finish it with: {OwnCommand.In(layout, "store accept")}"
+        );
+    }
+
+    // A backup must open on another machine, so it does not say whether its HSM had a TPM.
+    private string DefaultRoot(BackupFile backup, BackupShares? shares)
+    {
+        const string Options = "add --root-of-trust tpm2 or --root-of-trust tpm2+passphrase";
+        if (shares is { Threshold: < 2 })
+        {
+            throw new RefusalException(
+                "One recovery share opens this backup. One share is too few to be the root of trust of the new HSM.",
+                $"To use the TPM of this machine, {Options}. If it has none, add --root-of-trust passphrase, or pkcs11 or kms with --external-key."
+            );
+        }
+
+        if (shares is not null)
+        {
+            progress.Note(
+                $"The new HSM uses no TPM or external key, even if {backup.Hsm} did. To use the TPM of this machine, {Options}. To use an external key, add --root-of-trust pkcs11 or kms, with --external-key. Or run `strongroom hsm set-root-of-trust` later."
+            );
+        }
+
+        return backup.RootOfTrust;
+    }
+}

@@ -1,0 +1,24 @@
+using Strongroom.Deployment.Backups.Files;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Backups.Restore;
+
+/// <summary>What an operator gives to <see cref="ClusterRestore"/>.</summary>
+/// <param name="Path">The absolute path of <paramref name="Backup"/>.</param>
+public sealed record RestoreInput(string Path, BackupFile Backup, NewHsm Hsm, RestoreOptions Options)
+{
+    /// <summary>The passphrase of the identity CAs. The restore clears it.</summary>
+    public byte[] RootsPassphrase { get; init; } = [];
+
+    public string[] OptionsToContinue { get; init; } = [];
+
+    /// <summary>Called only if there is something to accept.</summary>
+    public Func<WireAdminWord[]> AskAdmins { get; init; } = () => [];
+
+    /// <inheritdoc cref="StoreAcceptance.WaivesFipsProvider"/>
+    public bool WaivesFipsProvider { get; init; }
+
+    /// <summary>Gets each part that could not be restored, before the admins are asked.</summary>
+    public Action<RefusalException> ShowMissing { get; init; } = _ => { };
+}

@@ -1,0 +1,42 @@
+using System.Security.Cryptography;
+using Strongroom.Deployment.Backups.Files;
+using Strongroom.Deployment.Backups.Parts;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Clusters.Settings;
+using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Hsms.Adding;
+using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Procedures;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Processes.Supervision;
+using Strongroom.Deployment.Servers.Kms;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Backups.Restore;
+
+/// <summary>A restored KMS that is not in use, because the deployment has its own endpoint.</summary>
+public sealed class WaitingKms(Layout layout, IProgress<ProgressReport> progress, TimeProvider time, RestoreOptions options)
+{
+    /// <summary>Finishes a restore that the CloudHSM API or an earlier run has begun.</summary>
+    /// <returns>The parts that could not be restored.</returns>
+    public async Task<IReadOnlyList<RefusalException>> ReplaceEndpointAsync(CancellationToken cancel)
+    {
+        using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
+        if (new KmsInBackups(layout).WaitingCluster is not { } waiting)
+        {
+            var kms = new KmsFiles(layout).Read()
+                ?? throw new RefusalException($"No restored KMS waits in {layout.Root}.", "Name a backup that has the KMS with --backup.");
+            progress.Line($"The KMS of {kms.Cluster} is in use. No other KMS waits.");
+            return [];
+        }
+
+        // A trial stays a trial, even if another command finishes it.
+        var isTrial = options.WithoutRegionStore || new Journal(layout).Find(LoadedBackup.Command, waiting) is { Backup.WithoutRegionStore: true };
+        var parts = new RestoredParts(layout, new ClusterControl(layout).Find(waiting), progress, time) { IsTrial = isTrial };
+        new SharedSettings(layout).PrepareRestoreOfKms();
+        await parts.InstallKmsAsync(options.Address, replacesEndpoint: true, cancel);
+        await parts.InstallStoresAsync(!isTrial, cancel);
+        return parts.Missing;
+    }
+}

@@ -1,0 +1,121 @@
+using System.Net;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Strongroom.Client;
+using Strongroom.Deployment.Clients;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Servers;
+using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Servers.Kms;
+using Strongroom.Deployment.Setup.Ceremony;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Hsms.Adding;
+
+/// <summary>
+/// The cluster's side of adding an HSM. <c>hsm add</c>, <c>host admit</c> with and without servers, <c>join</c> and the pool of hosts only carry the
+/// application here, and the answer back to <see cref="HsmApplicant"/>.
+/// </summary>
+public sealed class HsmAdmission(Layout layout, DeployedCluster cluster)
+{
+    private readonly ClusterControl _clusters = new(layout);
+
+    /// <summary>Returns what admins approve, one act in each line.</summary>
+    /// <param name="machine">The act that adds the HSM's machine. Null if that runs no member of etcd.</param>
+    public static string ActsOf(SentApplication application, string? machine = null)
+    {
+        List<string> acts =
+        [
+            machine ?? $"add the HSM {application.Hsm} at {application.Address}, with the root of trust {application.RootOfTrust ?? "unknown"}",
+            ApprovalActs.AdmitHsm(application.Hsm, IdentityKeyOf(application.IdentityRequest), application.Cluster),
+        ];
+        if (application.KmsServer is { } server)
+        {
+            acts.Add(ApprovalActs.EnrolKmsServer(server, application.KmsKey));
+        }
+
+        return string.Join('\n', acts);
+    }
+
+    /// <exception cref="CryptographicException">The text is not a certificate signing request.</exception>
+    public static byte[] IdentityKeyOf(string request) =>
+        CertificateRequest.LoadSigningRequestPem(request, HashAlgorithmName.SHA384).PublicKey.ExportSubjectPublicKeyInfo();
+
+    /// <summary>Refuses an application before admins see it. Its texts become lines that they sign, so none may contain another line.</summary>
+    public void Check(SentApplication application)
+    {
+        if (FindInvalidPart(application) is { } part)
+        {
+            throw new RefusalException($"The request to join is not valid: its {part} is wrong.", "Repeat the command on the new HSM's machine.");
+        }
+
+        RefuseWeakerRoot(application, _clusters.RootOfTrust(cluster));
+    }
+
+    /// <summary>Lets a member admit the HSM, and enrol its KMS server. The member checks the approvals.</summary>
+    /// <param name="credentials">Empty if the cluster's setting auto-join is on.</param>
+    public async Task<SentAdmission> AdmitAsync(SentApplication application, HsmCertificates issued, WireAdminWord[] credentials, CancellationToken cancel)
+    {
+        Check(application);
+        var settings = InheritedSettings.Of(layout, cluster, except: application.Hsm);
+        await using var member = new ControlClient(_clusters.ControlSocket(await _clusters.ServingHsmAsync(cluster, except: application.Hsm, cancel)));
+        var admission = await member.AdmitRemoteHsmAsync(
+            application.Application,
+            issued.Owner,
+            issued.Manufacturer,
+            issued.OwnerRoot,
+            issued.ManufacturerRoot,
+            credentials,
+            cancel
+        );
+        if (application.KmsServer is { } server)
+        {
+            await member.ChangeKmsServerAsync(server, application.KmsKey, credentials, cancel);
+        }
+
+        return new(cluster.Cluster, cluster.Mode, cluster.Created, application.Hsm, issued.Owner, issued.Manufacturer, admission.ToArray())
+        {
+            Settings = settings,
+        };
+    }
+
+    // This is checked here, because the new machine can't know how the cluster's other HSMs are unsealed.
+    internal static void RefuseWeakerRoot(SentApplication application, string usual)
+    {
+        if (application.UnchosenRootOfTrust is HsmStatus.KeyInFile and { } root && usual != root)
+        {
+            throw new RefusalException(
+                $"{application.Hsm} has the root of trust {root}, and the HSMs of {application.Cluster} have {usual}: anyone who copies its directory would have the cluster's keys. On its machine, delete it with `strongroom cluster delete --cluster {application.Cluster}` and repeat `strongroom host enroll` with --root-of-trust {usual}. To keep it as it is, repeat `strongroom host enroll` with --root-of-trust {root}."
+            );
+        }
+    }
+
+    private static bool IsSigningRequest(string text)
+    {
+        try
+        {
+            return IdentityKeyOf(text) is not [];
+        }
+        catch (Exception other) when (other is CryptographicException or ArgumentException)
+        {
+            return false;
+        }
+    }
+
+    private static bool IsWord(string text) => text.Length > 0 && text.All(letter => letter is > ' ' and <= '~');
+
+    private string? FindInvalidPart(SentApplication application)
+    {
+        (string Part, bool IsValid)[] rules =
+        [
+            ("cluster", application.Cluster == cluster.Cluster),
+            ("id", ResourceName.IsOf(application.Hsm, "hsm-")),
+            ("address", IsWord(application.Address) && IPAddress.TryParse(application.Address, out _)),
+            ("root of trust", application.RootOfTrust is null || RootsOfTrust.All.Contains(application.RootOfTrust)),
+            ("identity", IsSigningRequest(application.IdentityRequest)),
+            ("KMS server", application.KmsServer is null || (IsWord(application.KmsServer) && application.KmsKey is [_, ..])),
+        ];
+        return Array.Find(rules, rule => !rule.IsValid).Part;
+    }
+}

@@ -1,0 +1,132 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Text.Json;
+using Strongroom.Deployment.Clients;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Clusters.Approvals;
+using Strongroom.Deployment.Clusters.Settings;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Hsms.Adding;
+using Strongroom.Deployment.Machines.Etcd;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Processes.Supervision;
+using Strongroom.Deployment.Servers;
+using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Servers.Kms;
+using Strongroom.Store;
+
+namespace Strongroom.Deployment.Machines.Joining;
+
+/// <summary>On a new machine: refuses a join that can't succeed. It changes nothing.</summary>
+internal sealed class JoinChecks(Layout layout, IPAddress inviter, JoinToken token, string name, NewHsm wanted, TimeProvider time)
+{
+    private readonly MachinePort _port = new(inviter, token.Pin);
+
+    /// <summary>The folder must be empty, or have an earlier run of the same join.</summary>
+    public async Task RequireOwnFolderAsync(CancellationToken cancel)
+    {
+        Machine.CheckName(name);
+        Machine.CheckName(wanted.Zone);
+        var clusters = DeploymentFile.Read(layout).Clusters;
+        if (clusters is [] && (Directory.Exists(new KmsFiles(layout).Folder) || new EndpointFiles(layout).Exist))
+        {
+            throw new RefusalException($"{layout.Root} has the servers of an earlier cluster.", MachineList.HowToBeginAgain);
+        }
+
+        if (clusters is [])
+        {
+            return;
+        }
+
+        if (clusters is not [{ Member: { } member } cluster] || cluster.Id != token.Cluster || !new JoinFiles(layout, token.Cluster).HasOffer)
+        {
+            throw new RefusalException($"{layout.Root} already has a cluster.", "Join with an empty --dir.");
+        }
+
+        if (member.Name != name || (wanted.Address is not null && member.Address != wanted.Address.ToString()))
+        {
+            throw new RefusalException(
+                $"{layout.Root} has begun to join as {member.Name} at {member.Address}.",
+                $"Repeat that command, or begin again. {MachineList.HowToBeginAgain}"
+            );
+        }
+
+        if (cluster.Mode != DeployedCluster.UnknownMode && (await MachinesReader.ReadAsync(new(layout, cluster), cancel)).IsRemoved)
+        {
+            throw new RefusalException($"{name} was removed from the cluster.", MachineList.HowToBeginAgain);
+        }
+
+        if (new ClusterControl(layout).Hsms(cluster) is [var hsm, ..])
+        {
+            FipsFiles.Require(layout, hsm, wanted.Options);
+        }
+    }
+
+    /// <summary>The inviting machine checks the token, the version, the clock and this machine's ports. This machine checks the rest.</summary>
+    public async Task<(JoinOffer Offer, IPAddress Address)> AskInviterAsync(CancellationToken cancel)
+    {
+        var (etcd, address) = (await EtcdVersion.RequireAsync(cancel), wanted.Address ?? FindSourceAddress());
+        HsmAddress.Check(address, new HashSet<string>());
+        var offer = await AskWhileListeningAsync(address, cancel);
+        if (Version.TryParse(offer.Etcd, out var theirs) && (etcd.Major, etcd.Minor).CompareTo((theirs.Major, theirs.Minor)) < 0)
+        {
+            throw new RefusalException($"This machine has etcd {etcd}, which can't join etcd {theirs}.", $"Install etcd {theirs.ToString(2)}.");
+        }
+
+        if (offer.RequiresFipsProvider && !wanted.Options.Contains("--fips-module") && FipsFiles.OfMachine(layout) is null)
+        {
+            throw new RefusalException(
+                $"{token.Cluster} requires a FIPS provider.",
+                "Install one as docs/security/fips.md describes, and add --fips-module and --fips-config."
+            );
+        }
+
+        foreach (var machine in offer.Machines.Where(machine => machine.Stage == MachineStage.Member))
+        {
+            if (await MachinePort.FindClosedAsync(machine.Address, MachinePort.AllPorts.Except([HsmAddress.Port]), cancel) is [_, ..] closed)
+            {
+                throw new RefusalException(
+                    $"This machine can't reach {machine.Name} at {machine.Address} on port {string.Join(", ", closed)}.",
+                    $"Open the ports {string.Join(", ", MachinePort.AllPorts)} between all machines. If {machine.Name} is lost, first run on another machine: strongroom machine remove {machine.Name}"
+                );
+            }
+        }
+
+        if (offer.Endpoint is { } endpoint && HsmAddress.TryBind(address, endpoint.Port) is { } taken)
+        {
+            throw new RefusalException($"This machine can't serve on {address}, port {endpoint.Port}: {taken.Message}");
+        }
+
+        return (offer, address);
+    }
+
+    private IPAddress FindSourceAddress()
+    {
+        using var socket = new Socket(inviter.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
+        socket.Connect(inviter, MachinePort.Port); // sends nothing
+        return ((IPEndPoint)socket.LocalEndPoint!).Address;
+    }
+
+    private async Task<JoinOffer> AskWhileListeningAsync(IPAddress address, CancellationToken cancel)
+    {
+        var listeners = Array.ConvertAll(MachinePort.AllPorts, port => new TcpListener(address, port));
+        try
+        {
+            foreach (var port in MachinePort.AllPorts)
+            {
+                if (HsmAddress.TryBind(address, port) is { } taken)
+                {
+                    throw new RefusalException($"This machine can't serve on {address}, port {port}: {taken.Message}");
+                }
+            }
+
+            Array.ForEach(listeners, listener => listener.Start());
+            var question = new JoinQuestion(token.Text, InstalledPrograms.Version, time.GetUtcNow(), name, address.ToString(), MachinePort.AllPorts);
+            return await _port.AskAsync("offer", question, JoinJson.Default.JoinQuestion, JoinJson.Default.JoinOffer, cancel);
+        }
+        finally
+        {
+            Array.ForEach(listeners, listener => listener.Dispose());
+        }
+    }
+}

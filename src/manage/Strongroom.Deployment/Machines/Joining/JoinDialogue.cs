@@ -1,0 +1,103 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Text.Json;
+using Strongroom.Deployment.Clients;
+using Strongroom.Deployment.Clusters.Approvals;
+using Strongroom.Deployment.Clusters.Settings;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Hsms.Adding;
+using Strongroom.Deployment.Machines.Etcd;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Processes.Supervision;
+using Strongroom.Deployment.Servers;
+using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Servers.Kms;
+using Strongroom.Store;
+
+namespace Strongroom.Deployment.Machines.Joining;
+
+/// <summary>On a new machine: repeats its request until <see cref="MachineAdmission"/> admits it, and starts its member of etcd when the others trust it.</summary>
+internal sealed class JoinDialogue(Layout layout, MachinePort inviter, IProgress<ProgressReport> progress, TimeProvider time)
+{
+    // The cluster undoes a join after three minutes, and it can be repeated then.
+    private static readonly TimeSpan MaxStandstill = TimeSpan.FromMinutes(2);
+
+    /// <param name="waits">Whether to wait for the admins. Otherwise this fails until they have approved.</param>
+    public async Task<JoinAnswer> RunAsync(JoinRequest request, bool waits, CancellationToken cancel)
+    {
+        var standstill = new PollTimer(MaxStandstill, time);
+        var shown = "";
+        while (!standstill.IsOver)
+        {
+            var answer = await StepAsync(request, cancel);
+            if (answer.Admission is not null)
+            {
+                return answer;
+            }
+
+            if (answer.NeedsAdmins && !waits)
+            {
+                throw PendingRequests.Waiting(answer.WaitsFor);
+            }
+
+            var isNew = answer.WaitsFor != shown;
+            if (isNew)
+            {
+                Show(answer, isFirst: shown is "");
+                shown = answer.WaitsFor;
+            }
+
+            if (answer.NeedsAdmins || (isNew && answer.Machines is not null))
+            {
+                standstill = new(MaxStandstill + answer.CopyTime, time);
+            }
+
+            request = request with { IsOpen = request.IsOpen || answer.NeedsAdmins };
+            await Task.Delay(TimeSpan.FromSeconds(0.5), time, cancel);
+        }
+
+        await ((Task)AskAsync("undo", request, cancel)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        throw new RefusalException(
+            $"{request.Machine.Name} has not joined: {shown.TrimEnd('.')}.",
+            "Correct that, and repeat the command. The approvals stay valid for a day."
+        );
+    }
+
+    private void Show(JoinAnswer answer, bool isFirst)
+    {
+        var advice = isFirst ? $" {PendingRequests.HowToApprove}" : "";
+        progress.Line(answer.NeedsAdmins ? $"The {answer.WaitsFor}.{advice}" : $"Waiting: {answer.WaitsFor.TrimEnd('.')}.");
+    }
+
+    private async Task<JoinAnswer> StepAsync(JoinRequest request, CancellationToken cancel)
+    {
+        try
+        {
+            var answer = await AskAsync("join", request, cancel);
+            if (answer.Machines is { } machines)
+            {
+                var list = MachineList.Require(layout);
+                list.Keep(machines);
+                using var etcd = MemberView.Connect(list.Files);
+                var view = await MemberView.ReadAsync(etcd, machines, cancel);
+                if (view.Voter is not null && (view.Find(request.Machine) is null || list.Member.Peers is null || !list.Files.IsTrustLoaded))
+                {
+                    await new OwnMember(layout, list, time).JoinAsync(etcd, request.Machine, machines, cancel);
+                }
+            }
+
+            return answer;
+        }
+        catch (Exception passing) when (passing is RefusalException { Problem: not Problem.Rejected } or StoreAwayException)
+        {
+            // etcd takes one learner at a time, and only when all members have been connected for some seconds.
+            var isUsual =
+                passing.Message.Contains("too many learner", StringComparison.Ordinal)
+                || passing.Message.Contains("unhealthy cluster", StringComparison.Ordinal);
+            return new(isUsual ? "etcd is not ready for another member" : passing.Message);
+        }
+    }
+
+    private Task<JoinAnswer> AskAsync(string path, JoinRequest request, CancellationToken cancel) =>
+        inviter.AskAsync(path, request, JoinJson.Default.JoinRequest, JoinJson.Default.JoinAnswer, cancel);
+}

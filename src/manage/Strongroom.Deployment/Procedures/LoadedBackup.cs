@@ -1,0 +1,11 @@
+namespace Strongroom.Deployment.Procedures;
+
+/// <summary>The choices of a restore that a repeated run can't change.</summary>
+/// <param name="Fingerprint">Identifies the backup's content.</param>
+public sealed record LoadedBackup(string Fingerprint, bool WithoutKms, bool WithoutRegionStore)
+{
+    public const string Command = "restore";
+
+    /// <summary>The backup's id, as soon as admins are asked to accept it. The restored cluster may write newer backups after that.</summary>
+    public string? AcceptedId { get; init; }
+}

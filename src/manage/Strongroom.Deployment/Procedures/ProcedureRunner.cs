@@ -1,0 +1,124 @@
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Procedures.Reporting;
+
+namespace Strongroom.Deployment.Procedures;
+
+/// <summary>
+/// Runs the steps of a procedure that are not done yet. It holds the deployment's turn, keeps the journal, and reports progress. To resume a procedure, run it
+/// again.
+/// </summary>
+public sealed class ProcedureRunner(Layout layout, IProgress<ProgressReport> progress, TimeProvider time)
+{
+    private readonly Journal _journal = new(layout);
+
+    public async Task RunAsync(Procedure procedure, CancellationToken cancel)
+    {
+        RequireChecksFirst(procedure);
+        ChangeTurn? turn = null;
+
+        // A run that is refused before its first change leaves the journal as it was.
+        var isRecording = false;
+        try
+        {
+            foreach (var step in procedure.Steps)
+            {
+                if (procedure.TakesTurn && step.NeedsTurn)
+                {
+                    turn ??= await HsmChanges.BeginAsync(layout, progress, time, cancel);
+                }
+                else
+                {
+                    turn?.Dispose();
+                    turn = null;
+                }
+
+                if (step.IsDone is not null && await step.IsDone(cancel))
+                {
+                    continue;
+                }
+
+                var needsEntry = procedure.OptionsToContinue is not null && step.Kind is StepKind.Prepare or StepKind.Change;
+                isRecording = isRecording || (needsEntry && Resumes(procedure));
+                if (isRecording)
+                {
+                    Record(procedure, step);
+                }
+
+                await RunAsync(step, cancel);
+                isRecording |= needsEntry;
+            }
+
+            End(procedure);
+        }
+        catch when (isRecording)
+        {
+            NoteFailure(procedure);
+            throw;
+        }
+        finally
+        {
+            turn?.Dispose();
+        }
+    }
+
+    private static void RequireChecksFirst(Procedure procedure)
+    {
+        if (procedure.Steps.SkipWhile(step => step.Kind != StepKind.Change).FirstOrDefault(step => step.Kind == StepKind.Check) is { } late)
+        {
+            throw new InvalidOperationException($"{procedure.Command}: the step '{late.Name}' follows one that can't be undone.");
+        }
+    }
+
+    private bool Resumes(Procedure procedure)
+    {
+        var entry = _journal.Find(procedure.Command, procedure.Cluster);
+        if (entry is { IsPaused: false })
+        {
+            progress.Note($"Continuing an earlier run, whose last step was to {entry.Step}.");
+        }
+
+        return entry is not null;
+    }
+
+    private Task RunAsync(ProcedureStep step, CancellationToken cancel)
+    {
+        return step.Result is null ? step.Run(cancel) : progress.StepAsync(time, step.Name, RunAndDescribeAsync, result => result);
+
+        async Task<string> RunAndDescribeAsync()
+        {
+            await step.Run(cancel);
+            return step.Result();
+        }
+    }
+
+    private void Record(Procedure procedure, ProcedureStep step) =>
+        Change(procedure, earlier =>
+            new(procedure.Command, procedure.Cluster, procedure.OptionsToContinue!, step.Name) { Process = ProcessMark.Own, Backup = earlier?.Backup }
+        );
+
+    private void End(Procedure procedure)
+    {
+        if (procedure.Pauses())
+        {
+            Change(procedure, entry => entry is null ? null : entry with { Process = null, IsPaused = true });
+        }
+        else if (procedure.OptionsToContinue is not null)
+        {
+            _journal.End(procedure.Command, procedure.Cluster);
+        }
+    }
+
+    private void NoteFailure(Procedure procedure)
+    {
+        try
+        {
+            Change(procedure, entry => entry is null ? null : entry with { Process = null });
+        }
+        catch (Exception unwritten) when (unwritten is IOException or UnauthorizedAccessException)
+        {
+            // The step's error matters more. The entry counts as interrupted when this process ends.
+        }
+    }
+
+    private void Change(Procedure procedure, Func<JournalEntry?, JournalEntry?> change) => _journal.Change(procedure.Command, procedure.Cluster, change);
+}

@@ -1,0 +1,231 @@
+using System.Net;
+using System.Security.Cryptography;
+using Strongroom.Client;
+using Strongroom.Deployment.Backups.Creation;
+using Strongroom.Deployment.Backups.Uploads;
+using Strongroom.Deployment.Clients;
+using Strongroom.Deployment.Clients.Apps;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Clusters.Certificates;
+using Strongroom.Deployment.Clusters.Settings;
+using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Hsms.Adding;
+using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Procedures;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Processes.Supervision;
+using Strongroom.Deployment.Servers;
+using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Servers.Kms;
+using Strongroom.Deployment.Servers.Starting;
+using Strongroom.Deployment.Setup.Ceremony;
+using Strongroom.Wire;
+using static Strongroom.Deployment.Procedures.ProcedureStep;
+
+namespace Strongroom.Deployment.Setup;
+
+/// <summary>
+/// The procedure that sets up a cluster. <c>init</c>, <c>quickstart</c>, <c>dev</c>, <c>cluster create</c> and the CloudHSM API differ only in their
+/// <see cref="ClusterChoices"/>. As in CloudHSM, the first HSM goes from blank to uninitialized, initialized and active. That state says which steps are done.
+/// </summary>
+public sealed class ClusterSetup(Layout layout, ClusterChoices choices, HsmProvisioner provisioner, IProgress<ProgressReport> progress, TimeProvider time)
+{
+    private readonly ClusterControl _clusters = new(layout);
+    private readonly OwnCluster _own = new(layout, progress, time);
+
+    // Earlier steps set these for later ones.
+    private DeployedCluster _cluster = null!;
+    private HsmRunState _state;
+    private (string Name, Role Role)[]? _missingUsers;
+
+    /// <summary>The result for an <see cref="UnclaimedCluster"/>. Nobody can get its activation code again.</summary>
+    public CreatedCluster? Created { get; private set; }
+
+    internal Procedure Procedure =>
+        new(choices.Command, [.. choices.FirstSteps, .. HsmSteps, .. choices is CustomerChoices ? CustomerSteps : UnclaimedSteps])
+        {
+            OptionsToContinue = choices.OptionsToContinue,
+
+            // The other callers have the turn already, or are alone in their folder.
+            TakesTurn = choices.OptionsToContinue is not null,
+        };
+
+    private ProcedureStep[] HsmSteps =>
+        [
+            Ensure("prepare the store", PrepareClusterAsync),
+            Prepare("create the first HSM", CreateHsmAsync).Unless(() => Hsms is not []),
+            Ensure("start and unseal the first HSM", StartHsmAsync),
+            Prepare("certify the HSM", CertifyAsync).Unless(() => _state != HsmRunState.Blank),
+        ];
+
+    private ProcedureStep[] UnclaimedSteps => [Check("check that the HSM is blank", RequireBlank), Change("create the cluster", CreateUnclaimedAsync)];
+
+    private ProcedureStep[] CustomerSteps =>
+        [
+            Change("create the cluster", CreateAsync).Unless(() => _state != HsmRunState.Blank),
+            Ensure("start and unseal the other HSMs", StartOthersAsync),
+            Change("get a certificate of the customer's CA", InitializeAsync).Unless(() => _state != HsmRunState.Uninitialized),
+            Change("set the first admin's password", ActivateAsync).Unless(() => _state != HsmRunState.Initialized),
+            Change("add the other HSMs", AddHsmsAsync).Unless(HasAllHsmsAsync),
+            Change("create the users", CreateUsersAsync).Unless(HasAllUsersAsync),
+            // The KMS reads the endpoint's accounts and region when it starts.
+            Ensure("create the endpoint", Customer.CreateEndpoint),
+            Change("enrol the KMS", EnrolKmsAsync).Unless(() => !Customer.WantsKms || new KmsFiles(layout).Read() is not null),
+            .. Customer.LastSteps,
+            Ensure("wait until every HSM has the KMS's keys", AwaitKmsKeysAsync).Unless(() => Customer.HsmCount == 1),
+        ];
+
+    private CustomerChoices Customer => (CustomerChoices)choices;
+
+    private HsmRecord[] Hsms => _clusters.Hsms(_cluster);
+
+    public Task RunAsync(CancellationToken cancel) => new ProcedureRunner(layout, progress, time).RunAsync(Procedure, cancel);
+
+    private async Task PrepareClusterAsync(CancellationToken cancel)
+    {
+        _cluster = await choices.PrepareClusterAsync(cancel);
+        (choices as CustomerChoices)?.Cluster = _cluster;
+        if (Hsms is [var first, ..])
+        {
+            FipsFiles.Require(layout, first, choices.ChooseHsm(_cluster, 0).Options);
+        }
+    }
+
+    private async Task CreateHsmAsync(CancellationToken cancel) => await provisioner.CreateAsync(_cluster, choices.ChooseHsm(_cluster, 0), cancel);
+
+    private async Task StartHsmAsync(CancellationToken cancel)
+    {
+        _state = await choices.StartAsync(provisioner, Hsms[0], cancel);
+
+        // A run that was killed before it stored the activation code has left a cluster that nobody can use.
+        if (choices is CustomerChoices && await _own.DeleteIfUnfinishedAsync(_cluster, _state, cancel))
+        {
+            await PrepareClusterAsync(cancel);
+            await CreateHsmAsync(cancel);
+            _state = await choices.StartAsync(provisioner, Hsms[0], cancel);
+        }
+    }
+
+    private Task CertifyAsync(CancellationToken cancel) =>
+        provisioner.CertifyAsync(Hsms[0], choices.ChooseHsm(_cluster, 0).Ceremony, choices.ReadRootsPassphrase(), cancel);
+
+    private void RequireBlank()
+    {
+        if (_state != HsmRunState.Blank)
+        {
+            throw new RefusalException(
+                $"{_cluster.Cluster} already exists. Its activation code was shown once, and nobody can get it again.",
+                $"If you have no code, nobody has used the cluster. Delete it, and create another one:\n{OwnCommand.In(layout, "cluster delete", "--cluster", _cluster.Cluster)}"
+            );
+        }
+    }
+
+    private async Task CreateUnclaimedAsync(CancellationToken cancel)
+    {
+        CryptographicOperations.ZeroMemory(choices.ReadRootsPassphrase());
+        try
+        {
+            Created = await _clusters.CreateClusterAsync(_cluster, cancel);
+        }
+        catch (HsmRefusedException refused) when (choices is UnclaimedCluster { Again: not "" and var again })
+        {
+            throw new RefusalException($"The HSM was created, but not {_cluster.Cluster}: {refused.Message}", again);
+        }
+    }
+
+    private async Task CreateAsync(CancellationToken cancel)
+    {
+        await _own.CreateAsync(_cluster);
+        _state = HsmRunState.Uninitialized;
+        progress.Done(Customer.DescribeCreation(Hsms[0]));
+    }
+
+    private async Task StartOthersAsync(CancellationToken cancel)
+    {
+        foreach (var other in Hsms[1..])
+        {
+            await choices.StartAsync(provisioner, other, cancel);
+        }
+    }
+
+    private async Task InitializeAsync(CancellationToken cancel)
+    {
+        var (certificate, authority) = await Customer.SignAsync(await _clusters.GetCertificatesAsync(_cluster, cancel), cancel);
+        await _clusters.InitializeAsync(_cluster, certificate, authority, cancel);
+        _state = HsmRunState.Initialized;
+        progress.Done(Customer.DescribeCertificate());
+    }
+
+    private async Task ActivateAsync(CancellationToken cancel)
+    {
+        var code = new ActivationCode(layout);
+        await _clusters.ActivateAsync(_cluster, code.Read(_cluster), Customer.ChoosePassword(InitAnswers.FirstAdmin, Role.Admin), cancel);
+        code.Delete();
+        _missingUsers = [.. Customer.Users];
+        progress.Done(Customer.DescribeActivation());
+    }
+
+    private async Task<bool> HasAllHsmsAsync(CancellationToken cancel) =>
+        Hsms.Length >= Customer.HsmCount && (Hsms.Length == 1 || await provisioner.FindUnjoinedAsync(_cluster, cancel) is null);
+
+    private async Task AddHsmsAsync(CancellationToken cancel)
+    {
+        await Customer.AsAdminAsync(cancel);
+        var (passphrase, admins) = (choices.ReadRootsPassphrase(), await Customer.PermitJoiningAsync(cancel));
+        do
+        {
+            var wanted = choices.ChooseHsm(_cluster, Hsms.Length) with { Zone = $"{"abc"[Hsms.Length % 3]}" };
+            await provisioner.AddAsync(_cluster, wanted, passphrase, admins, OwnCommand.In(layout, choices.Command), cancel);
+        } while (!await HasAllHsmsAsync(cancel));
+    }
+
+    private async Task<bool> HasAllUsersAsync(CancellationToken cancel)
+    {
+        if (_missingUsers is null)
+        {
+            await using var anyone = await _clusters.ConnectAsync(_cluster, cancel);
+            _missingUsers = [.. Customer.Users.Except((await anyone.ListUsersAsync(cancel)).Select(user => (user.Name, (Role)user.Role)))];
+        }
+
+        return _missingUsers is [];
+    }
+
+    private async Task CreateUsersAsync(CancellationToken cancel)
+    {
+        var admin = await Customer.AsAdminAsync(cancel);
+        foreach (var (name, role) in _missingUsers!)
+        {
+            var password = Customer.ChoosePassword(name, role);
+            await Customer.ApproveAsync(
+                QuorumService.User,
+                new(ApprovedOperation.CreateUser, name, role),
+                () => admin.CreateUserAsync(name, role, password, cancel),
+                cancel
+            );
+            progress.Done(Customer.DescribeUser(name, role));
+        }
+    }
+
+    private async Task EnrolKmsAsync(CancellationToken cancel)
+    {
+        var (admin, files) = (await Customer.AsAdminAsync(cancel), new KmsFiles(layout));
+        var server = await files.ServerNameAsync(_cluster, admin, cancel);
+        await Customer.ApproveAsync(
+            QuorumService.Cluster,
+            new(ApprovedOperation.EnrolKmsServer, server),
+            () => files.CreateAsync(_cluster, admin, cancel),
+            cancel
+        );
+        progress.Done($"the KMS makes its keys in {_cluster.Cluster}");
+    }
+
+    private async Task AwaitKmsKeysAsync(CancellationToken cancel)
+    {
+        var status = await new Readiness(layout, time).StartAsync(cancel);
+        foreach (var hsm in Hsms.Where(hsm => status.Hsms.Any(seen => seen.Hsm == hsm.Hsm && seen.Counters.ContainsKey(KmsKeyArrival.Missing))))
+        {
+            await new KmsKeyArrival(layout, time).WaitAsync(hsm, cancel);
+        }
+    }
+}

@@ -1,0 +1,96 @@
+using System.Net;
+using System.Security.Cryptography;
+using Strongroom.Client;
+using Strongroom.Deployment.Backups.Creation;
+using Strongroom.Deployment.Backups.Uploads;
+using Strongroom.Deployment.Clients;
+using Strongroom.Deployment.Clients.Apps;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Clusters.Certificates;
+using Strongroom.Deployment.Clusters.Settings;
+using Strongroom.Deployment.Clusters.Users;
+using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Hsms.Adding;
+using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Procedures;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Processes.Supervision;
+using Strongroom.Deployment.Servers;
+using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Servers.Kms;
+using Strongroom.Deployment.Servers.Starting;
+using Strongroom.Deployment.Setup.Ceremony;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Setup;
+
+/// <summary>The further answers of <c>init</c>, <c>quickstart</c> and <c>dev</c>, which also do the customer's part of a set-up.</summary>
+public abstract class CustomerChoices(Layout layout) : ClusterChoices, IAsyncDisposable
+{
+    private HsmClient? _admin;
+
+    public virtual int HsmCount => 1;
+
+    public virtual bool WantsKms => true;
+
+    /// <summary>The users besides the first admin.</summary>
+    public abstract IEnumerable<(string Name, Role Role)> Users { get; }
+
+    /// <summary>Steps after the KMS is enrolled.</summary>
+    public abstract ProcedureStep[] LastSteps { get; }
+
+    /// <summary>The set-up sets this before it creates the cluster.</summary>
+    public DeployedCluster Cluster { get; internal set; } = null!;
+
+    protected Layout Layout => layout;
+
+    protected bool IsLoggedIn => _admin is not null;
+
+    /// <summary>Returns the cluster's certificate from the customer's CA, and that CA's own. Both are in PEM.</summary>
+    public abstract Task<(string Certificate, string Authority)> SignAsync(GetCertificatesReply certificates, CancellationToken cancel);
+
+    /// <summary>A generated password must be stored first, so that an interrupted run can continue with it.</summary>
+    public abstract byte[] ChoosePassword(string user, Role role);
+
+    /// <summary>Creates the endpoint, if one is wanted and missing.</summary>
+    public abstract void CreateEndpoint();
+
+    /// <summary>Returns the login of the first admin. The password is needed only if a step calls this.</summary>
+    public async Task<HsmClient> AsAdminAsync(CancellationToken cancel) => _admin ??= await LoginAsync(cancel);
+
+    /// <summary>Makes a change with the approvals that it needs.</summary>
+    public virtual Task ApproveAsync(QuorumService service, ApprovedChange change, Func<Task> act, CancellationToken cancel) => act();
+
+    /// <summary>Returns the admins who admit a further HSM. By default, the setting auto-join replaces them.</summary>
+    public virtual async Task<WireAdminWord[]> PermitJoiningAsync(CancellationToken cancel)
+    {
+        await (await AsAdminAsync(cancel)).ChangeSettingsAsync([new WireSetting("auto-join", "on")], cancel);
+        return [];
+    }
+
+    public virtual string DescribeCreation(HsmRecord hsm) => $"created {hsm.Cluster} in {hsm.Hsm}, which serves on {hsm.Address}";
+
+    public virtual string DescribeCertificate() => $"{Cluster.Cluster} has a certificate of your CA";
+
+    public virtual string DescribeActivation() => $"{Cluster.Cluster} is active";
+
+    public virtual string DescribeUser(string user, Role role) => $"created the {RoleName.Of(role)} {user}";
+
+    public virtual ValueTask DisposeAsync()
+    {
+        GC.SuppressFinalize(this);
+        return _admin?.DisposeAsync() ?? ValueTask.CompletedTask;
+    }
+
+    protected virtual Task<HsmClient> LoginAsync(CancellationToken cancel) =>
+        UserLogin.LoginAsync(
+            new(layout),
+            Cluster,
+            Role.Admin,
+            InitAnswers.FirstAdmin,
+            [ChoosePassword(InitAnswers.FirstAdmin, Role.Admin)],
+            _ => throw new RefusalException($"{InitAnswers.FirstAdmin} has a second factor, so {Command} can't log in."),
+            cancel
+        );
+}

@@ -1,0 +1,47 @@
+using Strongroom.Deployment.Procedures;
+
+namespace Strongroom.Deployment.Upgrades;
+
+/// <summary>Reads the files in which releases up to 0.9.0 recorded a restore, as entries of the journal.</summary>
+internal static class RestoreMarkers
+{
+    private const string Options = "restore-options",
+        Fingerprint = "restore-fingerprint";
+
+    public static IEnumerable<JournalEntry> Read(Layout layout)
+    {
+        foreach (var folder in ListMarked(layout))
+        {
+            var (cluster, fingerprint) = (Path.GetFileName(folder), Path.Combine(folder, Fingerprint));
+            var options = File.ReadAllText(Path.Combine(folder, Options)).Split('\0');
+            var isLoaded = DeploymentFile.Read(layout).Hsms.Any(hsm => hsm.Cluster == cluster && layout.HasJoined(hsm.Id));
+            var entry = new JournalEntry(LoadedBackup.Command, cluster, options, "load the backup") { IsPaused = isLoaded };
+
+            // The acceptance deleted only the fingerprint.
+            if (File.Exists(fingerprint))
+            {
+                yield return entry with
+                {
+                    Backup = new(File.ReadAllText(fingerprint), options.Contains("--without-kms"), options.Contains("--without-region-store")),
+                };
+            }
+            else if (!isLoaded)
+            {
+                yield return entry;
+            }
+        }
+    }
+
+    /// <summary>Call this when the journal has their entries.</summary>
+    public static void Delete(Layout layout)
+    {
+        foreach (var folder in ListMarked(layout))
+        {
+            File.Delete(Path.Combine(folder, Options));
+            File.Delete(Path.Combine(folder, Fingerprint));
+        }
+    }
+
+    private static IEnumerable<string> ListMarked(Layout layout) =>
+        Directory.Exists(layout.Clusters) ? Directory.GetDirectories(layout.Clusters).Where(folder => File.Exists(Path.Combine(folder, Options))) : [];
+}

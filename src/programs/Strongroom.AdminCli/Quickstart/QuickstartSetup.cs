@@ -1,0 +1,158 @@
+using System.Text;
+using Strongroom.AdminCli.Clusters;
+using Strongroom.AdminCli.Supervision;
+using Strongroom.Client;
+using Strongroom.Deployment.Clients;
+using Strongroom.Deployment.Clusters.Users;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Hsms.Adding;
+using Strongroom.Deployment.Machines.Etcd;
+using Strongroom.Deployment.Procedures;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Processes.Supervision;
+using Strongroom.Deployment.Servers;
+using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Servers.Kms;
+using Strongroom.Deployment.Servers.Starting;
+using Strongroom.Deployment.Setup;
+using Strongroom.Deployment.Setup.Ceremony;
+using Strongroom.Deployment.Setup.Development;
+using Strongroom.WebConsole;
+using Strongroom.Wire;
+using static Strongroom.Deployment.Procedures.ProcedureStep;
+
+namespace Strongroom.AdminCli.Quickstart;
+
+/// <summary>The choices of <c>strongroom quickstart</c> for <see cref="ClusterSetup"/>. All secrets are files in DIR.</summary>
+/// <param name="wantsEtcd">Null if the user has not chosen a store.</param>
+internal sealed class QuickstartSetup(Layout layout, string mode, int hsms, bool? wantsEtcd, bool isVerbose) : CustomerChoices(layout)
+{
+    private const string CryptoUser = "crypto_user";
+
+    private Transcript? _transcript;
+
+    public override string Command => QuickstartCommand.Name;
+
+    public override string[] OptionsToContinue => hsms == 1 ? [] : ["--hsms", $"{hsms}"];
+
+    public override int HsmCount => hsms;
+
+    public override IEnumerable<(string Name, Role Role)> Users => [(CryptoUser, Role.CryptoUser)];
+
+    public override ProcedureStep[] FirstSteps =>
+        [
+            Ensure("begin quickstart.log", () => _transcript = new(Layout.QuickstartLog, isVerbose)),
+            Check("check the store", RequireSameStore),
+            Ensure("create the identity CAs", () => DevelopmentCeremony.CreateMissingRoots(Layout, Screen.Progress, TimeProvider.System)),
+        ];
+
+    public override ProcedureStep[] LastSteps =>
+        [
+            Ensure("start the servers", cancel => new SupervisorControl(Layout).StartAsync(cancel)),
+            Ensure("write the files for clients", WriteClientFilesAsync),
+            Ensure("sign with a key", cancel =>
+                new FirstSignature(Layout, ToolEnvironment.For(Layout, ClientFiles.TokenLabel, Pin)).ShowAsync(_transcript!, cancel)
+            ),
+            Ensure("wait for the endpoint", cancel => EndpointStart.WaitAsync(Layout, Screen.Progress, TimeProvider.System, cancel)),
+            Ensure("encrypt with a KMS key", cancel => new FirstEncryption(Layout).ShowAsync(_transcript!, cancel)),
+        ];
+
+    private string Pin => $"{CryptoUser}:{Encoding.UTF8.GetString(ChoosePassword(CryptoUser, Role.CryptoUser))}";
+
+    public override async Task<DeployedCluster> PrepareClusterAsync(CancellationToken cancel)
+    {
+        var cluster = DeploymentFile.Read(Layout).Clusters.FirstOrDefault() ?? CreateCluster(replaced: Cluster);
+        if (cluster.Etcd is { } members)
+        {
+            await Screen.StepAsync(
+                "starting etcd",
+                async () =>
+                {
+                    await new SupervisorControl(Layout).StartAsync(cancel);
+                    await new OwnEtcd(Layout, cluster.Id, members).WaitAsync(cancel);
+                    return members;
+                },
+                started => $"etcd runs with {started.Length} members, on {string.Join(", ", started.Select(member => member.Address))}"
+            );
+        }
+
+        return cluster;
+    }
+
+    public override NewHsm ChooseHsm(DeployedCluster cluster, int index) => new(index == 0 ? RootsOfTrust.InFile : null, "a", Layout.Ceremony);
+
+    // The other HSMs start with the first one, and the signature does not need them.
+    public override Task<HsmRunState> StartAsync(HsmProvisioner provisioner, HsmRecord hsm, CancellationToken cancel) =>
+        hsm != new ClusterControl(Layout).Hsms(Cluster)[0]
+            ? Task.FromResult(HsmRunState.Starting)
+            : Screen.StepAsync(
+                $"starting {hsm.Hsm}",
+                () => provisioner.StartAsync(hsm, OwnCommand.In(Layout, Command), cancel),
+                _ => $"{hsm.Hsm} runs on {hsm.Address}"
+            );
+
+    public override Task<(string Certificate, string Authority)> SignAsync(GetCertificatesReply certificates, CancellationToken cancel) =>
+        new CustomerSide(Layout, Cluster).SignAsync(certificates, cancel);
+
+    public override byte[] ChoosePassword(string user, Role role)
+    {
+        if (!File.Exists(PasswordFile(user)))
+        {
+            PrivateFile.Write(PasswordFile(user), RandomPassword.Draw() + "\n");
+        }
+
+        return Encoding.UTF8.GetBytes(File.ReadAllText(PasswordFile(user)).Trim());
+    }
+
+    // An existing deployment gets no console that its owner has not asked for.
+    public override void CreateEndpoint()
+    {
+        var (console, isNew) = (new ConsoleFiles(Layout), !new EndpointFiles(Layout).Exist);
+        var endpoint = new EndpointSetup(Layout, TimeProvider.System).Run();
+        if (isNew && !console.Exist)
+        {
+            console.Write(ConsoleFiles.Default(endpoint));
+        }
+    }
+
+    public override string DescribeCreation(HsmRecord hsm) => $"{hsm.Cluster} is created; its hardware identity is certified under both identity CAs";
+
+    public override string DescribeCertificate() => $"{Cluster.Cluster} is initialised with a certificate of the customer's CA";
+
+    public override string DescribeActivation() => $"{Cluster.Cluster} is active; the admin's password is in {PasswordFile(InitAnswers.FirstAdmin)}";
+
+    public override string DescribeUser(string user, Role role) => $"created the crypto user {user}; its password is in {PasswordFile(user)}";
+
+    public override ValueTask DisposeAsync()
+    {
+        _transcript?.Dispose();
+        return base.DisposeAsync();
+    }
+
+    private string PasswordFile(string user) => Path.Combine(Layout.Customer, $"{user}.password");
+
+    // A cluster that an earlier run has left unfinished is replaced by one with the same mode and kind of store.
+    private DeployedCluster CreateCluster(DeployedCluster? replaced)
+    {
+        var cluster = ClusterControl.New(replaced?.Mode ?? mode, TimeProvider.System);
+        return wantsEtcd == true || replaced?.Etcd is not null ? OwnEtcd.Create(Layout, cluster) : cluster;
+    }
+
+    private void RequireSameStore()
+    {
+        if (DeploymentFile.Read(Layout).Clusters is [var cluster, ..] && wantsEtcd is { } etcd && etcd != new ClusterStore(Layout, cluster).IsEtcd)
+        {
+            throw new RefusalException(
+                $"{cluster.Cluster} in {Layout.Root} has its records {(etcd ? "in SQLite, not in etcd" : "in etcd, not in SQLite")}, and keeps them there.",
+                "Leave --store out, or choose another --dir."
+            );
+        }
+    }
+
+    private async Task WriteClientFilesAsync(CancellationToken cancel)
+    {
+        await ClientFiles.WriteAsync(Layout, Cluster, Pin, cancel);
+        Screen.Done($"wrote {Layout.EnvironmentFile}");
+        _transcript!.Finish($"{Cluster.Cluster} is active, with an admin, a crypto user and a KMS");
+    }
+}
