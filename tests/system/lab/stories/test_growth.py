@@ -6,7 +6,7 @@ import time
 import pytest
 
 from checks import harms
-from commands.clusters import follow_machines
+from commands.clusters import follow_machines, follow_removal
 from machines.admins import ALICE, REQUEST, ROOTS, VAULT, key_of
 from machines.lab import STATUS, Lab, copy, find, page, token_in
 from machines.machine import Machine
@@ -66,6 +66,22 @@ def test_move_takes_the_endpoint_off_loopback(lab: Lab, snapshots: Snapshots) ->
     moved = find(r"the endpoint has moved to (\S+),", a.run(page("a", "store move"), lab.shares))
 
     assert moved == f"https://{a.address}:2226"
+    scene.settle()
+
+
+def test_two_lost_machines_of_five_are_removed_together(scene: Scene) -> None:
+    lab, a = scene.lab, scene.lab["a"]
+    for name in "dx":
+        lab[name].boot()
+        lab.join(lab[name], a)
+    lab.cut_power("dx")
+
+    both = find(r"lost for good, run: (strongroom machine remove d x)", a.wait_until_refuses(STATUS, "remove d x"))
+    alone = lab.admins.attempt(a, "strongroom machine remove d --no-wait")
+    assert alone.code == 1 and alone.text.strip().endswith(" d x"), alone.text
+    lab.admins.run(a, f"{both} --no-wait")
+
+    follow_removal(scene, "abc")
     scene.settle()
 
 

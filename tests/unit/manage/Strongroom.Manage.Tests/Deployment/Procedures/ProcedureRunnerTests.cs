@@ -1,0 +1,117 @@
+using Strongroom.Deployment;
+using Strongroom.Deployment.Procedures;
+
+namespace Strongroom.Manage.Tests.Deployment.Procedures;
+
+public sealed class ProcedureRunnerTests : IDisposable
+{
+    private const string Cluster = "cluster-abcdefghijk",
+        Hsm = "hsm-abcdefghijk";
+
+    private static readonly ProcedureStep Create = ProcedureStep.Prepare("create", () => { });
+    private static readonly ProcedureStep Fail = ProcedureStep.Change("load", () => throw new RefusalException("no"));
+
+    private readonly TemporaryDirectory _directory = new();
+
+    private Layout Layout => new(_directory.Path);
+
+    [Fact]
+    public async Task Check_after_a_change_is_refused_before_any_step() =>
+        await Assert.ThrowsAsync<InvalidOperationException>(() => RunAsync(Fail, ProcedureStep.Check("late", () => { })));
+
+    [Fact]
+    public async Task Status_names_only_an_interrupted_procedure_and_how_to_continue()
+    {
+        await Assert.ThrowsAsync<RefusalException>(() => RunAsync(Create, ProcedureStep.Ensure("look", () => Assert.Empty(ListFindings())), Fail));
+
+        var finding = Assert.Single(ListFindings());
+        Assert.EndsWith("to load", finding.Text, StringComparison.Ordinal);
+        Assert.EndsWith($"restore --dir {Layout.Root} --backup 'a b'", finding.Remedy, StringComparison.Ordinal);
+
+        await RunAsync(Create.Unless(() => true));
+        Assert.Empty(ListFindings());
+    }
+
+    [Fact]
+    public async Task Refused_repetition_leaves_the_journal_as_it_was()
+    {
+        await Assert.ThrowsAsync<RefusalException>(() => RunAsync(Create, Fail));
+
+        await Assert.ThrowsAsync<RefusalException>(() =>
+            RunAsync(ProcedureStep.Ensure("start", () => { }), Fail with { Kind = StepKind.Check, Name = "check" })
+        );
+
+        Assert.Equal("load", Assert.Single(new Journal(Layout).Read()).Step);
+    }
+
+    [Fact]
+    public async Task Turn_is_free_only_during_a_step_without_it()
+    {
+        List<bool> areFree = [];
+        var look = ProcedureStep.Ensure("look", () =>
+            areFree.Add(Record.Exception(() => File.Open(_directory["changes.lock"], FileMode.OpenOrCreate).Dispose()) is null)
+        );
+
+        await RunAsync(look, look.WithoutTurn(), look);
+
+        Assert.Equal([false, true, false], areFree);
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("null")]
+    [InlineData("""{"format":2,"procedures":[]}""")]
+    [InlineData("""{"format":1,"procedures":[null]}""")]
+    [InlineData("""{"format":1,"procedures":[{"command":"init"}]}""")]
+    public void Damaged_journal_is_named(string text)
+    {
+        File.WriteAllText(_directory["journal.json"], text);
+
+        Assert.Contains("journal.json", Assert.Throws<RefusalException>(new Journal(Layout).Read).Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(false, false, "interrupted")]
+    [InlineData(false, true, "interrupted")]
+    [InlineData(true, true, "paused")]
+    [InlineData(true, false, "ended")]
+    public async Task Restore_of_release_0_9_continues(bool isLoaded, bool hasFingerprint, string expected)
+    {
+        DeploymentFile.Change(Layout, record => record with { Hsms = [new(Hsm, Cluster, "127.0.0.1", "file", "a")] });
+        Write($"clusters/{Cluster}/restore-options", "--backup\0/b\0--without-kms");
+        Write(hasFingerprint ? $"clusters/{Cluster}/restore-fingerprint" : "other", "abc");
+        Write(isLoaded ? $"hsms/{Hsm}/cluster.sealed" : "other", "");
+
+        var entry = new Journal(Layout).Find("restore", Cluster);
+        await Assert.ThrowsAsync<RefusalException>(() => RunAsync(Create, Fail));
+
+        Assert.Equal(
+            expected,
+            entry switch
+            {
+                null => "ended",
+                { IsPaused: true } => "paused",
+                _ => "interrupted",
+            }
+        );
+        Assert.Equal(hasFingerprint ? new LoadedBackup("abc", true, false) : null, Assert.Single(new Journal(Layout).Read()).Backup);
+        Assert.Empty(Directory.GetFiles(_directory[$"clusters/{Cluster}"]));
+    }
+
+    public void Dispose() => _directory.Dispose();
+
+    private void Write(string name, string text)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(_directory[name])!);
+        File.WriteAllText(_directory[name], text);
+    }
+
+    private IEnumerable<Finding> ListFindings() =>
+        FileChecks.Run(Layout, new(Layout.Root, 0, []), TimeProvider.System).Where(finding => finding.Kind == FindingKind.ProcedureUnfinished);
+
+    private Task RunAsync(params ProcedureStep[] steps) =>
+        new ProcedureRunner(Layout, ProgressReport.Ignored, TimeProvider.System).RunAsync(
+            new("restore", steps) { Cluster = Cluster, OptionsToContinue = ["--backup", "a b"] },
+            TestContext.Current.CancellationToken
+        );
+}

@@ -1,0 +1,148 @@
+using System.Reflection;
+using Strongroom.AdminCli.Quickstart;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Procedures;
+
+namespace Strongroom.AdminCli.Tests.Procedures;
+
+/// <summary>
+/// Runs the list of each procedure through the real runner and journal, with a failure before and after the effect of each step. A model in memory replaces
+/// the steps' work. The lab's test_steps.py kills the real work.
+/// </summary>
+public sealed class AllProceduresTests : IDisposable
+{
+    private const string Cluster = "cluster-abcdefghijk";
+    private const string OfCustomer =
+        "create the first HSM!, certify the HSM, create the cluster!, get a certificate!, set the first admin!, create the users!, enrol the KMS!";
+
+    // Written by hand: the beginnings of the steps whose order keeps keys safe. A step with "!" fails or does harm if it is repeated.
+    private static readonly Dictionary<string, string> Orders = new()
+    {
+        ["init"] =
+            $"check the answers, create the identity CAs!, try the backup repository, {OfCustomer}, register the admins, write the files, turn the chosen protections",
+        ["quickstart"] = $"check the store, {OfCustomer}, write the files, sign with a key",
+        ["dev"] = $"{OfCustomer}, let HSMs join",
+        ["cluster create"] = "create the first HSM!, certify the HSM, check that the HSM is blank, create the cluster",
+        ["join"] =
+            "check that the folder, check the token!, create this machine's identity!, create the HSM!, get admitted!, give the cluster's keys, create the endpoint!, wait until",
+        ["machine remove"] =
+            "get the admins' approvals, check the majority again, mark, remove their HSMs, withdraw their KMS, remove their members, wait until etcd, replace the KMS's keys, take them off, make a backup",
+        ["machine recover"] =
+            "check that the other!, check that no backup!, check the admins' passwords, stop the HSM!, copy the records!, let the admins accept, withdraw the lost, delete the old etcd, make a backup",
+        ["store move"] = "check the store!, make a backup!, stop the HSMs!, copy the records!, start and unseal, delete the SQLite",
+        ["restore"] =
+            "check that the backup, create the HSM!, check that the HSM, load the backup!, forget the secrets, put the KMS, put the repository, let the admins accept",
+        ["backup test"] = "create the temporary folder, fetch, load the backup, let the admins accept, open every key, use a key, keep the HSM's audit log",
+        ["cluster rotate-key"] = "check that the HSMs, begin a new epoch, wait until all records",
+        ["kms rotate-key"] = "check that this server, enrol a new identity, wait until all records",
+    };
+
+    private readonly TemporaryDirectory _directory = new();
+    private readonly Layout _layout;
+
+    public AllProceduresTests()
+    {
+        _layout = new(_directory.Path);
+        DeploymentFile.Change(_layout, record => record with { Clusters = [new(Cluster, "NON_FIPS", default) { Member = new("a", "192.0.2.1", "store") }] });
+    }
+
+    public static TheoryData<string> Commands => [.. Orders.Keys];
+
+    [Theory]
+    [MemberData(nameof(Commands))]
+    public async Task Procedure_finishes_after_a_failure_at_any_step(string command)
+    {
+        var procedure = ListAll().Single(one => one.Command == command);
+        foreach (var (failing, hasEffect) in procedure.Steps.SelectMany(step => new[] { (step, false), (step, true) }))
+        {
+            List<string> effects = [];
+            await Assert.ThrowsAsync<IOException>(() => RunAsync(procedure, effects, failing, hasEffect));
+
+            var hasChanged = procedure.Steps.TakeWhile(step => step != failing).Any(step => step.Kind is StepKind.Prepare or StepKind.Change);
+            var entry = new Journal(_layout).Read().SingleOrDefault(one => one.IsInterrupted);
+            Assert.Equal(hasChanged && procedure.OptionsToContinue is not null ? failing.Name : null, entry?.Step);
+
+            await RunAsync(procedure, effects, failing: null, hasEffect);
+
+            Assert.Equal(procedure.Steps.Select(step => step.Name), effects.Distinct());
+            AssertOrder(Orders[command], effects);
+            Assert.False(File.Exists(_directory["journal.json"]));
+        }
+    }
+
+    [Fact]
+    public void Every_procedure_has_a_row()
+    {
+        var classes = typeof(Procedure)
+            .Assembly.GetTypes()
+            .Where(type => type.GetProperty(nameof(Procedure), BindingFlags.Instance | BindingFlags.NonPublic) is not null);
+
+        Assert.Equal(Orders.Keys, ListAll().Select(procedure => procedure.Command));
+        Assert.Empty(classes.Except(ListAll().SelectMany(procedure => procedure.Steps).Select(step => step.Run.Target?.GetType())));
+    }
+
+    public void Dispose() => _directory.Dispose();
+
+    private static void AssertOrder(string order, List<string> effects)
+    {
+        var previous = -1;
+        foreach (var expected in order.Split(", "))
+        {
+            var first = effects.FindIndex(name => name.StartsWith(expected.TrimEnd('!'), StringComparison.Ordinal));
+            Assert.True(first > previous, $"'{expected}' is missing or too early");
+            Assert.False(expected.EndsWith('!') && effects.LastIndexOf(effects[first]) != first, $"'{expected}' was repeated");
+            previous = first;
+        }
+    }
+
+    private Task RunAsync(Procedure procedure, List<string> effects, ProcedureStep? failing, bool hasEffect)
+    {
+        var model = procedure with { Steps = Array.ConvertAll(procedure.Steps, ModelOf), Pauses = () => false };
+        return new ProcedureRunner(_layout, ProgressReport.Ignored, TimeProvider.System).RunAsync(model, TestContext.Current.CancellationToken);
+
+        ProcedureStep ModelOf(ProcedureStep step) =>
+            step with
+            {
+                Run = _ => WorkAsync(step),
+                IsDone = step.IsDone is null ? null : _ => Task.FromResult(effects.Contains(step.Name)),
+                Result = null,
+            };
+
+        Task WorkAsync(ProcedureStep step)
+        {
+            if (step != failing || hasEffect)
+            {
+                effects.Add(step.Name);
+            }
+
+            return step == failing ? Task.FromException(new IOException()) : Task.CompletedTask;
+        }
+    }
+
+    private Procedure[] ListAll()
+    {
+        var (commands, progress, time) = (new UnattendedHsmCommands(), ProgressReport.Ignored, TimeProvider.System);
+        var (cluster, hsm) = (DeploymentFile.Read(_layout).Clusters[0], new NewHsm(null, "a", ""));
+#pragma warning disable CA2000 // No step runs, so they own nothing.
+        ClusterChoices[] setups =
+        [
+            new ProductionSetup(_layout, commands, progress, time, new(), null!),
+            new QuickstartSetup(_layout, "", 1, null, false),
+            new DevelopmentSetup(_layout, null!, time),
+            new UnclaimedCluster(cluster, hsm),
+        ];
+#pragma warning restore CA2000
+        return
+        [
+            .. setups.Select(choices => new ClusterSetup(_layout, choices, null!, progress, time).Procedure),
+            new MachineJoin(_layout, IPAddress.Loopback, new(cluster.Id, default, [], ""), "b", hsm, commands, progress, time).Procedure,
+            new MachineRemoval(_layout, ["b"], progress, time).Procedure,
+            new MachineRecovery(_layout, ["b"], commands, null!, progress, time).Procedure,
+            new StoreMove(_layout, null, "a", commands, progress, time).Procedure,
+            new ClusterRestore(_layout, new("", new(Cluster, "", "", ""), hsm, RestoreOptions.ForTrial(null)), commands, progress, time).Procedure,
+            new BackupTest(_layout, cluster, "", null, commands, progress, time).Procedure,
+            new ClusterKeyRotation(_layout, Cluster, null!, null!, progress, time).Procedure,
+            new KmsRotation(_layout, null!, null!, progress, time).Procedure,
+        ];
+    }
+}
