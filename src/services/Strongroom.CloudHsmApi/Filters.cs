@@ -11,9 +11,12 @@ internal sealed class Filters
     public static Filters Read(JsonObject input, params string[] known)
     {
         var given = input["Filters"]?.AsObject() ?? [];
-        return given.FirstOrDefault(filter => !known.Contains(filter.Key)).Key is { } unknown
-            ? throw Refusal.Invalid($"Invalid filter: {unknown}. The filters are {string.Join(", ", known)}.")
-            : new Filters(given.ToDictionary(filter => filter.Key, filter => given.Texts(filter.Key).ToHashSet(StringComparer.OrdinalIgnoreCase)));
+        if (given.FirstOrDefault(filter => !known.Contains(filter.Key)).Key is { } unknown)
+        {
+            throw Refusal.Invalid($"Invalid filter: {unknown}. The filters are {string.Join(", ", known)}.");
+        }
+
+        return new Filters(given.ToDictionary(filter => filter.Key, filter => given.Texts(filter.Key).ToHashSet(StringComparer.OrdinalIgnoreCase)));
     }
 
     public bool Admit(string filter, string? value) => !_values.TryGetValue(filter, out var wanted) || (value is not null && wanted.Contains(value));

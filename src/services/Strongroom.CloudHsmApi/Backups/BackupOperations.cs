@@ -53,11 +53,10 @@ internal sealed class BackupOperations(ApiFile records, IBackupFiles files, Back
     {
         // Another machine may just have scheduled the deletion, or carried it out.
         var before = records.Current.OwnBackup(call, call.Input.Text("BackupId"));
-        await (
-            before is { State: BackupState.Ready, IsAnnounced: false } or { State: BackupState.PendingDeletion, IsAnnounced: true }
-                ? UpdateNoticeAsync(call, cancel)
-                : Task.CompletedTask
-        );
+        if (before is { State: BackupState.Ready, IsAnnounced: false } or { State: BackupState.PendingDeletion, IsAnnounced: true })
+        {
+            await UpdateNoticeAsync(call, cancel);
+        }
 
         // A backup that is ready but announced is from an earlier call that could not reach the store.
         var answer = await ChangeAsync(call, backup =>
@@ -68,12 +67,15 @@ internal sealed class BackupOperations(ApiFile records, IBackupFiles files, Back
                 Restored = time.GetUtcNow(),
             }
         );
-        return await UpdateNoticeAsync(call, cancel) is { } cause && records.Current.OwnBackup(call, before.Backup).IsAnnounced
-            ? throw new AwsException(
+        if (await UpdateNoticeAsync(call, cancel) is { } cause && records.Current.OwnBackup(call, before.Backup).IsAnnounced)
+        {
+            throw new AwsException(
                 AwsException.Unavailable,
                 $"This machine keeps the backup, but could not withdraw the notice of its deletion from the store: {cause} The servers keep trying."
-            )
-            : answer;
+            );
+        }
+
+        return answer;
     }
 
     public Task<JsonObject> ModifyAttributesAsync(AwsCall call, CancellationToken cancel) =>
@@ -107,7 +109,12 @@ internal sealed class BackupOperations(ApiFile records, IBackupFiles files, Back
                 PolicyIds = null,
                 Sharing = null,
             };
-            return region == source.Region ? throw Refusal.Invalid($"The backup is already in {region}.") : record.With(copy);
+            if (region == source.Region)
+            {
+                throw Refusal.Invalid($"The backup is already in {region}.");
+            }
+
+            return record.With(copy);
         });
         work.Wake();
         return Task.FromResult(
@@ -125,12 +132,17 @@ internal sealed class BackupOperations(ApiFile records, IBackupFiles files, Back
     }
 
     /// <summary>Returns the backup, or throws if it is in another state.</summary>
-    public static BackupEntry Require(BackupEntry backup, BackupState state) =>
-        backup.State == state && !backup.IsDeleted
-            ? backup
-            : throw Refusal.Invalid(
-                $"Backup {backup.Backup} is in state {BackupDocument.State(backup)}. It must be in state {BackupDocument.State(backup with { State = state, IsDeleted = false })}."
-            );
+    public static BackupEntry Require(BackupEntry backup, BackupState state)
+    {
+        if (backup.State == state && !backup.IsDeleted)
+        {
+            return backup;
+        }
+
+        throw Refusal.Invalid(
+            $"Backup {backup.Backup} is in state {BackupDocument.State(backup)}. It must be in state {BackupDocument.State(backup with { State = state, IsDeleted = false })}."
+        );
+    }
 
     // Returns why the store could not be used; null if it could.
     private async Task<string?> UpdateNoticeAsync(AwsCall call, CancellationToken cancel)

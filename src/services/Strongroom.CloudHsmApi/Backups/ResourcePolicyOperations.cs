@@ -47,8 +47,12 @@ internal sealed class ResourcePolicyOperations(ApiFile records)
     private static BackupEntry Find(ApiRecord record, AwsCall call)
     {
         var arn = call.Input.OptionalText("ResourceArn") ?? throw Refusal.Invalid("ResourceArn is required.");
-        return arn.Contains(":backup/", StringComparison.Ordinal)
-            ? record.Backups.FirstOrDefault(backup => backup.Arn == Arns.In(call, arn) && backup.BelongsTo(call)) ?? throw Refusal.NotFound("Resource", arn)
-            : throw Refusal.Invalid($"{arn} is not a backup. Only backups have resource policies.");
+        if (arn.Contains(":backup/", StringComparison.Ordinal))
+        {
+            return record.Backups.FirstOrDefault(backup => backup.Arn == Arns.In(call, arn) && backup.BelongsTo(call))
+                ?? throw Refusal.NotFound("Resource", arn);
+        }
+
+        throw Refusal.Invalid($"{arn} is not a backup. Only backups have resource policies.");
     }
 }

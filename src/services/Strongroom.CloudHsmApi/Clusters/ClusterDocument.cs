@@ -81,18 +81,8 @@ internal static class ClusterDocument
                 ["EniIpV6"] = address?.AddressFamily == AddressFamily.InterNetworkV6 ? hsm.Address : null,
                 ["HsmId"] = hsm.Hsm,
                 ["HsmType"] = cluster.HsmType,
-                ["State"] = task is null
-                    ? hsm.IsServing
-                        ? "ACTIVE"
-                        : "DEGRADED"
-                    : task.IsDeletion
-                        ? "DELETE_IN_PROGRESS"
-                        : "CREATE_IN_PROGRESS",
-                ["StateMessage"] =
-                    task is not null ? trouble
-                    : hsm.IsServing ? null
-                    : cluster.Replaced.Contains(hsm.Hsm) ? $"It has been replaced. An admin must remove it with the command strongroom hsm remove. {Cause(hsm)}"
-                    : Cause(hsm),
+                ["State"] = StateOf(hsm, task),
+                ["StateMessage"] = task is null ? MessageOf(cluster, hsm) : trouble,
             }
         );
     }
@@ -123,4 +113,26 @@ internal static class ClusterDocument
             },
             _ => [],
         };
+
+    private static string StateOf(HsmSnapshot hsm, HsmTask? task)
+    {
+        if (task is null)
+        {
+            return hsm.IsServing ? "ACTIVE" : "DEGRADED";
+        }
+
+        return task.IsDeletion ? "DELETE_IN_PROGRESS" : "CREATE_IN_PROGRESS";
+    }
+
+    private static string? MessageOf(ClusterEntry cluster, HsmSnapshot hsm)
+    {
+        if (hsm.IsServing)
+        {
+            return null;
+        }
+
+        return cluster.Replaced.Contains(hsm.Hsm)
+            ? $"It has been replaced. An admin must remove it with the command strongroom hsm remove. {Cause(hsm)}"
+            : Cause(hsm);
+    }
 }

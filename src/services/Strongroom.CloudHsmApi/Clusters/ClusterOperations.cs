@@ -50,11 +50,14 @@ internal sealed class ClusterOperations(ApiFile records, IHsmFleet fleet, Cluste
                 Tags = tags,
                 Sharing = new(IsChanged: true),
             };
-            return record.Find(made.Cluster) is { Deleted: null }
-                ? throw Refusal.Invalid(
+            if (record.Find(made.Cluster) is { Deleted: null })
+            {
+                throw Refusal.Invalid(
                     $"{made.Cluster} exists. A cluster that is created from a backup has the id of the backup's cluster, so delete that one first, or restore into another deployment with the command strongroom restore."
-                )
-                : record.With(made);
+                );
+            }
+
+            return record.With(made);
         });
         return Task.FromResult(Answer(made!, "CREATE_IN_PROGRESS"));
     }
@@ -68,9 +71,12 @@ internal sealed class ClusterOperations(ApiFile records, IHsmFleet fleet, Cluste
             .ChangeSettings(id, record =>
             {
                 var cluster = NotDeleting(record.OwnCluster(call, id));
-                return type is HsmTypes.Oldest && cluster.HsmType != type
-                    ? throw Refusal.Invalid($"A cluster of type {cluster.HsmType} can't become one of type {type}.")
-                    : record.With(cluster with { HsmType = type ?? cluster.HsmType, RetentionDays = retention ?? cluster.RetentionDays });
+                if (type is HsmTypes.Oldest && cluster.HsmType != type)
+                {
+                    throw Refusal.Invalid($"A cluster of type {cluster.HsmType} can't become one of type {type}.");
+                }
+
+                return record.With(cluster with { HsmType = type ?? cluster.HsmType, RetentionDays = retention ?? cluster.RetentionDays });
             })
             .OwnCluster(call, id);
         var (cluster, snapshot) = await watch.LookAsync(changed, cancel);
@@ -84,9 +90,12 @@ internal sealed class ClusterOperations(ApiFile records, IHsmFleet fleet, Cluste
             .Change(record =>
             {
                 var cluster = NotDeleting(record.OwnCluster(call, id));
-                return cluster.Tasks.Length > 0 || fleet.Read().Hsms.Any(hsm => hsm.Cluster == id)
-                    ? throw Refusal.Invalid($"Cluster {id} has HSMs. Delete them first.")
-                    : record.With(cluster with { IsDeleting = true });
+                if (cluster.Tasks.Length > 0 || fleet.Read().Hsms.Any(hsm => hsm.Cluster == id))
+                {
+                    throw Refusal.Invalid($"Cluster {id} has HSMs. Delete them first.");
+                }
+
+                return record.With(cluster with { IsDeleting = true });
             })
             .Find(id)!;
         work.Wake();
@@ -94,8 +103,15 @@ internal sealed class ClusterOperations(ApiFile records, IHsmFleet fleet, Cluste
     }
 
     /// <summary>Returns the cluster, or throws if it is being deleted.</summary>
-    public static ClusterEntry NotDeleting(ClusterEntry cluster) =>
-        cluster.IsDeleting ? throw Refusal.Invalid($"Cluster {cluster.Cluster} is in state DELETE_IN_PROGRESS.") : cluster;
+    public static ClusterEntry NotDeleting(ClusterEntry cluster)
+    {
+        if (cluster.IsDeleting)
+        {
+            throw Refusal.Invalid($"Cluster {cluster.Cluster} is in state DELETE_IN_PROGRESS.");
+        }
+
+        return cluster;
+    }
 
     // The answer shows a cluster without HSMs, in a state that the cluster leaves immediately.
     private static JsonObject Answer(ClusterEntry cluster, string state)
@@ -110,12 +126,22 @@ internal sealed class ClusterOperations(ApiFile records, IHsmFleet fleet, Cluste
         var mode = asked
             ?? source?.Mode
             ?? (type == HsmTypes.Oldest ? "FIPS" : throw Refusal.Invalid($"Mode is required for HsmType {type}: FIPS or NON_FIPS."));
-        return type == HsmTypes.Oldest && mode != "FIPS" ? throw Refusal.Invalid($"HsmType {type} supports the mode FIPS only.")
-            : source is not null && source.Mode != mode
-                ? throw Refusal.Invalid($"The backup is of a cluster in mode {source.Mode}. It can't be restored into a cluster in mode {mode}.")
-            : source is { HsmType: HsmTypes.Newest } && type != source.HsmType
-                ? throw Refusal.Invalid($"The backup is of a cluster of type {source.HsmType}. It can't be restored into a cluster of type {type}.")
-            : mode;
+        if (type == HsmTypes.Oldest && mode != "FIPS")
+        {
+            throw Refusal.Invalid($"HsmType {type} supports the mode FIPS only.");
+        }
+
+        if (source is not null && source.Mode != mode)
+        {
+            throw Refusal.Invalid($"The backup is of a cluster in mode {source.Mode}. It can't be restored into a cluster in mode {mode}.");
+        }
+
+        if (source is { HsmType: HsmTypes.Newest } && type != source.HsmType)
+        {
+            throw Refusal.Invalid($"The backup is of a cluster of type {source.HsmType}. It can't be restored into a cluster of type {type}.");
+        }
+
+        return mode;
     }
 
     private static int? Retention(JsonObject input)

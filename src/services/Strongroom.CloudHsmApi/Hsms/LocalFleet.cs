@@ -371,10 +371,7 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
     private NewHsm Prepare(ClusterEntry cluster, HsmTask wanted)
     {
         var id = HsmId.Parse(wanted.Hsm);
-        if (Directory.Exists(layout.Hsm(id)))
-        {
-            Directory.Delete(layout.Hsm(id), recursive: true); // from an interrupted creation: strongroom.json does not list it
-        }
+        new HsmStateFolder(layout, id).DeleteUnfinished();
 
         if (Read().Hsms.Length == 0)
         {

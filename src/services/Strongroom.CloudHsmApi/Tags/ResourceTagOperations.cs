@@ -33,14 +33,18 @@ internal sealed class ResourceTagOperations(ApiFile records)
         if (IsBackup(id))
         {
             records.ChangeSettingsOfBackup(id, record =>
-                record.OwnBackup(call, id) is var backup ? record.With(backup with { Tags = change(backup.Tags) }) : record
-            );
+            {
+                var backup = record.OwnBackup(call, id);
+                return record.With(backup with { Tags = change(backup.Tags) });
+            });
         }
         else
         {
             records.ChangeSettings(id, record =>
-                record.OwnCluster(call, id) is var cluster ? record.With(cluster with { Tags = change(cluster.Tags) }) : record
-            );
+            {
+                var cluster = record.OwnCluster(call, id);
+                return record.With(cluster with { Tags = change(cluster.Tags) });
+            });
         }
 
         return Task.FromResult(new JsonObject());

@@ -10,11 +10,22 @@ internal static class TagList
     public static ResourceTag[] Read(JsonObject input, string name = "TagList")
     {
         ResourceTag[] tags = [.. (input[name]?.AsArray() ?? []).Select(tag => new ResourceTag(tag!.AsObject().Text("Key"), tag.AsObject().Text("Value")))];
-        return tags.Length > MaxTags ? throw Refusal.Tag($"A resource has at most {MaxTags} tags.")
-            : tags.FirstOrDefault(tag => tag.Key.StartsWith("aws:", StringComparison.OrdinalIgnoreCase)) is { } reserved
-                ? throw Refusal.Tag($"The tag key {reserved.Key} begins with aws:, which is reserved.")
-            : tags.DistinctBy(tag => tag.Key).Count() < tags.Length ? throw Refusal.Tag("A tag key is given twice.")
-            : tags;
+        if (tags.Length > MaxTags)
+        {
+            throw Refusal.Tag($"A resource has at most {MaxTags} tags.");
+        }
+
+        if (tags.FirstOrDefault(tag => tag.Key.StartsWith("aws:", StringComparison.OrdinalIgnoreCase)) is { } reserved)
+        {
+            throw Refusal.Tag($"The tag key {reserved.Key} begins with aws:, which is reserved.");
+        }
+
+        if (tags.DistinctBy(tag => tag.Key).Count() < tags.Length)
+        {
+            throw Refusal.Tag("A tag key is given twice.");
+        }
+
+        return tags;
     }
 
     /// <summary>Adds new tags to a resource's tags. They replace tags with the same key.</summary>
@@ -22,7 +33,12 @@ internal static class TagList
     public static ResourceTag[] Merge(ResourceTag[] old, ResourceTag[] added)
     {
         ResourceTag[] merged = [.. old.Where(tag => added.All(other => other.Key != tag.Key)), .. added];
-        return merged.Length <= MaxTags ? merged : throw Refusal.Limit($"A resource has at most {MaxTags} tags.");
+        if (merged.Length > MaxTags)
+        {
+            throw Refusal.Limit($"A resource has at most {MaxTags} tags.");
+        }
+
+        return merged;
     }
 
     public static JsonArray Write(IEnumerable<ResourceTag> tags) =>

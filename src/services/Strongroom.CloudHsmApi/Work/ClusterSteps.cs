@@ -44,7 +44,7 @@ internal sealed class ClusterSteps(ApiFile records, IHsmFleet fleet, ClusterWatc
         {
             // Try the other tasks before this one is tried again.
             Change(cluster, entry =>
-                entry.Tasks.Length > 1 && entry.Tasks[0] is var first && first.Hsm == task.Hsm ? entry with { Tasks = [.. entry.Tasks[1..], first] } : entry
+                entry.Tasks.Length > 1 && entry.Tasks[0].Hsm == task.Hsm ? entry with { Tasks = [.. entry.Tasks[1..], entry.Tasks[0]] } : entry
             );
             throw;
         }

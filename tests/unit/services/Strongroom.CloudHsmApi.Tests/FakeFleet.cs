@@ -232,7 +232,7 @@ internal sealed class FakeFleet : IHsmFleet, IBackupFiles
 
     public bool IsWaiting(BackupEntry backup) => false;
 
-    public DateTime StoreSet(string region) => default;
+    public string StoreVersion(string region) => "";
 
     public IReadOnlyList<FoundBackup> FindBackups(IReadOnlySet<string> known) => [];
 

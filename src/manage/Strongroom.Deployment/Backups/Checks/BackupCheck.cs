@@ -102,10 +102,7 @@ public sealed class BackupCheck
             problems = [.. problems, new(BackupProblemKind.Overdue, $"{_cluster.Cluster} {text}", HadTime(DateTimeOffset.MinValue))];
         }
 
-        var newest =
-            _own.LastOrDefault(Counts) is { } automatic && automatic.Created == last ? automatic.Position
-            : manual.FirstOrDefault(file => file.Backup.Made == last).File is { } path ? BackupPosition.Find(_layout, path)
-            : null;
+        var newest = PositionAt(last, manual);
         var foreign = _record.Backups.Where(backup =>
             backup is { IsForeign: true, State: BackupState.Ready, IsDeleted: false, Origin: null } && backup.Content == _cluster.Cluster && Counts(backup)
         );
@@ -122,6 +119,17 @@ public sealed class BackupCheck
             Position = newest,
             LastOfAnyMachine = _store is null ? null : foreign.Select(backup => (DateTimeOffset?)backup.Created).Append(last).Max(),
         };
+    }
+
+    private BackupPosition? PositionAt(DateTimeOffset? made, (string File, BackupFile Backup)[] manual)
+    {
+        if (_own.LastOrDefault(Counts) is { } automatic && automatic.Created == made)
+        {
+            return automatic.Position;
+        }
+
+        var path = manual.FirstOrDefault(file => file.Backup.Made == made).File;
+        return path is null ? null : BackupPosition.Find(_layout, path);
     }
 
     private IEnumerable<BackupProblem> StoreProblems()
@@ -147,7 +155,8 @@ public sealed class BackupCheck
             yield return new(BackupProblemKind.NotStored, $"{late.Backup} of {_cluster.Cluster} has not reached the store {_store} for over an hour", true);
         }
 
-        if (_own.Any(backup => backup.IsMissing) && new FormerStores(_layout, _target!).Pending is [var former, ..])
+        var missing = _own.Count(backup => backup.IsMissing);
+        if (missing > 0 && new FormerStoreFiles(_layout, _target!).Pending is [var former, ..])
         {
             yield return new(
                 BackupProblemKind.Missing,
@@ -159,7 +168,7 @@ public sealed class BackupCheck
         {
             yield return new(BackupProblemKind.Missing, $"{newest.Backup}, the newest backup of {_cluster.Cluster}, is no longer in the store {_store}", true);
         }
-        else if (_own.Count(backup => backup.IsMissing) is > 0 and var missing)
+        else if (missing > 0)
         {
             yield return new(BackupProblemKind.Missing, $"the store {_store} no longer has {missing} of the older backups of {_cluster.Cluster}", false);
         }
@@ -259,11 +268,22 @@ public sealed class BackupCheck
         }
 
         var text = $"the newest backup of {_cluster.Cluster} is without the KMS whose keys it makes";
-        return !_hasKms ? null
-            : _own.LastOrDefault(backup => backup.HasKms == true || backup.KmsFault is not null) is { KmsFault: { } cause }
-                ? new(BackupProblemKind.WithoutKms, $"{text}. The attempt to include it ended with: {cause}", true)
-            : manual is { HasKms: false } && !(last > manual.Made) ? new(BackupProblemKind.WithoutKms, text, false)
-            : null;
+        if (!_hasKms)
+        {
+            return null;
+        }
+
+        if (_own.LastOrDefault(backup => backup.HasKms == true || backup.KmsFault is not null) is { KmsFault: { } cause })
+        {
+            return new(BackupProblemKind.WithoutKms, $"{text}. The attempt to include it ended with: {cause}", true);
+        }
+
+        if (manual is { HasKms: false } && !(last > manual.Made))
+        {
+            return new(BackupProblemKind.WithoutKms, text, false);
+        }
+
+        return null;
     }
 
     private bool Counts(BackupEntry backup) => IsComplete(backup.HasKms) && backup is { IsMissing: false, Damage: null } && !_regions.IsWaiting(backup);
@@ -272,15 +292,21 @@ public sealed class BackupCheck
     private bool IsComplete(bool? hasKms) => hasKms != false || !_hasKms;
 
     // The servers start to work on a backup when they are started, or when the deployment gets a store or a KMS. A missing file has a date in 1601.
-    private bool HadTime(DateTimeOffset since) =>
-        _now - since > Grace
-        && new[] { _layout.ServersSocket, _regions.RecordFile(_target ?? _region), Path.Combine(new KmsFiles(_layout).Folder, "kms.json") }.All(file =>
-            (_now - File.GetLastWriteTimeUtc(file)).Duration() > Grace
-        );
+    private bool HadTime(DateTimeOffset since)
+    {
+        if (_now - since <= Grace)
+        {
+            return false;
+        }
+
+        var servers = new ServerFolders(_layout);
+        DateTime[] beginnings = [servers.Started, _regions.StoreChosen(_target ?? _region), servers.KmsConfigured];
+        return beginnings.All(began => (_now - began).Duration() > Grace);
+    }
 
     private (string File, BackupFile Backup)[] ReadManual() =>
         [
-            .. from file in Directory.Exists(_layout.Backups) ? Directory.GetFiles(_layout.Backups, "*.backup") : []
+            .. from file in new ManualBackupFolder(_layout).List()
             let backup = BackupFile.ReadOrNull(file)
             where backup?.Cluster == _cluster.Cluster && !Path.GetFileName(file).Contains(BackupFile.ForkInfix, StringComparison.Ordinal)
             select (file, backup),

@@ -12,28 +12,7 @@ public static class BackupFindings
     internal const string ToRepairKeys =
         "`strongroom logs` names the unusable keys. To keep them, take them from a backup in which they work: docs/operate/repair.md. Otherwise, delete them or schedule their deletion.";
 
-    public static IEnumerable<Finding> Of(string directory, IEnumerable<BackupStatus> backups) =>
-        backups.SelectMany(status =>
-            status is { Problems: [], Last: { } last }
-                ?
-                [
-                    Finding.Passed(
-                        string.Create(
-                            CultureInfo.InvariantCulture,
-                            $"{status.Cluster} was backed up on {last.UtcDateTime:yyyy-MM-dd}, {(status.Store is null ? "on this machine only" : $"to {status.Store}")}"
-                        ) + (status.NewKeys > 0 ? $". Keys and KMIP objects that are newer than this backup: {status.NewKeys}" : "")
-                    ),
-                ]
-                : status.Problems.Select(problem => new Finding(
-                    KindOf(problem),
-                    status.Cluster,
-                    problem.Text,
-                    Remedy(new Layout(directory), status, problem.Kind)
-                )
-                {
-                    Summary = Summary(status.Cluster, problem.Kind),
-                })
-        );
+    public static IEnumerable<Finding> Of(string directory, IEnumerable<BackupStatus> backups) => backups.SelectMany(status => FindingsOf(directory, status));
 
     /// <summary>Reports a warning for each problem.</summary>
     public static void Warn(string directory, IEnumerable<BackupStatus> backups, IProgress<ProgressReport> progress)
@@ -51,7 +30,7 @@ public static class BackupFindings
     /// <summary>Says how to use a restored KMS that found another endpoint or KMS in its place.</summary>
     public static string ToUseKms(Layout layout)
     {
-        var use = Directory.Exists(new KmsFiles(layout).Folder)
+        var use = new ServerFolders(layout).HasKms
             ? "A deployment can have only one KMS. To use the backup's, run `strongroom restore` with another --dir."
             : $"To use it, let the backup's endpoint replace this one. Users and access keys of this endpoint then stop working:\n{OwnCommand.In(layout, "restore", "--replace-endpoint")}";
         return $"{use}\nTo do without it: rm -r {ShellWord.Quote(new KmsInBackups(layout).Arrival)}";
@@ -61,6 +40,24 @@ public static class BackupFindings
     /// <param name="retry">The command that tries again.</param>
     public static string ToReachStore(string retry) =>
         $"Repair the store, or choose another with `strongroom backup region store`. `strongroom doctor` checks whether a service may use it. Then run:\n{retry}";
+
+    private static IEnumerable<Finding> FindingsOf(string directory, BackupStatus status)
+    {
+        if (status is { Problems: [], Last: { } last })
+        {
+            var place = status.Store is null ? "on this machine only" : $"to {status.Store}";
+            var newer = status.NewKeys > 0 ? $". Keys and KMIP objects that are newer than this backup: {status.NewKeys}" : "";
+            return
+            [
+                Finding.Passed(string.Create(CultureInfo.InvariantCulture, $"{status.Cluster} was backed up on {last.UtcDateTime:yyyy-MM-dd}, {place}{newer}")),
+            ];
+        }
+
+        return status.Problems.Select(problem => new Finding(KindOf(problem), status.Cluster, problem.Text, Remedy(new Layout(directory), status, problem.Kind))
+        {
+            Summary = Summary(status.Cluster, problem.Kind),
+        });
+    }
 
     private static FindingKind KindOf(BackupProblem problem) =>
         problem.Kind switch

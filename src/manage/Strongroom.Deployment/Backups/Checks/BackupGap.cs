@@ -43,8 +43,8 @@ internal readonly record struct BackupGap(bool Exists, ulong Keys = 0)
 
         async Task<BackupGap> OfKmsAsync()
         {
-            var files = new KmsFiles(layout);
-            if (files.Read()?.Cluster != cluster)
+            var servers = new ServerFolders(layout);
+            if (new KmsFiles(layout).Read()?.Cluster != cluster)
             {
                 return default;
             }
@@ -54,8 +54,8 @@ internal readonly record struct BackupGap(bool Exists, ulong Keys = 0)
             );
 
             // The KMS writes its anchor at each commit. So the anchor's date shows a change if there are no sequences to compare.
-            var isChanged = report?.LastChange is { } last && backup.KmsSequence is { } copied ? last > copied : IsWrittenSince(files.Anchor, began);
-            return new(isChanged || new KmsInBackups(layout).FindSettingFiles().Any(file => IsWrittenSince(file, began)), report?.NewKeys ?? 0);
+            var isChanged = report?.LastChange is { } last && backup.KmsSequence is { } copied ? last > copied : IsSince(servers.AnchorWritten, began);
+            return new(isChanged || servers.ReadDatesOfSettings().Any(written => IsSince(written, began)), report?.NewKeys ?? 0);
         }
 
         // The schedule asks again a minute later, and `status` names the server that does not answer.
@@ -83,9 +83,5 @@ internal readonly record struct BackupGap(bool Exists, ulong Keys = 0)
     }
 
     // A date in the future comes from a wrong clock, and would cause endless backups.
-    private static bool IsWrittenSince(string file, DateTimeOffset since)
-    {
-        var written = File.GetLastWriteTimeUtc(file);
-        return written >= since && written <= TimeProvider.System.GetUtcNow();
-    }
+    private static bool IsSince(DateTime written, DateTimeOffset since) => written >= since && written <= TimeProvider.System.GetUtcNow();
 }

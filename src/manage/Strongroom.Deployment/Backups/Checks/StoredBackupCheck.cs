@@ -33,11 +33,11 @@ internal static class StoredBackupCheck
         var (settings, again) = (regions.Read(name)!, OwnCommand.In(layout, "backup", "--cluster", backup.Content, "--region", backup.Region));
         try
         {
-            using var store = RegionFiles.Open(settings);
+            using var store = RegionStores.Open(settings);
             var damage = await ReadBack.FindDamageAsync(store, backup, regions.ReadKey(name), cancel);
             if (damage is not null)
             {
-                regions.CheckSoon(name);
+                regions.RequestCheck(name);
                 return new(
                     FindingKind.BackupLost,
                     backup.Content,

@@ -76,7 +76,7 @@ public static class UnexpiringBackups
             yield return Unexpiring($"backups are overdue, because {store} does not let this machine delete them: {overdue}", ToExpire(store));
         }
 
-        foreach (var (file, left) in new FormerStores(layout, region).WithOriginals.Where(one => one.Left.Cause is not null))
+        foreach (var (file, left) in new FormerStoreFiles(layout, region).WithOriginals.Where(one => one.Left.Cause is not null))
         {
             yield return Unexpiring(
                 $"the former store {left.Store.Store} still has backups that have expired: {left.Cause!.TrimEnd('.')}",
@@ -99,7 +99,7 @@ public static class UnexpiringBackups
             );
         }
 
-        var manual = (Directory.Exists(layout.Backups) ? Directory.GetFiles(layout.Backups, "*.backup") : []).Order(StringComparer.Ordinal);
+        var manual = new ManualBackupFolder(layout).List().Order(StringComparer.Ordinal);
         if (Names(manual.Where(file => BackupFile.ReadOrNull(file) is { Made: { } made } backup && IsOld(backup.Cluster, made))) is { } files)
         {
             yield return Unexpiring(
@@ -117,8 +117,15 @@ public static class UnexpiringBackups
 
     private static bool IsMeantToExpire(BackupEntry backup) => backup is { State: BackupState.Ready, NeverExpires: false, IsMissing: false, IsDeleted: false };
 
-    private static string? Names(IEnumerable<string> names) =>
-        names.ToArray() is { Length: > 0 } all
-            ? string.Join(", ", all.Take(MaxNamed)) + (all.Length > MaxNamed ? $" and {all.Length - MaxNamed} more" : "")
-            : null;
+    private static string? Names(IEnumerable<string> names)
+    {
+        var all = names.ToArray();
+        if (all is [])
+        {
+            return null;
+        }
+
+        var more = all.Length > MaxNamed ? $" and {all.Length - MaxNamed} more" : "";
+        return string.Join(", ", all.Take(MaxNamed)) + more;
+    }
 }

@@ -72,8 +72,9 @@ internal sealed class ClusterBackup(Layout layout, ClusterControl clusters)
         CancellationToken cancel
     )
     {
-        if (parts is var (store, files))
+        if (parts is not null)
         {
+            var (store, files) = parts.Value;
             var both = await control.BackupAsync(file, store, files, cancel);
             return new BackupDescription(cluster.Cluster, file, both.Bytes, both.Records, both.Epoch, both.Sequence, store.Length == 0 ? null : both.KmsRecords)
             {

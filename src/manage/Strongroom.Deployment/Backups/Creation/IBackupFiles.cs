@@ -30,8 +30,8 @@ public interface IBackupFiles
     /// <summary>Writes or reads the notice of a stored backup's deletion now. See <see cref="DeletionNotices"/>.</summary>
     Task UpdateNoticeAsync(string backup, ApiFile records, DateTimeOffset now, CancellationToken cancel);
 
-    /// <summary>When a command last set the store of one of <see cref="StoredRegions"/>.</summary>
-    DateTime StoreSet(string region);
+    /// <summary>A text that changes when a command sets the store of one of <see cref="StoredRegions"/>, or requests a check of it.</summary>
+    string StoreVersion(string region);
 
     /// <summary>Finds backups that commands have written to the regions' folders, and keeps copies of the root keys that open them.</summary>
     /// <param name="known">Ids of backups that are already known.</param>

@@ -29,8 +29,7 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
     {
         var deployed = cluster.DeployedIn(layout);
         _rootKeys.Keep(_clusters.Hsms(deployed));
-        var file = BackupFileOf(backup);
-        Directory.CreateDirectory(Path.GetDirectoryName(file)!, PrivateFile.OwnerOnlyDirectory);
+        var file = _regions.PrepareFileOf(backup);
         var hasKms = HasKms(cluster.Cluster) || await new KmsInBackups(layout).FindStoreAsync(deployed, cancel) is not null;
         var fault = !hasKms && await new ManualBackups(layout).LacksKmsAsync(deployed, cancel) ? LostKms : null;
         try
@@ -68,40 +67,24 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
 
     public IReadOnlyList<FoundBackup> FindBackups(IReadOnlySet<string> known)
     {
-        if (!Directory.Exists(layout.Regions))
+        var found = _regions.FindBackups(known);
+        if (found is [])
         {
             return [];
         }
 
-        FoundBackup[] found =
-        [
-            .. from region in Directory.EnumerateDirectories(layout.Regions).Select(folder => Path.GetFileName(folder))
-            where Directory.Exists(layout.RegionBackups(region))
-            from file in new DirectoryInfo(layout.RegionBackups(region)).EnumerateFiles("backup-*" + Ending)
-            let id = file.Name[..^Ending.Length]
-            where !known.Contains(id) && ResourceName.IsOf(id, "backup-")
-            let backup = BackupFile.ReadOrNull(file.FullName)
-            where backup is not null
-            select new FoundBackup(id, region, backup, file.Length, backup.Made ?? file.LastWriteTimeUtc)
-            {
-                Position = BackupPosition.Find(layout, file.FullName),
-            },
-        ];
         _rootKeys.Keep(DeploymentFile.Read(layout).Hsms.Where(hsm => found.Any(backup => backup.File.Hsm == hsm.Hsm)));
         return found;
     }
 
     public async Task<WrittenBackup> CopyBackupAsync(BackupEntry source, BackupEntry copy, CancellationToken cancel)
     {
-        var file = BackupFileOf(copy);
-        var draft = file + ".copying";
-        Directory.CreateDirectory(Path.GetDirectoryName(file)!, PrivateFile.OwnerOnlyDirectory);
+        var file = _regions.PrepareFileOf(copy);
         return await UseAsync(
             source,
             async from =>
             {
-                await DurableCopy.WriteAsync(from, draft, cancel);
-                DurableFile.Rename(draft, file);
+                await _regions.WriteCopyAsync(from, copy, cancel);
                 return Written(file);
             },
             cancel
@@ -110,52 +93,22 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
 
     public async Task DeleteBackupAsync(BackupEntry backup, CancellationToken cancel)
     {
-        if (Directory.Exists(layout.RegionBackups(backup.Region)))
-        {
-            File.Delete(BackupFileOf(backup));
-            File.Delete(BackupFileOf(backup) + ".copying");
-        }
+        _regions.DeleteFileOf(backup);
 
-        using var store = _regions.OpenStoreOf(backup);
-        await (store is null ? Task.CompletedTask : RegionUpload.DeleteAsync(store, backup.Backup, cancel, RegionUpload.NoticeOf(backup)));
-    }
-
-    // Checks the existing backup files too, not only the API's records, because backups without their key would be lost. A file that can't be read may need any
-    // of the keys, so then no key is deleted.
-    public void DeleteUnusedKeys(IEnumerable<BackupEntry> kept)
-    {
-        if (!Directory.Exists(layout.BackupKeys) || !Directory.Exists(layout.Regions))
+        using var store = OpenStoreOf(backup);
+        if (store is not null)
         {
-            return;
-        }
-
-        var backups = new[] { layout.Regions, layout.Backups }
-            .Where(Directory.Exists)
-            .SelectMany(folder => Directory.GetFiles(folder, "*" + Ending, SearchOption.AllDirectories))
-            .Select(BackupFile.ReadOrNull)
-            .ToArray();
-        if (backups.Contains(null))
-        {
-            return;
-        }
-
-        var used = backups
-            .Select(backup => backup!.Hsm)
-            .Concat(DeploymentFile.Read(layout).Hsms.Select(hsm => hsm.Hsm))
-            .Concat(kept.Select(backup => backup.Hsm).OfType<string>())
-            .Select(_rootKeys.FileOf)
-            .ToHashSet();
-        foreach (var key in Directory.GetFiles(layout.BackupKeys).Where(key => !used.Contains(key)))
-        {
-            PrivateFile.Shred(key);
+            await RegionUpload.DeleteAsync(store, backup.Backup, cancel, RegionUpload.NoticeOf(backup));
         }
     }
+
+    public void DeleteUnusedKeys(IEnumerable<BackupEntry> kept) => _rootKeys.DeleteUnused(kept);
 
     public IReadOnlyList<string> StoredRegions => _regions.Stored;
 
     public bool IsWaiting(BackupEntry backup) => _regions.IsWaiting(backup);
 
-    public DateTime StoreSet(string region) => File.GetLastWriteTimeUtc(_regions.RecordFile(region));
+    public string StoreVersion(string region) => _regions.ReadVersion(region);
 
     public string? StoreOf(BackupEntry backup) => _regions.StoreOf(backup);
 
@@ -166,10 +119,13 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
 
     public async Task UpdateNoticeAsync(string backup, ApiFile records, DateTimeOffset now, CancellationToken cancel)
     {
-        if (Array.Find(records.Current.Backups, entry => entry.Backup == backup) is { } seen && !File.Exists(BackupFileOf(seen)))
+        if (Array.Find(records.Current.Backups, entry => entry.Backup == backup) is { } seen && !_regions.HasFileOf(seen))
         {
-            using var store = _regions.OpenStoreOf(seen);
-            await (store is null ? Task.CompletedTask : DeletionNotices.UpdateAsync(records, store, await store.ListByNameAsync(cancel), seen, now, cancel));
+            using var store = OpenStoreOf(seen);
+            if (store is not null)
+            {
+                await DeletionNotices.UpdateAsync(records, store, await store.ListByNameAsync(cancel), seen, now, cancel);
+            }
         }
     }
 
@@ -180,7 +136,7 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
             return RegionSnapshot.Nothing;
         }
 
-        using var store = RegionFiles.Open(settings);
+        using var store = RegionStores.Open(settings);
         return await new StoreRound(layout, records, region, store, now).RunAsync(settings, cancel);
     }
 
@@ -190,31 +146,36 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
     /// <summary>Calls the function with the path of the backup's file. A file in a store is downloaded first, and deleted afterwards.</summary>
     public async Task<T> UseAsync<T>(BackupEntry backup, Func<string, Task<T>> use, CancellationToken cancel)
     {
-        var file = BackupFileOf(backup);
-        using var store = File.Exists(file) ? null : _regions.OpenStoreOf(backup);
+        var file = _regions.FileOf(backup);
+        using var store = _regions.HasFileOf(backup) ? null : OpenStoreOf(backup);
         if (store is null)
         {
             return await use(file);
         }
 
-        var fetched = file + ".fetched";
-        Directory.CreateDirectory(Path.GetDirectoryName(file)!, PrivateFile.OwnerOnlyDirectory);
+        var fetched = _regions.PrepareFileOf(backup) + ".fetched";
         try
         {
             var hash = await store.DownloadAsync(backup.Backup + Ending, null, fetched, cancel);
-            return hash == (backup.Sha256 ?? hash) ? await use(fetched) : throw new RefusalException($"{backup.Backup} is damaged in its store.");
+            if (hash != (backup.Sha256 ?? hash))
+            {
+                throw new RefusalException($"{backup.Backup} is damaged in its store.");
+            }
+
+            return await use(fetched);
         }
         finally
         {
-            File.Delete(fetched);
+            BackupFile.Delete(fetched);
         }
     }
 
     private static WrittenBackup Written(string file)
     {
         var header = BackupFile.Read(file);
-        return new(header.Hsm, new FileInfo(file).Length) { HasKms = header.HasKms };
+        return new(header.Hsm, BackupFile.SizeOf(file)) { HasKms = header.HasKms };
     }
 
-    private string BackupFileOf(BackupEntry backup) => _regions.FileOf(backup);
+    // Returns null if the backup stays in DIR.
+    private IRegionStore? OpenStoreOf(BackupEntry backup) => _regions.StoreOf(backup) is { } name ? RegionStores.Open(_regions.Read(name)!) : null;
 }

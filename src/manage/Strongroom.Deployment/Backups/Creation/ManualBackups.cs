@@ -84,23 +84,24 @@ public sealed class ManualBackups(Layout layout)
     )
     {
         // The HSM may have access to other folders than the caller, or only to DIR. So it writes the backup into DIR first.
-        Directory.CreateDirectory(layout.Backups, PrivateFile.OwnerOnlyDirectory);
         var file = options.File?.Path;
-        var suffix = file is null ? "" : $"-{Guid.NewGuid():N}";
-        var name = string.Create(CultureInfo.InvariantCulture, $"{cluster.Cluster}-{time.GetUtcNow():yyyyMMdd'T'HHmmss'Z'}{suffix}.backup");
-        var written = Path.Combine(layout.Backups, name);
+        var written = new ManualBackupFolder(layout).NewBackup(cluster.Cluster, time.GetUtcNow(), isTemporary: file is not null);
         try
         {
             var made = await WriteAsync(cluster, written, !options.WithoutKms, report, cancel);
             var maker = BackupFile.Read(written).Hsm;
-            await (options.File is { } target ? target.Copy(written, target.Path, cancel) : Task.CompletedTask);
+            if (options.File is { } target)
+            {
+                await target.Copy(written, target.Path, cancel);
+            }
+
             return (made with { File = file ?? written }, maker);
         }
         finally
         {
             if (file is not null)
             {
-                File.Delete(written);
+                BackupFile.Delete(written);
             }
         }
     }
@@ -146,24 +147,26 @@ public sealed class ManualBackups(Layout layout)
 
         // The servers take a file as soon as it is in the region's folder. By then, its position must be recorded.
         var file = RegionFiles.NewBackup(layout, region, _clusters.Hsms(cluster));
-        var draft = file + ".made";
-        var made = await WriteAsync(cluster, draft, withKms, report, cancel);
-        DurableFile.Rename(draft, file);
+        var made = await WriteAsync(cluster, RegionFiles.DraftOf(file), withKms, report, cancel);
+        RegionFiles.Publish(file);
         if (new RegionFiles(layout).ReadTarget(region) is not { } store)
         {
             return made with { File = file };
         }
 
         report?.Invoke($"moving the backup to {store.Store}");
-        return await AwaitArrivalAsync(file, time, cancel) is { } cause
-            ? throw new RefusalException(
+        if (await AwaitArrivalAsync(region, Path.GetFileNameWithoutExtension(file), time, cancel) is { } cause)
+        {
+            throw new RefusalException(
                 $"The backup has not reached {store.Store}, and is only in {file}: {cause}",
                 BackupFindings.ToReachStore(OwnCommand.In(layout, "backup", "--cluster", cluster.Cluster, "--region", region))
-            )
-            : made with
-            {
-                File = $"{store.Store.TrimEnd('/')}/{Path.GetFileName(file)}",
-            };
+            );
+        }
+
+        return made with
+        {
+            File = $"{store.Store.TrimEnd('/')}/{Path.GetFileName(file)}",
+        };
     }
 
     /// <summary>Whether a KMS server is enrolled in the cluster, but the KMS's records are missing, as after a restore without them.</summary>
@@ -179,21 +182,28 @@ public sealed class ManualBackups(Layout layout)
     }
 
     // The servers delete the file when it has arrived. Returns why it has not; null if it has.
-    private async Task<string?> AwaitArrivalAsync(string file, TimeProvider time, CancellationToken cancel)
+    private async Task<string?> AwaitArrivalAsync(string region, string id, TimeProvider time, CancellationToken cancel)
     {
-        var (id, found, stored) = (Path.GetFileNameWithoutExtension(file), new PollTimer(FoundWithin, time), new PollTimer(StoredWithin, time));
-        for (; File.Exists(file); await stored.PauseAsync(cancel))
+        var (found, stored) = (new PollTimer(FoundWithin, time), new PollTimer(StoredWithin, time));
+        while (new RegionFiles(layout).HasFileOf(region, id))
         {
             var record = ApiFile.ReadFrom(layout);
-            var cause =
-                record.StoreFaults?.FirstOrDefault(fault => fault.Waiting.Contains(id)) is { } fault ? fault.Cause
-                : found.IsOver && record.Backups.All(backup => backup.Backup != id) ? "the deployment's servers, which move it, do not run."
-                : stored.IsOver ? $"the store has not taken it within {StoredWithin.TotalMinutes} minutes."
-                : null;
-            if (cause is not null)
+            if (record.StoreFaults?.FirstOrDefault(fault => fault.Waiting.Contains(id)) is { } fault)
             {
-                return cause;
+                return fault.Cause;
             }
+
+            if (found.IsOver && record.Backups.All(backup => backup.Backup != id))
+            {
+                return "the deployment's servers, which move it, do not run.";
+            }
+
+            if (stored.IsOver)
+            {
+                return $"the store has not taken it within {StoredWithin.TotalMinutes} minutes.";
+            }
+
+            await stored.PauseAsync(cancel);
         }
 
         return null;

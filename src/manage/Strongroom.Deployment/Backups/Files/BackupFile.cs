@@ -57,16 +57,36 @@ public sealed record BackupFile(string Cluster, string Hsm, string Mode, string 
         }
 
         var end = Array.IndexOf(buffer, (byte)'\n', 0, length);
-        return
-            end < 0
-            || Encoding.ASCII.GetString(buffer, 0, end).Split(' ')
-                is not ["strongroom-backup", ("1" or "2" or WithKms) and var form, var cluster, var hsm, var mode, var root, var time]
-            ? throw new RefusalException($"{path} is not a backup that this version can read.")
-            : new BackupFile(Deployment.ClusterId.Parse(cluster).Value, Deployment.HsmId.Parse(hsm).Value, mode, root)
-            {
-                HasKms = form == WithKms,
-                LacksKms = form == "2",
-                Made = DateTimeOffset.TryParse(time, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var made) ? made : null,
-            };
+        var words = end < 0 ? [] : Encoding.ASCII.GetString(buffer, 0, end).Split(' ');
+        if (words is not ["strongroom-backup", var form, var cluster, var hsm, var mode, var root, var time] || form is not ("1" or "2" or WithKms))
+        {
+            throw new RefusalException($"{path} is not a backup that this version can read.");
+        }
+
+        return new BackupFile(Deployment.ClusterId.Parse(cluster).Value, Deployment.HsmId.Parse(hsm).Value, mode, root)
+        {
+            HasKms = form == WithKms,
+            LacksKms = form == "2",
+            Made = DateTimeOffset.TryParse(time, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var made) ? made : null,
+        };
     }
+
+    /// <summary>Creates or empties the file for a download. Only its owner can read it.</summary>
+    internal static Stream Create(string path) =>
+        new FileStream(
+            path,
+            new FileStreamOptions
+            {
+                Mode = FileMode.Create,
+                Access = FileAccess.Write,
+                UnixCreateMode = PrivateFile.OwnerOnly,
+            }
+        );
+
+    internal static Stream OpenContent(string path) => File.OpenRead(path);
+
+    internal static long SizeOf(string path) => new FileInfo(path).Length;
+
+    /// <summary>Deletes a temporary copy of a backup. The deletion is not durable.</summary>
+    internal static void Delete(string path) => File.Delete(path);
 }

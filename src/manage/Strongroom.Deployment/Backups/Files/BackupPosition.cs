@@ -24,17 +24,18 @@ public sealed record BackupPosition(ulong Epoch, ulong Sequence, ulong? KmsSeque
     public static BackupPosition? Find(Layout layout, string backup) => Read(FileFor(layout, backup));
 
     /// <returns>Null if the file is missing or damaged.</returns>
-    internal static BackupPosition? Read(string file) =>
-        File.Exists(file)
-        && File.ReadAllText(file).Trim().Split(' ') is [var first, var second, .. var rest]
-        && ulong.TryParse(first, CultureInfo.InvariantCulture, out var epoch)
-        && ulong.TryParse(second, CultureInfo.InvariantCulture, out var sequence)
-            ? new(epoch, sequence, ulong.TryParse(rest.FirstOrDefault(), CultureInfo.InvariantCulture, out var ofKms) ? ofKms : null)
-            {
-                UnusableKeys = ulong.TryParse(rest.ElementAtOrDefault(1), CultureInfo.InvariantCulture, out var unusable) ? unusable : 0,
-                Proof = rest.ElementAtOrDefault(2),
-            }
-            : null;
+    internal static BackupPosition? Read(string file)
+    {
+        var words = File.Exists(file) ? File.ReadAllText(file).Trim().Split(' ') : [];
+        if (NumberAt(0) is not { } epoch || NumberAt(1) is not { } sequence)
+        {
+            return null;
+        }
+
+        return new(epoch, sequence, KmsSequence: NumberAt(2)) { UnusableKeys = NumberAt(3) ?? 0, Proof = words.ElementAtOrDefault(4) };
+
+        ulong? NumberAt(int index) => ulong.TryParse(words.ElementAtOrDefault(index), CultureInfo.InvariantCulture, out var number) ? number : null;
+    }
 
     public void Record(Layout layout, string backup)
     {

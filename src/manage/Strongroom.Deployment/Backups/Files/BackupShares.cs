@@ -21,13 +21,18 @@ public sealed record BackupShares(string Set, int Threshold)
         var frames = start[(start.IndexOf((byte)'\n') + 1)..];
         try
         {
-            return
-                BinaryPrimitives.TryReadUInt32BigEndian(frames, out var length)
-                && length <= frames.Length - sizeof(uint)
-                && JsonNode.Parse(frames.Slice(sizeof(uint), (int)length))?["set"] is { } set
-                && (set["id"], set["threshold"]) is ({ } id, { } threshold)
-                ? new(id.GetValue<string>(), threshold.GetValue<int>())
-                : null;
+            if (!BinaryPrimitives.TryReadUInt32BigEndian(frames, out var length) || length > frames.Length - sizeof(uint))
+            {
+                return null;
+            }
+
+            var set = JsonNode.Parse(frames.Slice(sizeof(uint), (int)length))?["set"];
+            if (set?["id"] is not { } id || set["threshold"] is not { } threshold)
+            {
+                return null;
+            }
+
+            return new(id.GetValue<string>(), threshold.GetValue<int>());
         }
         catch (Exception other) when (other is JsonException or InvalidOperationException or ArgumentException)
         {

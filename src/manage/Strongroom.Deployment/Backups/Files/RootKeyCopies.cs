@@ -1,3 +1,5 @@
+using Strongroom.Deployment.Backups.Records;
+
 namespace Strongroom.Deployment.Backups.Files;
 
 /// <summary>
@@ -38,6 +40,51 @@ public sealed class RootKeyCopies(Layout layout)
                 .Select(backup => backup?.Hsm)
                 .ToHashSet();
             Keep(hsms.Where(hsm => makers.Contains(hsm.Hsm)));
+        }
+    }
+
+    /// <summary>Keeps the root key from the card of another machine's backup, unless that HSM's key is already here.</summary>
+    internal void Add(string hsm, byte[] rootKey)
+    {
+        if (!File.Exists(FileOf(hsm)))
+        {
+            Directory.CreateDirectory(layout.BackupKeys, PrivateFile.OwnerOnlyDirectory);
+            DurableFile.Replace(FileOf(hsm), rootKey, PrivateFile.OwnerOnly);
+        }
+    }
+
+    /// <returns>Null if there is no copy for this HSM.</returns>
+    internal async Task<byte[]?> ReadAsync(string hsm, CancellationToken cancel) =>
+        File.Exists(FileOf(hsm)) ? await File.ReadAllBytesAsync(FileOf(hsm), cancel) : null;
+
+    // Checks the existing backup files too, not only the API's records, because backups without their key would be lost. A file that can't be read may need any
+    // of the keys, so then no key is deleted.
+    internal void DeleteUnused(IEnumerable<BackupEntry> kept)
+    {
+        if (!Directory.Exists(layout.BackupKeys) || !Directory.Exists(layout.Regions))
+        {
+            return;
+        }
+
+        var backups = new[] { layout.Regions, layout.Backups }
+            .Where(Directory.Exists)
+            .SelectMany(folder => Directory.GetFiles(folder, "*.backup", SearchOption.AllDirectories))
+            .Select(BackupFile.ReadOrNull)
+            .ToArray();
+        if (backups.Contains(null))
+        {
+            return;
+        }
+
+        var used = backups
+            .Select(backup => backup!.Hsm)
+            .Concat(DeploymentFile.Read(layout).Hsms.Select(hsm => hsm.Hsm))
+            .Concat(kept.Select(backup => backup.Hsm).OfType<string>())
+            .Select(FileOf)
+            .ToHashSet();
+        foreach (var key in Directory.GetFiles(layout.BackupKeys).Where(key => !used.Contains(key)))
+        {
+            PrivateFile.Shred(key);
         }
     }
 }

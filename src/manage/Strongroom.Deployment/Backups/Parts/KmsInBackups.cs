@@ -1,6 +1,7 @@
 using System.Net;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
+using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Backups.Records;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Servers;
@@ -19,15 +20,10 @@ namespace Strongroom.Deployment.Backups.Parts;
 /// </summary>
 public sealed class KmsInBackups(Layout layout)
 {
-    private const int MaxCopyLength = 2 << 20;
-
-    private static readonly string[] Folders = [.. ServerPart.All.Select(part => part.Folder)];
-
-    // The servers rewrite these files although nobody changes anything.
-    private static readonly string[] TracesOfUse = ["time.json", "key-uses.json"];
-
     private readonly KmsFiles _kms = new(layout);
     private readonly EndpointFiles _endpoint = new(layout);
+    private readonly ServerFolders _servers = new(layout);
+    private readonly RestoredKmsFolder _waiting = new(layout);
 
     /// <summary>The folder that contains a backup's KMS until it is put into use.</summary>
     public string Arrival { get; } = layout.RestoredKms.Root;
@@ -36,27 +32,16 @@ public sealed class KmsInBackups(Layout layout)
     internal IStoreKind SharedStores { get; init; } = new EtcdStoreKind();
 
     /// <summary>The cluster whose restored KMS is in <see cref="Arrival"/>. Null if there is none.</summary>
-    public string? WaitingCluster => File.Exists(ClusterFile) && HasArrived ? File.ReadAllText(ClusterFile).Trim() : null;
-
-    // After a failed restore, the folder has only the cluster's id. Folders from earlier releases lack the id.
-    private bool HasArrived => Directory.Exists(Arrival) && Directory.EnumerateDirectories(Arrival).Any();
-
-    private string ClusterFile => Path.Combine(Arrival, "cluster");
-
-    // Exists if the waiting KMS replaces the one that the deployment had for the same cluster.
-    private string ReplacesFile => Path.Combine(Arrival, "replaces-kms");
-
-    // The folder kms is moved first. Once it has left, the folders in DIR are those of the backup.
-    private bool IsUntouched => Directory.Exists(Path.Combine(Arrival, "kms"));
+    public string? WaitingCluster => _waiting.Cluster;
 
     /// <summary>Whether the waiting KMS replaces the deployment's, and none of its folders is in use yet.</summary>
-    internal bool ReplacesKms => IsUntouched && File.Exists(ReplacesFile);
+    internal bool ReplacesKms => _waiting.ReplacesKms;
 
     /// <summary>Whether the waiting KMS comes from a machine without a KMS server.</summary>
-    internal bool LacksServer => IsUntouched && new KmsFiles(layout.RestoredKms).Read() is null;
+    internal bool LacksServer => _waiting.IsUntouched && new KmsFiles(layout.RestoredKms).Read() is null;
 
     /// <summary>The places in etcd to which the HSM has moved the records that were in the way.</summary>
-    internal string[] MovedRecords => Path.Combine(Arrival, "moved-records") is var file && File.Exists(file) ? File.ReadAllLines(file) : [];
+    internal string[] MovedRecords => _waiting.ReadMovedRecords();
 
     /// <summary>Refuses if the KMS of a cluster's backup could not be put into use here. This changes nothing.</summary>
     /// <param name="replacesEndpoint">Whether an endpoint without a KMS may be replaced.</param>
@@ -64,7 +49,8 @@ public sealed class KmsInBackups(Layout layout)
     {
         const string Otherwise = "To restore only the cluster, add --without-kms.";
         var own = _kms.Read()?.Cluster;
-        if ((FindOtherWaiting(cluster) ?? own ?? cluster) is var other && other != cluster)
+        var other = FindOtherWaiting(cluster) ?? own ?? cluster;
+        if (other != cluster)
         {
             throw new RefusalException(
                 $"Nothing was restored: {layout.Root} has the KMS of {other}, and a deployment can have only one KMS.",
@@ -72,7 +58,7 @@ public sealed class KmsInBackups(Layout layout)
             );
         }
 
-        if (own is null && !replacesEndpoint && Present() is not [])
+        if (own is null && !replacesEndpoint && _servers.List() is not [])
         {
             throw new RefusalException(
                 $"Nothing was restored: {layout.Root} has its own endpoint, and the backup's KMS brings another one.",
@@ -95,20 +81,10 @@ public sealed class KmsInBackups(Layout layout)
 
         if (WaitingCluster is { } waiting && waiting != cluster.Cluster)
         {
-            Directory.Delete(Arrival, recursive: true); // Its cluster was deleted.
+            _waiting.Delete(); // Its cluster was deleted.
         }
 
-        Directory.CreateDirectory(Arrival, PrivateFile.OwnerOnlyDirectory);
-        PrivateFile.Write(ClusterFile, cluster.Cluster + "\n");
-        if (hasOwn)
-        {
-            PrivateFile.Write(ReplacesFile, "");
-        }
-        else
-        {
-            File.Delete(ReplacesFile);
-        }
-
+        _waiting.Reserve(cluster.Cluster, replacesKms: hasOwn);
         return true;
     }
 
@@ -117,7 +93,7 @@ public sealed class KmsInBackups(Layout layout)
     {
         if (WaitingCluster == cluster)
         {
-            Directory.Delete(Arrival, recursive: true);
+            _waiting.Delete();
         }
     }
 
@@ -126,29 +102,15 @@ public sealed class KmsInBackups(Layout layout)
     public string? SetAside(TimeProvider time)
     {
         ArgumentNullException.ThrowIfNull(time);
-        if (InTheWay() is not [_, ..] taken || (taken is ["kms", ..] && _kms.Read() is not null && !ReplacesKms))
+        var taken = InTheWay();
+        var keepsKms = taken is ["kms", ..] && _kms.Read() is not null && !ReplacesKms;
+        if (taken is [] || keepsKms)
         {
             return null;
         }
 
         NoteReplacedAccounts();
-        var aside = Enumerable
-            .InfiniteSequence(time.GetUtcNow().ToUnixTimeSeconds(), 1)
-            .Select(second => Path.Combine(layout.Root, $"before-restore-{second}"))
-            .First(folder => !Path.Exists(folder));
-        Directory.CreateDirectory(aside, PrivateFile.OwnerOnlyDirectory);
-        if (File.Exists(_kms.AnchorCopy))
-        {
-            File.Move(_kms.AnchorCopy, Path.Combine(aside, Path.GetFileName(_kms.AnchorCopy)));
-        }
-
-        foreach (var folder in taken)
-        {
-            Directory.Move(Path.Combine(layout.Root, folder), Path.Combine(aside, folder));
-        }
-
-        DiskSync.Directory(aside);
-        return aside;
+        return _servers.MoveAside(taken, time);
     }
 
     /// <summary>Where the records of the cluster's KMS are. Null if this machine can find none.</summary>
@@ -158,9 +120,17 @@ public sealed class KmsInBackups(Layout layout)
         var store = new ClusterStore(layout, cluster);
         try
         {
-            return _kms.Read() is { } kms && kms.Cluster == cluster.Cluster ? (kms.IsShared ? store.KmsLocation : _kms.Store)
-                : store.IsEtcd && await SharedStores.ExistsAsync(store.KmsLocation, cancel) ? store.KmsLocation
-                : null;
+            if (_kms.Read() is { } kms && kms.Cluster == cluster.Cluster)
+            {
+                return kms.IsShared ? store.KmsLocation : _kms.Store;
+            }
+
+            if (store.IsEtcd && await SharedStores.ExistsAsync(store.KmsLocation, cancel))
+            {
+                return store.KmsLocation;
+            }
+
+            return null;
         }
         catch (StoreException away)
         {
@@ -185,14 +155,14 @@ public sealed class KmsInBackups(Layout layout)
         // The first start creates the anchor, and the first rotation creates first-identity.sealed. Each happens only once, so the loop ends.
         while (true)
         {
-            WireBackupFile[] files = [.. hasServer ? FindServerFiles() : [], .. FindSettings(cluster)];
+            WireBackupFile[] files = [.. hasServer ? _servers.FindForBackup(IsNeedlessCopy) : [], .. FindSettings(cluster)];
             var written = await write(store is null && files is [] ? null : (store ?? "", files));
-            if (!hasServer || _kms.LateFiles.Where(File.Exists).All(late => files.Any(one => one.Path == late)))
+            if (!hasServer || !_servers.HasLateFile(files))
             {
                 return written;
             }
 
-            File.Delete(file);
+            BackupFile.Delete(file);
         }
     }
 
@@ -209,7 +179,7 @@ public sealed class KmsInBackups(Layout layout)
     /// kept.</exception>
     public (EndpointRecord Endpoint, bool IsWhereItWas)? Install(DeployedCluster cluster, IPAddress? address, TimeProvider time, bool isTrial = false)
     {
-        if (!HasArrived || (WaitingCluster is { } waiting && waiting != cluster.Cluster))
+        if (!_waiting.HasArrived || (WaitingCluster is { } waiting && waiting != cluster.Cluster))
         {
             return null;
         }
@@ -224,59 +194,29 @@ public sealed class KmsInBackups(Layout layout)
             );
         }
 
-        // This folder is not moved. So a repeated run finds the arrival until the endpoint has its address.
-        Directory.CreateDirectory(layout.RestoredKms.Client);
+        _waiting.BeginMove();
         if (LacksServer)
         {
             new KmsFiles(layout.RestoredKms).CreateUnenrolled(cluster.Cluster);
         }
 
         // Programs trust this CA. It is moved before the endpoint to which it belongs, and never again after that.
-        var authority = Path.Combine(Arrival, Path.GetRelativePath(layout.Root, _endpoint.Authority));
-        if (File.Exists(authority))
-        {
-            PrivateFile.Write(_endpoint.Authority, File.ReadAllText(authority), PrivateFile.Everyone);
-            File.Delete(authority);
-        }
+        _waiting.MoveAuthority();
 
         // The servers of the backup's machine could write their settings, so the files that these name are never lent.
         new LentFiles(layout).Begin(() => []);
-        foreach (var folder in Folders.Where(folder => Directory.Exists(Path.Combine(Arrival, folder))))
-        {
-            Directory.Move(Path.Combine(Arrival, folder), Path.Combine(layout.Root, folder));
-        }
-
-        DiskSync.Directory(layout.Root);
+        _waiting.MoveServerFolders();
         _kms.SetShared(new ClusterStore(layout, cluster).IsEtcd);
         var endpoint = new EndpointSetup(layout, time).Adopt(address, isTrial, out var isWhereItWas);
-        Directory.Delete(Arrival, recursive: true);
+        _waiting.Delete();
         return (endpoint, isWhereItWas);
     }
-
-    /// <summary>The servers' files whose changes a restore needs. The copy of the records counts only while it has changes that the KMS lacks.</summary>
-    internal IEnumerable<string> FindSettingFiles() =>
-        from file in ServerPart.All.SelectMany(part => part.KeptIn(layout))
-        let name = Path.GetFileName(file)
-        where !TracesOfUse.Contains(name) && (name != DeploymentRecords.FileName || _endpoint.Records.Local is not { Revision: > 0, Queue: [] })
-        select file;
 
     private WireBackupFile[] FindSettings(DeployedCluster cluster) =>
         [.. new StoresInBackups(layout, cluster).Find(), .. new SettingsInBackups(layout, cluster).Find()];
 
-    private IEnumerable<WireBackupFile> FindServerFiles() =>
-        ServerPart
-            .All.SelectMany(part => part.KeptIn(layout))
-            .Where(file => !IsNeedlessCopy(file))
-            .Prepend(new SetAsideRecords(_kms.Folder, null).PendingFile)
-            .Prepend(_kms.Anchor)
-            .Prepend(_endpoint.Authority)
-            .Where(File.Exists)
-            .Select(file => new WireBackupFile(Path.GetRelativePath(layout.Root, file), file));
-
-    private string[] Present() => [.. Folders.Where(folder => Path.Exists(Path.Combine(layout.Root, folder)))];
-
     // A folder that the backup lacks is in the way too. Otherwise the restored deployment would have a part of another one.
-    private string[] InTheWay() => [.. Present().Where(folder => IsUntouched || Path.Exists(Path.Combine(Arrival, folder)))];
+    private string[] InTheWay() => [.. _servers.List().Where(folder => _waiting.IsUntouched || _waiting.Has(folder))];
 
     private string? FindOtherWaiting(string cluster) =>
         WaitingCluster is { } other
@@ -291,7 +231,7 @@ public sealed class KmsInBackups(Layout layout)
         {
             if (_endpoint.Exist)
             {
-                PrivateFile.Write(layout.ReplacedAccountsFile, string.Join('\n', _endpoint.Identities.Read().Record.Accounts) + "\n");
+                new ApiRecordFile(layout).WriteReplacedAccounts(_endpoint.Identities.Read().Record.Accounts);
             }
         }
         catch (IdentityException)
@@ -307,7 +247,7 @@ public sealed class KmsInBackups(Layout layout)
         {
             return Path.GetFileName(file) == DeploymentRecords.FileName
                 && _endpoint.Records.Local is { Queue: [] } copy
-                && (copy.Revision > 0 ? copy.IsWithdrawn || new FileInfo(file).Length > MaxCopyLength : new EarlierFiles(layout).HaveAllOf(copy));
+                && (copy.Revision > 0 ? copy.IsWithdrawn || ServerFolders.IsTooLarge(file) : new EarlierFiles(layout).HaveAllOf(copy));
         }
         catch (IdentityException damaged)
         {

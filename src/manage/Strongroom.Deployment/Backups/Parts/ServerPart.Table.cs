@@ -71,5 +71,5 @@ internal sealed record ServerPart(string Folder, params string[] Rebuilt)
 
     private static bool IsKept(string file) => KeptEndings.Contains(Path.GetExtension(file));
 
-    private string[] FilesIn(Layout layout) => Path.Combine(layout.Root, Folder) is var folder && Directory.Exists(folder) ? Directory.GetFiles(folder) : [];
+    private string[] FilesIn(Layout layout) => new ServerFolders(layout).FilesOf(this);
 }

@@ -26,7 +26,7 @@ public sealed class SettingsInBackups(Layout layout, DeployedCluster cluster)
         }
 
         var settings = JsonSerializer.Deserialize(File.ReadAllText(_restored), InheritedSettingsJson.Default.InheritedSettings)!;
-        foreach (var hsm in new ClusterControl(layout).Hsms(cluster))
+        foreach (var hsm in DeploymentFile.Read(layout).Hsms.Where(hsm => hsm.Cluster == cluster.Cluster))
         {
             settings.GiveTo(layout, hsm.Id);
         }

@@ -44,13 +44,15 @@ public sealed class StoresInBackups(Layout layout, DeployedCluster cluster)
     {
         foreach (var restored in Directory.Exists(Path.Combine(Arrival, Folder)) ? Directory.GetDirectories(Path.Combine(Arrival, Folder)) : [])
         {
-            var region = Path.GetFileName(restored) is var name && name == Own ? _regions.RegionOf(cluster) : name;
+            var name = Path.GetFileName(restored);
+            var region = name == Own ? _regions.RegionOf(cluster) : name;
             if (!_regions.Stored.Contains(region))
             {
                 Directory.CreateDirectory(layout.RegionBackups(region), PrivateFile.OwnerOnlyDirectory);
                 foreach (var file in new[] { _regions.KeyFile(region), _regions.RecordFile(region) })
                 {
-                    if (Path.Combine(restored, Path.GetFileName(file)) is var source && File.Exists(source))
+                    var source = Path.Combine(restored, Path.GetFileName(file));
+                    if (File.Exists(source))
                     {
                         DurableFile.Rename(source, file);
                     }

@@ -11,17 +11,15 @@ namespace Strongroom.Deployment.Backups.Records;
 /// </summary>
 public sealed class ApiFile : IDisposable
 {
-    private const long MaxFileLength = 64 << 20;
-
     private readonly Layout _layout;
     private readonly ConcurrentDictionary<string, ClusterRecords> _shared = new(StringComparer.Ordinal);
-    private readonly FileStream _held;
+    private readonly IDisposable _held;
 
     // Held during a change, so that changes happen one after the other. Readers need no lock: they read the current record, which is replaced as a whole.
     private readonly Lock _changing = new();
     private volatile ApiRecord _current;
 
-    private ApiFile(Layout layout, FileStream held, ApiRecord current) => (_layout, _held, _current) = (layout, held, current);
+    private ApiFile(Layout layout, IDisposable held, ApiRecord current) => (_layout, _held, _current) = (layout, held, current);
 
     public ApiRecord Current => _current;
 
@@ -31,11 +29,10 @@ public sealed class ApiFile : IDisposable
     /// <exception cref="RefusalException">Another process has the file open, or it can't be read.</exception>
     public static ApiFile Open(Layout layout)
     {
-        Directory.CreateDirectory(layout.Root);
-        var held = Hold(layout);
+        var held = new ApiRecordFile(layout).Lock();
         try
         {
-            return new ApiFile(layout, held, Read(layout.ApiFile));
+            return new ApiFile(layout, held, ReadFrom(layout));
         }
         catch
         {
@@ -56,7 +53,7 @@ public sealed class ApiFile : IDisposable
             var changed = change(_current);
             if (!ReferenceEquals(changed, _current))
             {
-                PrivateFile.Write(_layout.ApiFile, JsonSerializer.Serialize(changed, ApiJson.Default.ApiRecord) + "\n");
+                new ApiRecordFile(_layout).Write(changed);
                 _current = changed;
             }
 
@@ -107,20 +104,22 @@ public sealed class ApiFile : IDisposable
         var unshared = new List<string>();
         foreach (var cluster in _current.Clusters.Where(entry => entry.Deleted is null).Select(entry => entry.Cluster))
         {
-            if (StoreOf(cluster).Read() is not var (shared, _))
+            if (StoreOf(cluster).Read()?.Records is not { } shared)
             {
                 continue;
             }
 
             ApiRecord Follow(ApiRecord record) => SharedOwner.Follow(SharedChoices.Follow(record, cluster, shared), cluster, shared, IsAccount);
-            if (_current is var seen && !ReferenceEquals(Follow(seen), seen))
+            var seen = _current;
+            if (!ReferenceEquals(Follow(seen), seen))
             {
                 Change(Follow);
             }
 
-            unshared.AddRange(
-                SharedChoices.HasUnshared(_current, cluster, shared) || !ReferenceEquals(WithOwner(_current, cluster, shared), shared) ? [cluster] : []
-            );
+            if (SharedChoices.HasUnshared(_current, cluster, shared) || !ReferenceEquals(WithOwner(_current, cluster, shared), shared))
+            {
+                unshared.Add(cluster);
+            }
         }
 
         return [.. unshared];
@@ -128,57 +127,14 @@ public sealed class ApiFile : IDisposable
 
     public void Dispose() => _held.Dispose();
 
-    private RecordSet WithOwner(ApiRecord record, string cluster, RecordSet shared) =>
-        SharedOwner.Share(record.Find(cluster), shared) is var owned && !ReferenceEquals(owned, shared) && StoreOf(cluster).HasOtherMachines ? owned : shared;
+    private RecordSet WithOwner(ApiRecord record, string cluster, RecordSet shared)
+    {
+        var owned = SharedOwner.Share(record.Find(cluster), shared);
+        return !ReferenceEquals(owned, shared) && StoreOf(cluster).HasOtherMachines ? owned : shared;
+    }
 
     private ClusterRecords StoreOf(string cluster) => _shared.GetOrAdd(cluster, id => new(_layout, id));
 
-    private static FileStream Hold(Layout layout)
-    {
-        try
-        {
-            return new FileStream(layout.ApiFile + ".lock", FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
-        }
-        catch (IOException error)
-        {
-            throw new RefusalException(
-                $"{layout.ApiFile} could not be locked; another process may serve the CloudHSM API of {layout.Root}: {error.Message}",
-                inner: error
-            );
-        }
-    }
-
     /// <summary>Reads the current record without opening the file for changes. Another process may have it open.</summary>
-    public static ApiRecord ReadFrom(Layout layout) => Read(layout.ApiFile);
-
-    private static ApiRecord Read(string path)
-    {
-        if (!File.Exists(path))
-        {
-            return ApiRecord.Empty;
-        }
-
-        if (new FileInfo(path).Length > MaxFileLength)
-        {
-            throw new RefusalException($"{path} is larger than {MaxFileLength} bytes; it was not written by strongroom.");
-        }
-
-        try
-        {
-            var record = SavedJson.Read(path, ApiJson.Default.ApiRecord);
-            return record switch
-            {
-                { Clusters: not null, Backups: not null, Format: ApiRecord.CurrentFormat } => record,
-                { Format: > ApiRecord.CurrentFormat } => throw new RefusalException(
-                    $"{path} has format {record.Format}; this version knows {ApiRecord.CurrentFormat}.",
-                    Problem.NewerFormat
-                ),
-                _ => throw new RefusalException($"{path} is incomplete."),
-            };
-        }
-        catch (JsonException error)
-        {
-            throw new RefusalException($"{path} can't be read: {error.Message}", inner: error);
-        }
-    }
+    public static ApiRecord ReadFrom(Layout layout) => new ApiRecordFile(layout).Read();
 }

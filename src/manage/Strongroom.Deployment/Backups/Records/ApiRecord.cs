@@ -18,26 +18,44 @@ public sealed record ApiRecord(int Format, ClusterEntry[] Clusters, BackupEntry[
     public ClusterEntry? Find(string cluster) => Clusters.FirstOrDefault(entry => entry.Cluster == cluster);
 
     /// <summary>Returns the record with this cluster. It replaces the cluster with the same id, or is added.</summary>
-    public ApiRecord With(ClusterEntry changed) =>
-        this with
+    public ApiRecord With(ClusterEntry changed)
+    {
+        if (Find(changed.Cluster) is null)
         {
-            Clusters = Find(changed.Cluster) is null
-                ? [.. Clusters, changed]
-                : [.. Clusters.Select(entry => entry.Cluster == changed.Cluster ? changed : entry)],
+            return this with { Clusters = [.. Clusters, changed] };
+        }
+
+        return this with
+        {
+            Clusters = [.. Clusters.Select(entry => entry.Cluster == changed.Cluster ? changed : entry)],
         };
+    }
 
     /// <summary>Returns the record with this backup. It replaces the backup with the same id, or is added.</summary>
-    public ApiRecord With(BackupEntry changed) =>
-        this with
+    public ApiRecord With(BackupEntry changed)
+    {
+        if (Backups.All(entry => entry.Backup != changed.Backup))
         {
-            Backups = Backups.All(entry => entry.Backup != changed.Backup)
-                ? [.. Backups, changed]
-                : [.. Backups.Select(entry => entry.Backup == changed.Backup ? changed : entry)],
+            return this with { Backups = [.. Backups, changed] };
+        }
+
+        return this with
+        {
+            Backups = [.. Backups.Select(entry => entry.Backup == changed.Backup ? changed : entry)],
         };
+    }
 
     /// <summary>Returns the same object if the backup does not exist or does not change.</summary>
-    public ApiRecord WithBackup(string id, Func<BackupEntry, BackupEntry> change) =>
-        Array.Find(Backups, entry => entry.Backup == id) is { } old && change(old) is var changed && changed != old ? With(changed) : this;
+    public ApiRecord WithBackup(string id, Func<BackupEntry, BackupEntry> change)
+    {
+        if (Array.Find(Backups, entry => entry.Backup == id) is not { } old)
+        {
+            return this;
+        }
+
+        var changed = change(old);
+        return changed == old ? this : With(changed);
+    }
 
     public ApiRecord WithoutBackup(string id) => this with { Backups = [.. Backups.Where(entry => entry.Backup != id)] };
 

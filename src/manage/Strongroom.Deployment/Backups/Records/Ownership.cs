@@ -1,3 +1,5 @@
+using Strongroom.Deployment.Backups.Uploads;
+
 namespace Strongroom.Deployment.Backups.Records;
 
 /// <summary>
@@ -15,63 +17,61 @@ public static class Ownership
     /// </summary>
     public static void Take(ApiFile records, Layout layout, string account, string region)
     {
-        TakeFromReplaced(records, layout.ReplacedAccountsFile, account);
+        TakeFromReplaced(records, new ApiRecordFile(layout), account);
 
         // Move the files first. If this is interrupted, the record still shows that the backups have no account.
         var moved = records
-            .Current.Backups.Where(backup => backup.Account == Nobody && IsMoved(layout, backup, region))
+            .Current.Backups.Where(backup => backup.Account == Nobody && new RegionFiles(layout).TryMove(backup, region))
             .Select(backup => backup.Backup)
             .ToHashSet();
         records.Change(record =>
-            record.Clusters.Any(IsFree) || record.Backups.Any(backup => backup.Account == Nobody)
-                ? record with
-                {
-                    Clusters =
-                    [
-                        .. record.Clusters.Select(cluster =>
-                            !IsFree(cluster)
-                                ? cluster
-                                : cluster with
-                                {
-                                    Account = account,
-                                    Region = cluster.Account == Nobody ? region : cluster.Region,
-                                    Subnets =
-                                    [
-                                        .. cluster.Subnets.Select(subnet =>
-                                            ZoneSubnet.Of(account, cluster.Account == Nobody ? region : cluster.Region, subnet.Zone)
-                                        ),
-                                    ],
-                                }
-                        ),
-                    ],
-                    Backups =
-                    [
-                        .. record.Backups.Select(backup =>
-                            backup.Account != Nobody
-                                ? record.Find(backup.Content) is { } cluster && IsFree(cluster) && cluster.Account == backup.Account
-                                    ? backup with
-                                    {
-                                        Account = account,
-                                    }
-                                    : backup
-                                : backup with
-                                {
-                                    Account = account,
-                                    Region = moved.Contains(backup.Backup) ? region : backup.Region,
-                                }
-                        ),
-                    ],
-                }
-                : record
-        );
+        {
+            if (!record.Clusters.Any(IsFree) && record.Backups.All(backup => backup.Account != Nobody))
+            {
+                return record;
+            }
+
+            return record with
+            {
+                Clusters = [.. record.Clusters.Select(TakeCluster)],
+                Backups = [.. record.Backups.Select(backup => TakeBackup(record, backup))],
+            };
+        });
+
+        ClusterEntry TakeCluster(ClusterEntry cluster)
+        {
+            if (!IsFree(cluster))
+            {
+                return cluster;
+            }
+
+            var home = cluster.Account == Nobody ? region : cluster.Region;
+            return cluster with
+            {
+                Account = account,
+                Region = home,
+                Subnets = [.. cluster.Subnets.Select(subnet => ZoneSubnet.Of(account, home, subnet.Zone))],
+            };
+        }
+
+        BackupEntry TakeBackup(ApiRecord record, BackupEntry backup)
+        {
+            if (backup.Account == Nobody)
+            {
+                return backup with { Account = account, Region = moved.Contains(backup.Backup) ? region : backup.Region };
+            }
+
+            var followsCluster = record.Find(backup.Content) is { } cluster && IsFree(cluster) && cluster.Account == backup.Account;
+            return followsCluster ? backup with { Account = account } : backup;
+        }
 
         bool IsFree(ClusterEntry cluster) => cluster.Account == Nobody || (cluster is { IsAdopted: true, HasSharedOwner: false } && cluster.Account != account);
     }
 
     // A restored KMS has replaced the endpoint and its accounts. Their clusters and backups stay in their regions.
-    private static void TakeFromReplaced(ApiFile records, string file, string account)
+    private static void TakeFromReplaced(ApiFile records, ApiRecordFile file, string account)
     {
-        var replaced = File.Exists(file) ? File.ReadAllLines(file) : null;
+        var replaced = file.ReadReplacedAccounts();
         if (replaced is null || replaced.Contains(account))
         {
             return;
@@ -84,21 +84,6 @@ public static class Ownership
                 Backups = [.. record.Backups.Select(backup => replaced.Contains(backup.Account) ? backup with { Account = account } : backup)],
             }
         );
-        File.Delete(file);
-    }
-
-    // Moves the backup's file to the new region, and returns whether it is there. A backup in a store outside DIR stays in its region.
-    private static bool IsMoved(Layout layout, BackupEntry backup, string region)
-    {
-        var (from, to) = (FileIn(backup.Region), FileIn(region));
-        if (from != to && File.Exists(from))
-        {
-            Directory.CreateDirectory(layout.RegionBackups(region), PrivateFile.OwnerOnlyDirectory);
-            DurableFile.Rename(from, to);
-        }
-
-        return File.Exists(to);
-
-        string FileIn(string folder) => Path.Combine(layout.RegionBackups(folder), backup.Backup + ".backup");
+        file.DeleteReplacedAccounts();
     }
 }

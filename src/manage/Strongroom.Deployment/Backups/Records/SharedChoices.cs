@@ -25,13 +25,18 @@ internal abstract class SharedChoices
     protected virtual bool IsDeleted => false;
 
     /// <summary>Copies the choices that other machines have committed. Returns the same object if there are none.</summary>
-    public static ApiRecord Follow(ApiRecord record, string cluster, RecordSet shared) =>
-        In(record, cluster)
-            .Aggregate(record, (all, own) =>
-                own.Find(shared) is { } stored && !own.NeedsCommit(stored) && stored.Revision > (own.Mark?.Revision ?? 0)
-                    ? own.Take(all, stored.Json!, new(stored.Revision))
-                    : all
-            );
+    public static ApiRecord Follow(ApiRecord record, string cluster, RecordSet shared)
+    {
+        foreach (var own in In(record, cluster))
+        {
+            if (own.Find(shared) is { } stored && own.Decide(stored) == MergeStep.Follow)
+            {
+                record = own.Take(record, stored.Json!, new(stored.Revision));
+            }
+        }
+
+        return record;
+    }
 
     public static bool HasUnshared(ApiRecord record, string cluster, RecordSet shared) => In(record, cluster).Any(own => own.NeedsCommit(own.Find(shared)));
 
@@ -47,7 +52,7 @@ internal abstract class SharedChoices
             }
             else if (own.NeedsCommit(stored))
             {
-                var json = own.Mark is null && stored is not null ? own.Combine(stored.Json!) : own.Json;
+                var json = own.Decide(stored) == MergeStep.Conflict ? own.Combine(stored!.Json!) : own.Json;
                 var next = SharedValue.After(stored, own.Mark?.Revision ?? 0, own.Mark is not { IsChanged: false }, own.Name, json);
                 (record, shared) = (own.Take(record, json, new(next.Revision)), shared.With(SharedValue.Kind, next));
             }
@@ -79,6 +84,7 @@ internal abstract class SharedChoices
 
     private SharedValue? Find(RecordSet shared) => shared.Find(SharedValue.Kind, Name) is { Json: not null } stored ? stored : null;
 
-    private bool NeedsCommit(SharedValue? stored) =>
-        !IsDeleted && (Mark is null ? !IsDefault : Mark.IsChanged || (IsOwn && Mark.Revision > (stored?.Revision ?? 0)));
+    private MergeStep Decide(SharedValue? stored) => ChoiceRules.Decide(Mark, stored?.Revision, IsDefault, IsOwn, IsDeleted);
+
+    private bool NeedsCommit(SharedValue? stored) => Decide(stored) is MergeStep.Commit or MergeStep.Conflict;
 }

@@ -11,10 +11,7 @@ internal sealed class FolderRegionStore(string folder, bool isMarked = false) : 
     // No upload lasts that long. The draft is from a process that was killed.
     private static readonly TimeSpan DraftIsLeftAfter = TimeSpan.FromDays(2);
 
-    private string Mounted =>
-        !isMarked || Directory.Exists(Path.Combine(folder, MarkName)) || Directory.EnumerateFiles(folder, "backup-*.json").Any()
-            ? folder
-            : throw new IOException($"{folder} has no backups, and lacks the mark {MarkName}. So the store is not mounted there, or was emptied.");
+    public static bool Exists(RegionRecord store) => Directory.Exists(store.Store);
 
     public static void Mark(string folder)
     {
@@ -25,7 +22,7 @@ internal sealed class FolderRegionStore(string folder, bool isMarked = false) : 
     /// <summary>Creates a folder in the store, with its parents. They get the store's mode, so that the same machines can use them.</summary>
     public void CreateFolders(params string[] names)
     {
-        var path = Mounted;
+        var path = RequireMounted();
         foreach (var name in names)
         {
             if (!Directory.Exists(path = Path.Combine(path, name)))
@@ -40,7 +37,7 @@ internal sealed class FolderRegionStore(string folder, bool isMarked = false) : 
 
     public Task<IReadOnlyList<StoredFile>> ListAsync(bool withVersions, CancellationToken cancel) =>
         Task.FromResult<IReadOnlyList<StoredFile>>([
-            .. from file in new DirectoryInfo(Mounted).EnumerateFiles()
+            .. from file in new DirectoryInfo(RequireMounted()).EnumerateFiles()
             where !file.Name.EndsWith(Draft, StringComparison.Ordinal) && file.Exists
             select new StoredFile(file.Name, file.Length, file.LastWriteTimeUtc),
         ]);
@@ -48,7 +45,7 @@ internal sealed class FolderRegionStore(string folder, bool isMarked = false) : 
     public async Task PutAsync(string name, Stream content, CancellationToken cancel)
     {
         // Another machine may write the same name at the same time.
-        var draft = Path.Combine(Mounted, $"{name}.{ResourceName.Draw()}{Draft}");
+        var draft = Path.Combine(RequireMounted(), $"{name}.{ResourceName.Draw()}{Draft}");
         var options = new FileStreamOptions
         {
             Mode = FileMode.CreateNew,
@@ -89,7 +86,7 @@ internal sealed class FolderRegionStore(string folder, bool isMarked = false) : 
     {
         try
         {
-            File.Delete(Path.Combine(Mounted, name));
+            File.Delete(Path.Combine(RequireMounted(), name));
         }
         catch (UnauthorizedAccessException refusal)
         {
@@ -101,6 +98,16 @@ internal sealed class FolderRegionStore(string folder, bool isMarked = false) : 
     }
 
     public void Dispose() { }
+
+    private string RequireMounted()
+    {
+        if (isMarked && !Directory.Exists(Path.Combine(folder, MarkName)) && !Directory.EnumerateFiles(folder, "backup-*.json").Any())
+        {
+            throw new IOException($"{folder} has no backups, and lacks the mark {MarkName}. So the store is not mounted there, or was emptied.");
+        }
+
+        return folder;
+    }
 
     // Machines with different user ids share a folder through its group. The mode is set explicitly, because the service's umask removes the group's rights.
     private void LetGroupRead(FileStream file) =>

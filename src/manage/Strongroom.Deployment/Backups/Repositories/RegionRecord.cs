@@ -55,27 +55,45 @@ public sealed record RegionRecord(int Format, string Store)
 
     /// <summary>Adds the options for an S3 server with a private CA, and for server-side encryption.</summary>
     /// <exception cref="RefusalException">An option is not valid for this store.</exception>
-    public RegionRecord WithS3Options(string? caFile, string? encryption, string? kmsKey) =>
-        (caFile, encryption, kmsKey) switch
+    public RegionRecord WithS3Options(string? caFile, string? encryption, string? kmsKey)
+    {
+        if (caFile is null && encryption is null && kmsKey is null)
         {
-            (null, null, null) => this,
-            _ when Bucket is null => throw new RefusalException($"{Store} is a folder; S3's options are for a store in S3.", "--store s3://BUCKET/PREFIX"),
-            (not null, _, _) when S3Endpoint?.StartsWith("http:", StringComparison.OrdinalIgnoreCase) == true => throw new RefusalException(
-                $"{S3Endpoint} does not use TLS, so a CA has no effect.",
-                "--s3-endpoint https://HOST:PORT"
-            ),
-            (_, not (null or "AES256" or "aws:kms"), _) => throw new RefusalException($"Unknown server-side encryption {encryption}. Known: AES256, aws:kms."),
-            (_, "AES256", not null) => throw new RefusalException("AES256 uses no KMS key.", "--s3-encryption aws:kms"),
-            (_, _, { } id) when id.Length == 0 || id.AsSpan().ContainsAnyExceptInRange('!', '~') => throw new RefusalException(
-                $"'{id}' is not the id or ARN of a key."
-            ),
-            _ => this with
-            {
-                S3Authorities = caFile is null ? null : SettingFile.ReadAuthorities(caFile),
-                S3Encryption = kmsKey is null ? encryption : "aws:kms",
-                S3KmsKey = kmsKey,
-            },
+            return this;
+        }
+
+        if (Bucket is null)
+        {
+            throw NotInS3(Store);
+        }
+
+        if (caFile is not null && S3Endpoint?.StartsWith("http:", StringComparison.OrdinalIgnoreCase) == true)
+        {
+            throw new RefusalException($"{S3Endpoint} does not use TLS, so a CA has no effect.", "--s3-endpoint https://HOST:PORT");
+        }
+
+        if (encryption is not (null or "AES256" or "aws:kms"))
+        {
+            throw new RefusalException($"Unknown server-side encryption {encryption}. Known: AES256, aws:kms.");
+        }
+
+        if (encryption == "AES256" && kmsKey is not null)
+        {
+            throw new RefusalException("AES256 uses no KMS key.", "--s3-encryption aws:kms");
+        }
+
+        if (kmsKey is not null && (kmsKey.Length == 0 || kmsKey.AsSpan().ContainsAnyExceptInRange('!', '~')))
+        {
+            throw new RefusalException($"'{kmsKey}' is not the id or ARN of a key.");
+        }
+
+        return this with
+        {
+            S3Authorities = caFile is null ? null : SettingFile.ReadAuthorities(caFile),
+            S3Encryption = kmsKey is null ? encryption : "aws:kms",
+            S3KmsKey = kmsKey,
         };
+    }
 
     /// <summary>Checks the settings of a region's backup store.</summary>
     /// <param name="store">A folder, or a location in S3.</param>
@@ -99,20 +117,51 @@ public sealed record RegionRecord(int Format, string Store)
             S3Region = signedFor,
             Credentials = credentials is null ? null : Path.GetFullPath(credentials, folder),
         };
-        return record switch
+        if (isFolder)
         {
-            _ when isFolder && endpoint is null && credentials is null => Directory.Exists(record.Store)
-                ? record
-                : throw new RefusalException($"There is no folder {record.Store}.", $"mkdir -m 700 {ShellWord.Quote(record.Store)}"),
-            _ when isFolder => throw new RefusalException($"{store} is a folder; S3's options are for a store in S3.", "--store s3://BUCKET/PREFIX"),
-            { Bucket: not { Name.Length: > 0 } } => throw new RefusalException($"{store} is neither a folder nor a place in S3.", "--store s3://BUCKET/PREFIX"),
-            { Credentials: null } => throw new RefusalException(
+            record.RequireFolder(store);
+        }
+        else
+        {
+            record.RequireBucket();
+        }
+
+        return record;
+    }
+
+    private static RefusalException NotInS3(string store) => new($"{store} is a folder; S3's options are for a store in S3.", "--store s3://BUCKET/PREFIX");
+
+    private void RequireFolder(string asGiven)
+    {
+        if (S3Endpoint is not null || Credentials is not null)
+        {
+            throw NotInS3(asGiven);
+        }
+
+        if (!FolderRegionStore.Exists(this))
+        {
+            throw new RefusalException($"There is no folder {Store}.", $"mkdir -m 700 {ShellWord.Quote(Store)}");
+        }
+    }
+
+    private void RequireBucket()
+    {
+        if (Bucket is not { Name.Length: > 0 })
+        {
+            throw new RefusalException($"{Store} is neither a folder nor a place in S3.", "--store s3://BUCKET/PREFIX");
+        }
+
+        if (Credentials is null)
+        {
+            throw new RefusalException(
                 "S3 asks for an access key.",
                 "--s3-credentials FILE, with the lines [default], aws_access_key_id = …, aws_secret_access_key = …"
-            ),
-            _ when endpoint is not null && (!Uri.TryCreate(endpoint, UriKind.Absolute, out var url) || url.Scheme is not ("https" or "http")) =>
-                throw new RefusalException($"{endpoint} is not the URL of a server.", "--s3-endpoint https://HOST:PORT"),
-            _ => record,
-        };
+            );
+        }
+
+        if (S3Endpoint is not null && (!Uri.TryCreate(S3Endpoint, UriKind.Absolute, out var url) || url.Scheme is not ("https" or "http")))
+        {
+            throw new RefusalException($"{S3Endpoint} is not the URL of a server.", "--s3-endpoint https://HOST:PORT");
+        }
     }
 }

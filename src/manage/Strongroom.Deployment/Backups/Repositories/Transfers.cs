@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Strongroom.Deployment.Backups.Files;
 
 namespace Strongroom.Deployment.Backups.Repositories;
 
@@ -16,9 +17,12 @@ internal static class Transfers
         var hash = Convert.ToHexStringLower(await SHA256.HashDataAsync(content, cancel));
         content.Position = 0;
         await store.PutAsync(name, content, cancel);
-        return await store.HashAsync(name, null, Stream.Null, cancel) == hash
-            ? hash
-            : throw new IOException($"The copy of {name} was damaged when it was read back.");
+        if (await store.HashAsync(name, null, Stream.Null, cancel) != hash)
+        {
+            throw new IOException($"The copy of {name} was damaged when it was read back.");
+        }
+
+        return hash;
     }
 
     public static async Task UploadAsync(this IRegionStore store, string name, byte[] content, CancellationToken cancel)
@@ -30,15 +34,7 @@ internal static class Transfers
     /// <summary>Writes a stored file to a local file that only its owner can read, and returns its hash.</summary>
     public static async Task<string> DownloadAsync(this IRegionStore store, string name, string? version, string file, CancellationToken cancel)
     {
-        await using var target = new FileStream(
-            file,
-            new FileStreamOptions
-            {
-                Mode = FileMode.Create,
-                Access = FileAccess.Write,
-                UnixCreateMode = PrivateFile.OwnerOnly,
-            }
-        );
+        await using var target = BackupFile.Create(file);
         return await store.HashAsync(name, version, target, cancel);
     }
 

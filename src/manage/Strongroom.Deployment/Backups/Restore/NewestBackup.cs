@@ -12,7 +12,7 @@ namespace Strongroom.Deployment.Backups.Restore;
 /// <param name="region">The region whose repository has it. Null if the backups stay in DIR.</param>
 internal sealed class NewestBackup(Layout layout, BackupEntry entry, string? region)
 {
-    public const string RootKeyName = "root.key";
+    public const string RootKeyName = DownloadFolder.RootKeyName;
 
     // The servers look for new files every 5 s.
     private static readonly TimeSpan ListedWithin = TimeSpan.FromSeconds(20);
@@ -32,10 +32,10 @@ internal sealed class NewestBackup(Layout layout, BackupEntry entry, string? reg
     {
         var regions = new RegionFiles(layout);
         var region = regions.RegionOf(cluster);
-        var (folder, backUp) = (layout.RegionBackups(region), OwnCommand.In(layout, "backup", "--cluster", cluster.Cluster, "--region", region));
+        var backUp = OwnCommand.In(layout, "backup", "--cluster", cluster.Cluster, "--region", region);
         for (var poll = new PollTimer(ListedWithin, time); ; await poll.PauseAsync(cancel))
         {
-            var made = IdsIn(folder, cluster);
+            var made = regions.ListBackups(region, cluster.Cluster);
             var record = ApiFile.ReadFrom(layout);
             var known = record.Find(cluster.Cluster);
             var listed = known is { Deleted: null } ? record.BackupsOf(known).Where(backup => BackupHistory.IsSinceCreation(known, backup)) : [];
@@ -66,9 +66,12 @@ internal sealed class NewestBackup(Layout layout, BackupEntry entry, string? reg
                 return new(layout, stored, regions.TargetOf(region));
             }
 
-            return newest is not null
-                ? new(layout, newest, regions.StoreOf(newest))
-                : throw new RefusalException($"{cluster.Cluster} has no backup in {region}.", backUp);
+            if (newest is not null)
+            {
+                return new(layout, newest, regions.StoreOf(newest));
+            }
+
+            throw new RefusalException($"{cluster.Cluster} has no backup in {region}.", backUp);
         }
     }
 
@@ -77,11 +80,12 @@ internal sealed class NewestBackup(Layout layout, BackupEntry entry, string? reg
     public async Task<(string File, string? RootKey)> FetchAsync(string folder, CancellationToken cancel)
     {
         var name = entry.Backup + RegionUpload.Ending;
-        var (file, keyFile) = (Path.Combine(folder, name), Path.Combine(folder, RootKeyName));
+        var downloads = new DownloadFolder(folder);
+        var file = downloads.FileOf(entry.Backup);
         var place = Store ?? new RegionRecord(RegionRecord.CurrentFormat, layout.RegionBackups(entry.Region));
         try
         {
-            using var store = RegionFiles.Open(place);
+            using var store = RegionStores.Open(place);
             var hash = await store.DownloadAsync(name, null, file, cancel);
             HasOtherHash = hash != (entry.Sha256 ?? hash);
             if (BackupFile.Read(file) is not { RootOfTrust: RootsOfTrust.InFile, Hsm: var maker })
@@ -96,9 +100,7 @@ internal sealed class NewestBackup(Layout layout, BackupEntry entry, string? reg
 
             var card = StoredBackupCard.Parse(await store.ReadSmallAsync(entry.Backup + StoredBackupCard.Ending, null, cancel), entry.Backup);
             var key = card.OpenRootKey(_regions.ReadKey(region!)) ?? throw new IOException("the store does not have its root key");
-            DurableFile.Replace(keyFile, key, PrivateFile.OwnerOnly);
-            CryptographicOperations.ZeroMemory(key);
-            return (file, keyFile);
+            return (file, downloads.WriteRootKey(key));
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
         {
@@ -106,19 +108,16 @@ internal sealed class NewestBackup(Layout layout, BackupEntry entry, string? reg
         }
     }
 
-    private static string[] IdsIn(string folder, DeployedCluster cluster) =>
-        [
-            .. from file in Directory.Exists(folder) ? Directory.GetFiles(folder, "*" + RegionUpload.Ending) : []
-            let id = Path.GetFileNameWithoutExtension(file)
-            where ResourceName.IsOf(id, "backup-") && BackupFile.ReadOrNull(file)?.Cluster == cluster.Cluster
-            select id,
-        ];
-
     private static async Task<BackupEntry?> FindStoredAsync(RegionRecord? repository, DeployedCluster cluster, CancellationToken cancel)
     {
         var listed = repository is null ? [] : await ListedBackup.ListAsync(repository, cancel);
-        return listed is []
-            ? null
-            : ListedBackup.InOrderOfRestore(listed, cluster.Cluster, repository!.Store).FirstOrDefault(backup => backup.Fault is null)?.Entry;
+        if (listed is [])
+        {
+            return null;
+        }
+
+        var candidates = ListedBackup.InOrderOfRestore(listed, cluster.Cluster, repository!.Store);
+        var needsKms = ListedBackup.OfferKms(candidates);
+        return candidates.Where(backup => backup.Fault is null).Select(backup => backup.Entry!).FirstOrDefault(whole => !needsKms || whole.HasKms != false);
     }
 }

@@ -23,7 +23,7 @@ internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEn
     private readonly RestoreOptions _options = input.Options;
     private readonly KmsInBackups _kms = new(layout);
 
-    public bool IsKmsWaiting => Directory.Exists(_kms.Arrival) && (_kms.WaitingCluster ?? _cluster) == _cluster;
+    public bool IsKmsWaiting => new RestoredKmsFolder(layout).Exists && (_kms.WaitingCluster ?? _cluster) == _cluster;
 
     /// <param name="hsms">The cluster's HSMs in this deployment.</param>
     public void RequireRoom(HsmRecord[] hsms)

@@ -64,8 +64,10 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
         try
         {
             NeedsEnrolment = _kms.LacksServer;
-            if (_kms.Install(cluster, address ?? (replaced is null ? null : IPAddress.Parse(replaced.Address)), time, IsTrial) is var (endpoint, isWhereItWas))
+            address ??= replaced is null ? null : IPAddress.Parse(replaced.Address);
+            if (_kms.Install(cluster, address, time, IsTrial) is { } installed)
             {
+                var (endpoint, isWhereItWas) = installed;
                 await new SupervisorControl(layout, time).StartAsync(cancel);
                 var addressNote = isWhereItWas ? ", as before" : $"; they reached it elsewhere before, so give them {layout.EnvironmentFile}";
                 progress.Done($"AWS's clients will reach its KMS at {endpoint.Url}{addressNote}");
@@ -99,7 +101,7 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
                             S3KmsKey = restored.S3KmsKey,
                         }
                         : source;
-                await RegionFiles.TryAsync(restored, cancel);
+                await RegionStores.TryAsync(restored, cancel);
                 return;
             }
         }
@@ -170,9 +172,9 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
         }
 
         var regions = new RegionFiles(layout);
-        if (takesStores && source is var (from, key))
+        if (takesStores && source is { } given)
         {
-            await UseSourceIfNeededAsync(regions, from, key, cancel);
+            await UseSourceIfNeededAsync(regions, given.Store, given.Key, cancel);
         }
 
         if (regions.ReadTarget(regions.RegionOf(cluster)) is not { } store)

@@ -257,11 +257,20 @@ public sealed partial class StoreAcceptance(
         };
 
     // HSMs of release 0.1 report their anchor only in the text.
-    private static (ulong Epoch, ulong Sequence) AnchorOf(HsmStatus hsm) =>
-        hsm.Counters.TryGetValue("strongroom_anchor_epoch", out var epoch) ? (epoch, hsm.Counters.GetValueOrDefault("strongroom_anchor_sequence"))
-        : AnchorText().Match(hsm.Cause) is { Success: true, Groups: var groups }
-            ? (ulong.Parse(groups[1].Value, CultureInfo.InvariantCulture), ulong.Parse(groups[2].Value, CultureInfo.InvariantCulture))
-        : default;
+    private static (ulong Epoch, ulong Sequence) AnchorOf(HsmStatus hsm)
+    {
+        if (hsm.Counters.TryGetValue("strongroom_anchor_epoch", out var epoch))
+        {
+            return (epoch, hsm.Counters.GetValueOrDefault("strongroom_anchor_sequence"));
+        }
+
+        if (AnchorText().Match(hsm.Cause) is { Success: true, Groups: var groups })
+        {
+            return (ulong.Parse(groups[1].Value, CultureInfo.InvariantCulture), ulong.Parse(groups[2].Value, CultureInfo.InvariantCulture));
+        }
+
+        return default;
+    }
 
     [GeneratedRegex(@"anchor is at epoch (\d{1,19}), sequence (\d{1,19})")]
     private static partial Regex AnchorText();

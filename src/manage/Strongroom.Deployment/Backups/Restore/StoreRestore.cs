@@ -25,17 +25,12 @@ public sealed class StoreRestore(
     TimeProvider time
 )
 {
-    private const string RootKeyName = "root.key";
-
     private static readonly PosixSignal[] Signals = [PosixSignal.SIGINT, PosixSignal.SIGTERM, PosixSignal.SIGHUP, PosixSignal.SIGQUIT];
 
     // Several machines upload at the same time, and a change of the store copies in any order.
     private static readonly TimeSpan MaxDelay = TimeSpan.FromHours(1);
 
-    private readonly string _folder = FolderIn(layout);
-
-    // Lets only one thread shred the root key.
-    private readonly Lock _shredding = new();
+    private readonly DownloadFolder _folder = DownloadFolder.OfRestore(layout);
 
     /// <summary>Restores a backup's file with these options, and returns the parts that are missing.</summary>
     public delegate Task<IReadOnlyList<RefusalException>> Restore(string path, BackupFile backup, RestoreOptions options);
@@ -49,17 +44,14 @@ public sealed class StoreRestore(
     /// <inheritdoc cref="RestoreOptions.IsDoubtful"/>
     public bool IsDoubtful { get; private set; }
 
-    // Lists the backups that an HSM has found unusable. A pipe has the secret of only one backup, so the next run must begin with the next backup.
-    private string SkippedFile => Path.Combine(_folder, "skipped");
-
     /// <summary>Returns the plaintext root key that a killed restore has left behind; null if there is none.</summary>
-    public static string? FindLeftRootKey(Layout layout) => Path.Combine(FolderIn(layout), RootKeyName) is var file && File.Exists(file) ? file : null;
+    public static string? FindLeftRootKey(Layout layout) => DownloadFolder.OfRestore(layout).FindRootKey();
 
     /// <param name="restore">Null to show only the plan.</param>
     public async Task<IReadOnlyList<RefusalException>> RunAsync(Restore? restore, CancellationToken cancel)
     {
         // A signal can end the process while it waits for a person.
-        var handlers = Array.ConvertAll(restore is null ? [] : Signals, signal => PosixSignalRegistration.Create(signal, _ => ShredRootKey()));
+        var handlers = Array.ConvertAll(restore is null ? [] : Signals, signal => PosixSignalRegistration.Create(signal, _ => _folder.ShredRootKey()));
         try
         {
             return await TryEachAsync(restore, cancel);
@@ -68,26 +60,24 @@ public sealed class StoreRestore(
         {
             if (restore is not null)
             {
-                DeleteDownloads();
+                _folder.DeleteDownloads();
             }
 
             Array.ForEach(handlers, handler => handler.Dispose());
         }
     }
 
-    private static string FolderIn(Layout layout) => Path.Combine(layout.Root, "restore-download");
-
     private async Task<IReadOnlyList<RefusalException>> TryEachAsync(Restore? restore, CancellationToken cancel)
     {
-        var key = keyFile is null ? null : RegionFiles.ReadKeyFile(keyFile);
+        var key = keyFile is null ? null : new RegionKeyFile(keyFile).Read();
         var listed = await ListedBackup.ListAsync(settings, cancel);
 
         // A cluster that an interrupted run has accepted may have written newer backups since.
         var accepted = new Journal(layout).Read().Where(entry => !entry.IsPaused && entry.Cluster == (Cluster ?? entry.Cluster));
         Backup ??= accepted.Select(entry => entry.Backup?.AcceptedId).FirstOrDefault(id => listed.Any(backup => backup.Id == id));
         var candidates = Choose(listed);
-        var needsKms = Backup is null && !options.WithoutKms && candidates.Any(backup => backup is { Fault: null, Entry.HasKms: true });
-        var skipped = File.Exists(SkippedFile) && Backup is null ? await File.ReadAllLinesAsync(SkippedFile, cancel) : [];
+        var needsKms = Backup is null && !options.WithoutKms && ListedBackup.OfferKms(candidates);
+        var skipped = Backup is null ? await _folder.ReadSkippedAsync(cancel) : [];
         foreach (var backup in candidates)
         {
             try
@@ -106,9 +96,9 @@ public sealed class StoreRestore(
             }
         }
 
-        var sought = candidates is []
-            ? $"no backup{(Backup is null ? "" : $" {Backup}")}{(Cluster is null ? "" : $" of {Cluster}")}"
-            : "no such backup that is whole";
+        var named = Backup is null ? "" : $" {Backup}";
+        var ofCluster = Cluster is null ? "" : $" of {Cluster}";
+        var sought = candidates is [] ? $"no backup{named}{ofCluster}" : "no such backup that is whole";
         throw new RefusalException($"{settings.Store} has {sought}.", "`strongroom backup list` shows its backups. It takes the same options for the store.");
     }
 
@@ -136,14 +126,20 @@ public sealed class StoreRestore(
 
     private void Require(ListedBackup backup, bool needsKms, string[] skipped)
     {
-        var cause =
-            backup.Fault is { } fault && !(Backup is not null && backup.Files is not []) ? fault
-            : skipped.Contains(backup.Id) ? "an earlier run has found that it is damaged, or older than its card says"
-            : needsKms && backup.Entry!.HasKms == false ? $"it lacks the KMS. To restore it anyway, add --backup {backup.Id}"
-            : null;
-        if (cause is not null)
+        var isNamedAndPresent = Backup is not null && backup.Files is not [];
+        if (backup.Fault is { } fault && !isNamedAndPresent)
         {
-            throw new UnusableBackupException(cause);
+            throw new UnusableBackupException(fault);
+        }
+
+        if (skipped.Contains(backup.Id))
+        {
+            throw new UnusableBackupException("an earlier run has found that it is damaged, or older than its card says");
+        }
+
+        if (needsKms && backup.Entry!.HasKms == false)
+        {
+            throw new UnusableBackupException($"it lacks the KMS. To restore it anyway, add --backup {backup.Id}");
         }
     }
 
@@ -167,7 +163,7 @@ public sealed class StoreRestore(
         CancellationToken cancel
     )
     {
-        var path = Path.Combine(_folder, backup.Id + RegionUpload.Ending);
+        var path = _folder.FileOf(backup.Id);
         await FetchAsync(backup, restore is null ? null : path, cancel);
         var rootKey = options.RootKey is null && backup.Card?.RootKey is not null && key is not null ? OpenRootKey(backup, key) : null;
         ShowPlan(backup);
@@ -200,14 +196,13 @@ public sealed class StoreRestore(
                 AtLeast = Backup is null ? backup.Entry?.Position ?? new(0, 0) : new(0, 0),
                 Source = (settings, key),
                 IsDoubtful = IsDoubtful,
-                WhenLoaded = ShredRootKey,
+                WhenLoaded = _folder.ShredRootKey,
             };
             return await restore(path, file, given);
         }
         catch (UnusableBackupException)
         {
-            await File.AppendAllLinesAsync(SkippedFile, [backup.Id], cancel);
-            File.Delete(path);
+            await _folder.SkipAsync(backup.Id, cancel);
             throw;
         }
     }
@@ -217,13 +212,12 @@ public sealed class StoreRestore(
     {
         try
         {
-            using var store = RegionFiles.Open(settings);
+            using var store = RegionStores.Open(settings);
             foreach (var version in backup.Files)
             {
                 if (path is not null)
                 {
-                    Directory.CreateDirectory(layout.Root);
-                    Directory.CreateDirectory(_folder, PrivateFile.OwnerOnlyDirectory);
+                    _folder.Create();
                 }
 
                 var hash = await (
@@ -244,7 +238,7 @@ public sealed class StoreRestore(
 
         if (path is not null)
         {
-            File.Delete(path);
+            BackupFile.Delete(path);
         }
 
         throw new UnusableBackupException("its content has changed");
@@ -259,15 +253,16 @@ public sealed class StoreRestore(
         }
 
         var age = time.GetUtcNow() - entry.Created;
-        var when =
-            age < TimeSpan.FromMinutes(-1) ? "which is in the future, so a clock was wrong"
-            : age.TotalMinutes < 2 ? "just now"
-            : age.TotalHours < 2 ? $"{(int)age.TotalMinutes} minutes ago"
-            : age.TotalDays < 2 ? $"{(int)age.TotalHours} hours ago"
-            : $"{(int)age.TotalDays} days ago";
-        var state = entry.Position is { } at
-            ? $" It has epoch {at.Epoch}, sequence {at.Sequence}{(at.KmsSequence is { } ofKms ? $", and sequence {ofKms} of the KMS" : "")}."
-            : "";
+        var when = age switch
+        {
+            { TotalMinutes: < -1 } => "which is in the future, so a clock was wrong",
+            { TotalMinutes: < 2 } => "just now",
+            { TotalHours: < 2 } => $"{(int)age.TotalMinutes} minutes ago",
+            { TotalDays: < 2 } => $"{(int)age.TotalHours} hours ago",
+            _ => $"{(int)age.TotalDays} days ago",
+        };
+        var ofKms = entry.Position?.KmsSequence is { } sequence ? $", and sequence {sequence} of the KMS" : "";
+        var state = entry.Position is { } at ? $" It has epoch {at.Epoch}, sequence {at.Sequence}{ofKms}." : "";
         progress.Line(
             $"The plan: restore {entry.Content}{(entry.HasKms == true && !options.WithoutKms ? " and its KMS" : "")} from {backup.Id} into {layout.Root}."
         );
@@ -296,20 +291,17 @@ public sealed class StoreRestore(
 
     private string WriteRootKey(ListedBackup backup, byte[]? rootKey)
     {
-        var file = Path.Combine(_folder, RootKeyName);
-        DurableFile.Replace(
-            file,
-            rootKey
-                ?? throw new RefusalException(
-                    $"The root of trust of {backup.Id} is a file.",
-                    backup.Card?.RootKey is null
-                        ? "Give a copy of its HSM's root.key with --root-key, or choose another backup with --backup."
-                        : "Give the region key with --key."
-                ),
-            PrivateFile.OwnerOnly
-        );
-        CryptographicOperations.ZeroMemory(rootKey);
-        return file;
+        if (rootKey is null)
+        {
+            throw new RefusalException(
+                $"The root of trust of {backup.Id} is a file.",
+                backup.Card?.RootKey is null
+                    ? "Give a copy of its HSM's root.key with --root-key, or choose another backup with --backup."
+                    : "Give the region key with --key."
+            );
+        }
+
+        return _folder.WriteRootKey(rootKey);
     }
 
     private byte[]? OpenRootKey(ListedBackup backup, string key)
@@ -329,34 +321,6 @@ public sealed class StoreRestore(
                 "Give the key of this backup with --key, or choose another backup with --backup.",
                 failed
             );
-        }
-    }
-
-    private void ShredRootKey()
-    {
-        lock (_shredding)
-        {
-            if (FindLeftRootKey(layout) is { } rootKey)
-            {
-                PrivateFile.Shred(rootKey);
-            }
-        }
-    }
-
-    // The root key is in plaintext, so it must not stay after a failure. The next run fetches everything again, and needs only the skipped list.
-    private void DeleteDownloads()
-    {
-        if (!Directory.Exists(_folder))
-        {
-            return;
-        }
-
-        ShredRootKey();
-
-        Array.ForEach([.. Directory.GetFiles(_folder).Except([SkippedFile])], File.Delete);
-        if (!File.Exists(SkippedFile))
-        {
-            Directory.Delete(_folder);
         }
     }
 }

@@ -16,7 +16,7 @@ internal sealed class S3Connection : HttpClientFactory, IDisposable
     /// <exception cref="IOException">The credentials can't be read.</exception>
     public S3Connection(RegionRecord store)
     {
-        var credentials = ReadCredentials(store.Credentials!);
+        var credentials = S3CredentialsFile.Read(store.Credentials!);
         var handler = new Outgoing().CreateHandler();
         handler.UseProxy = true;
         handler.SslOptions.CertificateChainPolicy = store.S3Authorities is { } pem ? PrivateCa.Policy(pem) : MachineCas.Policy();
@@ -60,32 +60,5 @@ internal sealed class S3Connection : HttpClientFactory, IDisposable
     {
         Client.Dispose();
         _http.Dispose();
-    }
-
-    // The file is read each time the store is opened, so new credentials need no command. The parser's messages can quote a secret.
-    private static AWSCredentials ReadCredentials(string file)
-    {
-        try
-        {
-            if (
-                File.Exists(file)
-                && new SharedCredentialsFile(file).TryGetProfile("default", out var profile)
-                && profile.Options is { AccessKey.Length: > 0, SecretKey.Length: > 0 } key
-                && $"{key.AccessKey}{key.Token}".All(letter => letter is > ' ' and <= '~')
-            )
-            {
-                return key.Token is { Length: > 0 } token
-                    ? new SessionAWSCredentials(key.AccessKey, key.SecretKey, token)
-                    : new BasicAWSCredentials(key.AccessKey, key.SecretKey);
-            }
-        }
-        catch (Exception malformed) when (malformed is InvalidDataException or ArgumentException or InvalidOperationException or AmazonClientException)
-        {
-            // The message below says what the file needs.
-        }
-
-        throw new IOException(
-            $"{file} {(File.Exists(file) ? "has no valid access key" : "is missing")}. It needs the lines [default], aws_access_key_id = …, aws_secret_access_key = …"
-        );
     }
 }

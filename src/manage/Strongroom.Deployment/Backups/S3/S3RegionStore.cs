@@ -96,9 +96,12 @@ internal sealed class S3RegionStore(RegionRecord store) : IRegionStore
             catch (AmazonS3Exception refusal) when (IsRefusal(refusal))
             {
                 // The listing also fails if the credentials are not valid at all.
-                return (await ListCurrentAsync(_prefix + name, cancel)).Any(file => file.Name == name)
-                    ? throw new DeletionRefusedException($"s3://{_bucket}/{_prefix}{name} can't be deleted: {CauseOf(refusal)}", refusal)
-                    : true;
+                if ((await ListCurrentAsync(_prefix + name, cancel)).Any(file => file.Name == name))
+                {
+                    throw new DeletionRefusedException($"s3://{_bucket}/{_prefix}{name} can't be deleted: {CauseOf(refusal)}", refusal);
+                }
+
+                return true;
             }
 
             if (string.Equals(deleted.DeleteMarker, "true", StringComparison.OrdinalIgnoreCase))

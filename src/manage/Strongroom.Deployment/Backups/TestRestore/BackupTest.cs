@@ -279,12 +279,13 @@ public sealed class BackupTest(
     private void RequireOwnRoots()
     {
         using var root = X509Certificate2.CreateFromPem(new CeremonyRoots(ceremony).Certificate(RootKind.Owner));
-        if (_hsms.Select(hsm => Path.Combine(layout.Hsm(hsm), "audit", "hsm.crt")).FirstOrDefault(File.Exists) is not { } file)
+        var pem = _hsms.Select(hsm => new HsmStateFolder(layout, hsm).ReadAuditCertificate()).OfType<string>().FirstOrDefault();
+        if (pem is null)
         {
             return;
         }
 
-        using var own = X509Certificate2.CreateFromPem(File.ReadAllText(file));
+        using var own = X509Certificate2.CreateFromPem(pem);
         using var chain = new X509Chain();
         chain.ChainPolicy = new()
         {

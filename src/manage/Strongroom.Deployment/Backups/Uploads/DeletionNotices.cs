@@ -47,11 +47,11 @@ public static class DeletionNotices
         }
         else if (isPending != seen.IsAnnounced)
         {
-            await (
-                isPending == isAnnounced ? Task.CompletedTask
-                : isPending ? store.AnnounceAsync(name, cancel)
-                : store.WithdrawAsync(name, cancel)
-            );
+            if (isPending != isAnnounced)
+            {
+                await (isPending ? store.AnnounceAsync(name, cancel) : store.WithdrawAsync(name, cancel));
+            }
+
             records.ChangeBackup(seen.Backup, entry =>
                 entry with
                 {

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Strongroom.Files;
 
 namespace Strongroom.Deployment.Backups.Uploads;
 
@@ -25,6 +26,12 @@ internal sealed record ExpiryRequest(string Backup, DateTimeOffset Asked, DateTi
             FileOf(layout, region, Backup),
             string.Create(CultureInfo.InvariantCulture, $"1 {Asked.ToUnixTimeSeconds()} {Due.ToUnixTimeSeconds()} {(IncludesLast ? "last" : "replaced")}\n")
         );
+
+    public static void Delete(Layout layout, string region, string backup)
+    {
+        File.Delete(FileOf(layout, region, backup));
+        DiskSync.Directory(layout.RegionBackups(region));
+    }
 
     private static ExpiryRequest? Read(string file)
     {

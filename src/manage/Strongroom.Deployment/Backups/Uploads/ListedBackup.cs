@@ -49,7 +49,7 @@ public sealed class ListedBackup
     {
         try
         {
-            using var store = RegionFiles.Open(settings);
+            using var store = RegionStores.Open(settings);
             return await ListAsync(store, await store.ListAsync(withVersions: true, cancel), cancel);
         }
         catch (IOException failed)
@@ -110,6 +110,9 @@ public sealed class ListedBackup
         ];
     }
 
+    /// <summary>Whether a whole backup has the KMS. A restore then skips the backups that lack it.</summary>
+    internal static bool OfferKms(ListedBackup[] candidates) => candidates.Any(backup => backup is { Fault: null, Entry.HasKms: true });
+
     // In a bucket with versions, a thief can add versions but not remove them. So the oldest card and the oldest file are tried first.
     private static async Task<ListedBackup> ReadAsync(IRegionStore store, string id, ILookup<string, StoredFile> versions, CancellationToken cancel)
     {
@@ -120,14 +123,8 @@ public sealed class ListedBackup
             {
                 var card = StoredBackupCard.Parse(await store.ReadSmallAsync(version.Name, version.Version, cancel), id);
                 var fitting = Array.FindAll(files, file => card.Backup.Bytes == 0 || file.Bytes == card.Backup.Bytes);
-                return new(
-                    id,
-                    card,
-                    fitting,
-                    files is [] ? "its file is missing"
-                        : fitting is [] ? "its size has changed"
-                        : null
-                )
+                var whyNoneFits = files is [] ? "its file is missing" : "its size has changed";
+                return new(id, card, fitting, fitting is [] ? whyNoneFits : null)
                 {
                     IsDeletionScheduled = versions[id + Notices.Deleting].Any(notice => notice is { Version: null, Bytes: 0 }),
                 };

@@ -47,10 +47,7 @@ public sealed class LostBackups(Layout layout, string named)
         foreach (var (made, backup) in makers[true].SelectMany(made => made.Backups.Select(backup => (made, backup))))
         {
             var request = new ExpiryRequest(backup.Backup, now, new[] { now + DeletionNotices.Period, backup.Created.AddDays(keptDays) }.Max(), includesLast);
-            var fate =
-                WhyKept(made, backup, request, record) is { } reason ? $"stays as long as {reason}"
-                : made.IsLastWayBack(backup, record, _regions) ? $"will be deleted on {Day(request.Due)}. No backup replaces it, so its keys are then lost"
-                : $"will be deleted on {Day(request.Due)}";
+            var fate = DescribeFate(made, backup, request, record);
             progress.Line($"{backup.Backup} of {Day(backup.Created)} {fate}.");
             requests.Add(request);
         }
@@ -80,7 +77,7 @@ public sealed class LostBackups(Layout layout, string named)
 
         // This deployment's requests end even if the store is unreachable. Otherwise they could be due when it returns.
         Array.ForEach(backups, DeleteRequest);
-        using var store = RegionFiles.Open(stored);
+        using var store = RegionStores.Open(stored);
         var files = await store.ListByNameAsync(cancel);
 
         // A deletion that the store has refused has left a notice of the second kind.
@@ -101,7 +98,7 @@ public sealed class LostBackups(Layout layout, string named)
             return [];
         }
 
-        using var store = RegionFiles.Open(stored);
+        using var store = RegionStores.Open(stored);
         var names = await store.ListByNameAsync(cancel);
         var known = ForeignBackups.In(record, _region).SelectMany(made => made.Backups.Select(backup => (made, backup))).ToDictionary(one => one.backup.Backup);
         var deleted = new List<string>();
@@ -162,30 +159,65 @@ public sealed class LostBackups(Layout layout, string named)
     }
 
     /// <summary>Why a backup stays despite a request; null if it does not.</summary>
-    internal string? WhyKept(ForeignBackups made, BackupEntry backup, ExpiryRequest request, ApiRecord record) =>
-        backup.NeverExpires ? "it is marked as NeverExpires"
-        : record.Clusters.Any(cluster => cluster.Deleted is null && record.BackupToRestore(cluster) == backup) ? "a cluster of this deployment needs it"
-        : !request.IncludesLast && made.IsLastWayBack(backup, record, _regions) ? "this deployment has stored no newer backup with the same parts"
-        : null;
+    internal string? WhyKept(ForeignBackups made, BackupEntry backup, ExpiryRequest request, ApiRecord record)
+    {
+        if (backup.NeverExpires)
+        {
+            return "it is marked as NeverExpires";
+        }
+
+        if (record.Clusters.Any(cluster => cluster.Deleted is null && record.BackupToRestore(cluster) == backup))
+        {
+            return "a cluster of this deployment needs it";
+        }
+
+        if (!request.IncludesLast && made.IsLastWayBack(backup, record, _regions))
+        {
+            return "this deployment has stored no newer backup with the same parts";
+        }
+
+        return null;
+    }
+
+    private string DescribeFate(ForeignBackups made, BackupEntry backup, ExpiryRequest request, ApiRecord record)
+    {
+        if (WhyKept(made, backup, request, record) is { } reason)
+        {
+            return $"stays as long as {reason}";
+        }
+
+        var deletion = $"will be deleted on {Day(request.Due)}";
+        return made.IsLastWayBack(backup, record, _regions) ? $"{deletion}. No backup replaces it, so its keys are then lost" : deletion;
+    }
 
     private static string Day(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
 
-    private RegionRecord RequireStore() =>
-        _regions.Stored.Contains(_region)
-            ? _regions.Read(_region)!
-            : throw new RefusalException($"{_region} has no store.", OwnCommand.In(layout, "backup region list"));
+    private RegionRecord RequireStore()
+    {
+        if (!_regions.Stored.Contains(_region))
+        {
+            throw new RefusalException($"{_region} has no store.", OwnCommand.In(layout, "backup region list"));
+        }
 
-    private ForeignBackups[] Find(ApiRecord record, string cluster) =>
-        ForeignBackups.In(record, _region).Where(made => made.Newest.Content == cluster).ToArray() is { Length: > 0 } found
-            ? found
-            : throw new RefusalException(
+        return _regions.Read(_region)!;
+    }
+
+    private ForeignBackups[] Find(ApiRecord record, string cluster)
+    {
+        if (ForeignBackups.In(record, _region).Where(made => made.Newest.Content == cluster).ToArray() is not { Length: > 0 } found)
+        {
+            throw new RefusalException(
                 $"This deployment knows no backup of {cluster} that another deployment has put into the store of {_region}. Its servers read the store every minute.",
                 OwnCommand.In(layout, "doctor")
             );
+        }
+
+        return found;
+    }
 
     private async Task AnnounceAsync(RegionRecord stored, List<ExpiryRequest> requests, CancellationToken cancel)
     {
-        using var store = RegionFiles.Open(stored);
+        using var store = RegionStores.Open(stored);
 
         foreach (var request in requests)
         {
@@ -202,9 +234,5 @@ public sealed class LostBackups(Layout layout, string named)
         DeleteRequest(backup);
     }
 
-    private void DeleteRequest(string backup)
-    {
-        File.Delete(ExpiryRequest.FileOf(layout, _region, backup));
-        DiskSync.Directory(layout.RegionBackups(_region));
-    }
+    private void DeleteRequest(string backup) => ExpiryRequest.Delete(layout, _region, backup);
 }

@@ -1,4 +1,6 @@
+using System.Text;
 using System.Text.Json;
+using Strongroom.Deployment.Backups.Creation;
 using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Backups.Records;
 using Strongroom.Deployment.Backups.Repositories;
@@ -13,7 +15,7 @@ namespace Strongroom.Deployment.Backups.Uploads;
 /// </summary>
 public sealed class RegionFiles(Layout layout)
 {
-    internal const int KeyBytes = 32;
+    private const string Copying = ".copying";
 
     /// <summary>The regions that have a store outside DIR.</summary>
     public IReadOnlyList<string> Stored =>
@@ -48,22 +50,28 @@ public sealed class RegionFiles(Layout layout)
     /// Returns the region whose store gets a region's new backups: the region itself if it has a store, or else the deployment's store. That is the store of
     /// the <see cref="HomeRegion"/>, or else the first one. Returns null if the deployment has no store.
     /// </summary>
-    public string? TargetOf(string region) =>
-        File.Exists(RecordFile(region))
-            ? region
-            : Stored switch
-            {
-                [] => null,
-                [var only] => only,
-                var several => several.FirstOrDefault(name => name == HomeRegion) ?? several[0],
-            };
+    public string? TargetOf(string region)
+    {
+        if (File.Exists(RecordFile(region)))
+        {
+            return region;
+        }
+
+        var stored = Stored;
+        if (stored.Count > 1 && stored.Contains(HomeRegion))
+        {
+            return HomeRegion;
+        }
+
+        return stored.Count == 0 ? null : stored[0];
+    }
 
     /// <summary>Returns the region whose store has a backup, or will get it. Returns null if it stays in DIR.</summary>
     public string? StoreOf(BackupEntry backup) => backup.Store is { } name && File.Exists(RecordFile(name)) ? name : TargetOf(backup.Region);
 
     /// <summary>Returns the regions whose stores have backups of an HSM. If its root of trust was a file, the card of each backup contains that key.</summary>
     internal string[] FindRegionsWith(string hsm) =>
-        [.. ApiFile.ReadFrom(layout).Backups.Where(backup => backup.Hsm == hsm).Select(StoreOf).OfType<string>().Distinct()];
+        [.. new ApiRecordFile(layout).Read().Backups.Where(backup => backup.Hsm == hsm).Select(StoreOf).OfType<string>().Distinct()];
 
     /// <summary>Returns the store that gets a region's new backups. Returns null if they stay in DIR.</summary>
     public RegionRecord? ReadTarget(string region) => TargetOf(region) is { } name ? Read(name) : null;
@@ -76,73 +84,41 @@ public sealed class RegionFiles(Layout layout)
     public string RegionOf(DeployedCluster cluster)
     {
         ArgumentNullException.ThrowIfNull(cluster);
-        return ApiFile.ReadFrom(layout).Find(cluster.Cluster) is { Deleted: null, Account: not Ownership.Nobody } entry ? entry.Region : HomeRegion;
+        return new ApiRecordFile(layout).Read().Find(cluster.Cluster) is { Deleted: null, Account: not Ownership.Nobody } entry ? entry.Region : HomeRegion;
     }
 
-    /// <summary>Makes the servers list a region's store and read its newest backups now. File times always use the real clock.</summary>
-    internal void CheckSoon(string region) => File.SetLastWriteTimeUtc(RecordFile(region), DateTime.UtcNow);
-
-    /// <inheritdoc cref="CheckKey"/>
-    internal static string ReadKeyFile(string file) =>
-        CheckKey(
-            File.Exists(file)
-                ? System.Text.Encoding.UTF8.GetString(SavedText.ToUtf8(File.ReadAllBytes(file)))
-                : throw new RefusalException($"There is no file {file}."),
-            file
-        );
-
-    /// <exception cref="RefusalException">The file does not contain a region key.</exception>
-    internal static string CheckKey(string text, string file) =>
-        text.Trim() is { Length: 2 * KeyBytes } key && key.All(char.IsAsciiHexDigit)
-            ? key
-            : throw new RefusalException($"{file} is not a region key: it must have {2 * KeyBytes} hexadecimal digits.");
-
-    /// <summary>Sets a region's store on this machine. Call <see cref="CopyBackupsAsync"/> afterwards.</summary>
+    /// <summary>Sets a region's store on this machine. Call <see cref="FormerStores.CopyToAsync"/> afterwards.</summary>
     internal void Replace(string region, RegionRecord record, string key)
     {
         Directory.CreateDirectory(layout.RegionBackups(region), PrivateFile.OwnerOnlyDirectory);
         if (ReadIfIntact(region) is { } former && former != record)
         {
-            new FormerStores(layout, region).Add(former);
+            new FormerStoreFiles(layout, region).Add(former);
         }
 
         PrivateFile.Write(KeyFile(region), key + "\n");
         PrivateFile.Write(RecordFile(region), JsonSerializer.Serialize(record, RegionJson.Default.RegionRecord) + "\n");
+        RequestCheck(region);
     }
-
-    /// <summary>Copies this machine's backups from the region's former stores.</summary>
-    internal async Task CopyBackupsAsync(string region, RegionRecord record, CancellationToken cancel)
-    {
-        // The servers do this too, in each round.
-        using var held = FileLock.Take(Path.Combine(layout.Regions, region, "moving.lock"));
-        await new FormerStores(layout, region).CopyToAsync(record, cancel);
-    }
-
-    internal static IRegionStore Open(RegionRecord record) =>
-        new TimedRegionStore(
-            record.Bucket is null ? new FolderRegionStore(record.Store, record.IsMarked) : new S3RegionStore(record),
-            record.Store,
-            TimeProvider.System
-        );
-
-    /// <summary>Opens the store that has a backup. Returns null if the backup stays in DIR.</summary>
-    internal IRegionStore? OpenStoreOf(BackupEntry backup) => StoreOf(backup) is { } name ? Open(Read(name)!) : null;
 
     internal static RegionRecord? ReadFile(string file)
     {
+        if (!File.Exists(file))
+        {
+            return null;
+        }
+
         try
         {
-            return !File.Exists(file)
-                ? null
-                : SavedJson.Read(file, RegionJson.Default.RegionRecord) switch
-                {
-                    { Format: RegionRecord.CurrentFormat, Store: not null } record => record,
-                    { Format: > RegionRecord.CurrentFormat } record => throw new RefusalException(
-                        $"{file} has format {record.Format}; this version knows {RegionRecord.CurrentFormat}.",
-                        Problem.NewerFormat
-                    ),
-                    _ => throw new RefusalException($"{file} is incomplete."),
-                };
+            return SavedJson.Read(file, RegionJson.Default.RegionRecord) switch
+            {
+                { Format: RegionRecord.CurrentFormat, Store: not null } record => record,
+                { Format: > RegionRecord.CurrentFormat } record => throw new RefusalException(
+                    $"{file} has format {record.Format}; this version knows {RegionRecord.CurrentFormat}.",
+                    Problem.NewerFormat
+                ),
+                _ => throw new RefusalException($"{file} is incomplete."),
+            };
         }
         catch (JsonException error)
         {
@@ -151,16 +127,137 @@ public sealed class RegionFiles(Layout layout)
     }
 
     /// <summary>Whether a backup's file is in DIR, although the deployment has a store.</summary>
-    internal bool IsWaiting(BackupEntry backup) => File.Exists(FileOf(backup)) && StoreOf(backup) is not null;
+    internal bool IsWaiting(BackupEntry backup) => HasFileOf(backup) && StoreOf(backup) is not null;
 
     /// <summary>The place of a backup in DIR.</summary>
-    internal string FileOf(BackupEntry backup) => Path.Combine(layout.RegionBackups(backup.Region), backup.Backup + RegionUpload.Ending);
+    internal string FileOf(BackupEntry backup) => FileOf(backup.Region, backup.Backup);
 
     internal byte[] ReadKey(string region) => Convert.FromHexString(File.ReadAllText(KeyFile(region)).Trim());
 
     internal string RecordFile(string region) => Path.Combine(layout.Regions, region, "region.json");
 
     internal string KeyFile(string region) => Path.Combine(layout.Regions, region, "region.key");
+
+    internal static IRegionStore Open(RegionRecord record) => RegionStores.Open(record);
+
+    /// <exception cref="RefusalException">region.key does not contain a region key.</exception>
+    internal string ReadKeyText(string region) => RegionKeyFile.Parse(File.ReadAllText(KeyFile(region)), KeyFile(region));
+
+    /// <summary>When the region got its store, UTC. A date in 1601 if it has none.</summary>
+    internal DateTime StoreChosen(string region) => File.GetLastWriteTimeUtc(RecordFile(region));
+
+    /// <summary>Asks the servers to list a region's store and to read its newest backups now.</summary>
+    internal void RequestCheck(string region)
+    {
+        try
+        {
+            PrivateFile.Write(RequestFile(region), ResourceName.Draw() + "\n");
+        }
+        catch (IOException full) when (DiskRoom.IsMissing(full))
+        {
+            // The servers still check the store at the regular time.
+        }
+    }
+
+    /// <summary>Returns a text that changes with the store's settings, and with each <see cref="RequestCheck"/>.</summary>
+    internal string ReadVersion(string region)
+    {
+        try
+        {
+            return File.ReadAllText(RecordFile(region)) + (File.Exists(RequestFile(region)) ? File.ReadAllText(RequestFile(region)) : "");
+        }
+        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
+        {
+            return ""; // The next use of the store reports settings that can't be read.
+        }
+    }
+
+    internal bool HasFileOf(BackupEntry backup) => HasFileOf(backup.Region, backup.Backup);
+
+    internal bool HasFileOf(string region, string backup) => File.Exists(FileOf(region, backup));
+
+    /// <summary>Creates the folder for a backup, and returns the backup's path.</summary>
+    internal string PrepareFileOf(BackupEntry backup)
+    {
+        Directory.CreateDirectory(layout.RegionBackups(backup.Region), PrivateFile.OwnerOnlyDirectory);
+        return FileOf(backup);
+    }
+
+    /// <summary>The name under which a <see cref="NewBackup"/> is written. The servers ignore it until <see cref="Publish"/>.</summary>
+    internal static string DraftOf(string file) => file + ".made";
+
+    internal static void Publish(string file) => DurableFile.Rename(DraftOf(file), file);
+
+    /// <summary>Call <see cref="PrepareFileOf"/> first.</summary>
+    internal async Task WriteCopyAsync(string source, BackupEntry copy, CancellationToken cancel)
+    {
+        var draft = FileOf(copy) + Copying;
+        await DurableCopy.WriteAsync(source, draft, cancel);
+        DurableFile.Rename(draft, FileOf(copy));
+    }
+
+    /// <summary>Moves a backup's file to another region, and returns whether it is there. A backup in a store outside DIR stays in its region.</summary>
+    internal bool TryMove(BackupEntry backup, string region)
+    {
+        var moved = backup with { Region = region };
+        if (backup.Region != region && HasFileOf(backup))
+        {
+            DurableFile.Rename(FileOf(backup), PrepareFileOf(moved));
+        }
+
+        return HasFileOf(moved);
+    }
+
+    /// <summary>Deletes a backup's file in DIR, and the draft of an interrupted copy.</summary>
+    internal void DeleteFileOf(BackupEntry backup)
+    {
+        if (Directory.Exists(layout.RegionBackups(backup.Region)))
+        {
+            File.Delete(FileOf(backup));
+            File.Delete(FileOf(backup) + Copying);
+        }
+    }
+
+    /// <summary>Returns the ids of a cluster's backups in a region's folder.</summary>
+    internal string[] ListBackups(string region, string cluster)
+    {
+        var folder = layout.RegionBackups(region);
+        return
+        [
+            .. from file in Directory.Exists(folder) ? Directory.GetFiles(folder, "*" + RegionUpload.Ending) : []
+            let id = Path.GetFileNameWithoutExtension(file)
+            where ResourceName.IsOf(id, "backup-") && BackupFile.ReadOrNull(file)?.Cluster == cluster
+            select id,
+        ];
+    }
+
+    /// <summary>Returns the backups in the folders of all regions, except those with known ids.</summary>
+    internal FoundBackup[] FindBackups(IReadOnlySet<string> known)
+    {
+        if (!Directory.Exists(layout.Regions))
+        {
+            return [];
+        }
+
+        return
+        [
+            .. from region in Directory.EnumerateDirectories(layout.Regions).Select(folder => Path.GetFileName(folder))
+            where Directory.Exists(layout.RegionBackups(region))
+            from file in new DirectoryInfo(layout.RegionBackups(region)).EnumerateFiles("backup-*" + RegionUpload.Ending)
+            let id = file.Name[..^RegionUpload.Ending.Length]
+            where !known.Contains(id) && ResourceName.IsOf(id, "backup-")
+            let backup = BackupFile.ReadOrNull(file.FullName)
+            where backup is not null
+            select new FoundBackup(id, region, backup, file.Length, backup.Made ?? file.LastWriteTimeUtc)
+            {
+                Position = BackupPosition.Find(layout, file.FullName),
+            },
+        ];
+    }
+
+    private string FileOf(string region, string backup) => Path.Combine(layout.RegionBackups(region), backup + RegionUpload.Ending);
+
+    private string RequestFile(string region) => Path.Combine(layout.Regions, region, "check-request");
 
     // A damaged file must not prevent its replacement.
     private RegionRecord? ReadIfIntact(string region)
@@ -172,21 +269,6 @@ public sealed class RegionFiles(Layout layout)
         catch (RefusalException damaged) when (damaged.Problem != Problem.NewerFormat)
         {
             return null;
-        }
-    }
-
-    /// <summary>Checks that a store's files can be listed.</summary>
-    /// <exception cref="RefusalException">The store can't be used.</exception>
-    public static async Task TryAsync(RegionRecord record, CancellationToken cancel)
-    {
-        try
-        {
-            using var store = Open(record);
-            await store.ListAsync(withVersions: false, cancel);
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            throw new RefusalException($"The store can't be used: {error.Message}", inner: error);
         }
     }
 }

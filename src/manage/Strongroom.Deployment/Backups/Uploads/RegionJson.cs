@@ -6,5 +6,5 @@ namespace Strongroom.Deployment.Backups.Uploads;
 /// <summary>Reads and writes the files that name a region's present and former stores.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower, WriteIndented = true, UseStringEnumConverter = true)]
 [JsonSerializable(typeof(RegionRecord))]
-[JsonSerializable(typeof(FormerStores.Originals))]
+[JsonSerializable(typeof(FormerStoreFiles.Originals))]
 internal sealed partial class RegionJson : JsonSerializerContext;

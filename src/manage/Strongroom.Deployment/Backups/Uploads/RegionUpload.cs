@@ -22,10 +22,10 @@ internal static class RegionUpload
         CancellationToken cancel
     )
     {
-        await using var content = File.OpenRead(file);
+        await using var content = BackupFile.OpenContent(file);
         var stored = backup with { Bytes = content.Length, Sha256 = await store.UploadAsync(backup.Backup + Ending, content, cancel) };
-        var (copy, root) = (new RootKeyCopies(layout).FileOf(backup.Hsm!), BackupFile.ReadOrNull(file)?.RootOfTrust);
-        var rootKey = File.Exists(copy) && root is null or RootsOfTrust.InFile ? await File.ReadAllBytesAsync(copy, cancel) : null;
+        var root = BackupFile.ReadOrNull(file)?.RootOfTrust;
+        var rootKey = root is null or RootsOfTrust.InFile ? await new RootKeyCopies(layout).ReadAsync(backup.Hsm!, cancel) : null;
         var card = StoredBackupCard.Of(stored, rootKey, regionKey) with { RootOfTrust = root, Shares = BackupShares.Read(file) };
         await store.UploadAsync(backup.Backup + StoredBackupCard.Ending, card.Write(), cancel);
         return stored;
@@ -43,7 +43,11 @@ internal static class RegionUpload
         catch (DeletionRefusedException)
         {
             // Writing the notice again would restart its waiting period.
-            await ((await store.ListByNameAsync(cancel)).HasNotice(notice) ? Task.CompletedTask : store.AnnounceAsync(notice, cancel));
+            if (!(await store.ListByNameAsync(cancel)).HasNotice(notice))
+            {
+                await store.AnnounceAsync(notice, cancel);
+            }
+
             throw;
         }
 

@@ -29,7 +29,7 @@ public sealed class StoreExpiry(RegionRecord settings, int keptDays, IProgress<P
 
         try
         {
-            using var store = RegionFiles.Open(settings);
+            using var store = RegionStores.Open(settings);
             return await RunAsync(store, isDryRun, cancel);
         }
         catch (IOException failed)
@@ -49,9 +49,11 @@ public sealed class StoreExpiry(RegionRecord settings, int keptDays, IProgress<P
         }
 
         // If this machine's clock is ahead, the store's newest file limits it.
-        var now = files.Select(file => file.Written).DefaultIfEmpty().Max() is var newest && newest < time.GetUtcNow() ? newest : time.GetUtcNow();
+        var newest = files.Select(file => file.Written).DefaultIfEmpty().Max();
+        var now = newest < time.GetUtcNow() ? newest : time.GetUtcNow();
         var due = listed.Where(backup => !backup.IsUnread && IsDue(backup)).ToArray();
-        if (listed.Count(backup => AgeOfNotice(backup, Notices.Deleting) is not null && AgeOf(backup).TotalDays < keptDays) is > 0 and var early)
+        var early = listed.Count(backup => AgeOfNotice(backup, Notices.Deleting) is not null && AgeOf(backup).TotalDays < keptDays);
+        if (early > 0)
         {
             progress.Warning(
                 $"The deletion of {early} of the backups is announced, but they stay until they are {keptDays} days old. If nobody has asked for that, a machine may be compromised."
@@ -84,10 +86,20 @@ public sealed class StoreExpiry(RegionRecord settings, int keptDays, IProgress<P
                         .Where(versions.Contains),
                 ];
                 var refusal = await TryDeleteAsync(store, names, cancel);
-                progress.Line(
-                    $"{backup.Id} {(refusal is null ? "is deleted" : refusal.IsLocked ? "stays until its object lock ends" : $"stays: {refusal.Message.TrimEnd('.')}")}."
-                );
-                (deleted, refused) = (deleted + (refusal is null ? 1 : 0), refused + (refusal is { IsLocked: false } ? 1 : 0));
+                if (refusal is null)
+                {
+                    progress.Line($"{backup.Id} is deleted.");
+                    deleted++;
+                }
+                else if (refusal.IsLocked)
+                {
+                    progress.Line($"{backup.Id} stays until its object lock ends.");
+                }
+                else
+                {
+                    progress.Line($"{backup.Id} stays: {refusal.Message.TrimEnd('.')}.");
+                    refused++;
+                }
             }
         }
 
@@ -100,7 +112,15 @@ public sealed class StoreExpiry(RegionRecord settings, int keptDays, IProgress<P
 
         ListedBackup.RequireComplete(listed, settings.Store);
         var summary = isDryRun ? "nothing was deleted" : $"deleted {deleted} of {listed.Length} backups in {settings.Store}";
-        (refused == 0 ? progress.Done : (Action<string>)progress.Line)(summary);
+        if (refused == 0)
+        {
+            progress.Done(summary);
+        }
+        else
+        {
+            progress.Line(summary);
+        }
+
         return refused;
 
         bool IsDue(ListedBackup backup) =>
@@ -116,14 +136,12 @@ public sealed class StoreExpiry(RegionRecord settings, int keptDays, IProgress<P
             now - versions[backup.Id + ending].FirstOrDefault(file => file is { Version: null, Bytes: 0 })?.Written;
     }
 
-    private static bool IsLeftOver(string name, HashSet<string> backups) =>
-        ResourceName.IsOf(name, "probe-")
-        || (
-            NoticeEndings.Contains(Path.GetExtension(name))
-            && Path.GetFileNameWithoutExtension(name) is var id
-            && ResourceName.IsOf(id, "backup-")
-            && !backups.Contains(id)
-        );
+    private static bool IsLeftOver(string name, HashSet<string> backups)
+    {
+        var id = Path.GetFileNameWithoutExtension(name);
+        var isNotice = NoticeEndings.Contains(Path.GetExtension(name)) && ResourceName.IsOf(id, "backup-");
+        return ResourceName.IsOf(name, "probe-") || (isNotice && !backups.Contains(id));
+    }
 
     // For each cluster: the newest backup that is whole, and the newest whole one with the KMS.
     private static async Task<HashSet<ListedBackup>> FindLastAsync(IRegionStore store, IEnumerable<ListedBackup> listed, CancellationToken cancel)
@@ -136,11 +154,13 @@ public sealed class StoreExpiry(RegionRecord settings, int keptDays, IProgress<P
                 && (newer.Entry.HasKms == true || backup.Entry.HasKms == false)
                 && !newer.Entry.HasMoreUnusableKeysThan(backup.Entry)
             );
-            if (
-                !isReplaced
-                && await store.HashAsync(backup.Files[0].Name, backup.Files[0].Version, Stream.Null, cancel) is var hash
-                && hash == (backup.Entry!.Sha256 ?? hash)
-            )
+            if (isReplaced)
+            {
+                continue;
+            }
+
+            var hash = await store.HashAsync(backup.Files[0].Name, backup.Files[0].Version, Stream.Null, cancel);
+            if (hash == (backup.Entry!.Sha256 ?? hash))
             {
                 last.Add(backup);
             }

@@ -18,11 +18,11 @@ internal static class StoreProbe
     {
         try
         {
-            using var store = RegionFiles.Open(record with { IsMarked = false });
+            using var store = RegionStores.Open(record with { IsMarked = false });
             if (await FindMisfitAsync(store, key, cancel) is { } misfit)
             {
                 throw new RefusalException(
-                    $"{(File.Exists(keyFile) ? $"The key in {keyFile}" : $"{keyFile} does not exist, and a new key")} opens no backup in {record.Store}, such as {misfit}. "
+                    $"{(new RegionKeyFile(keyFile).Exists ? $"The key in {keyFile}" : $"{keyFile} does not exist, and a new key")} opens no backup in {record.Store}, such as {misfit}. "
                         + "Nothing was changed. Give the key of these backups with --key, or choose an empty folder or prefix."
                 );
             }
@@ -65,7 +65,12 @@ internal static class StoreProbe
             }
         }
 
-        return unread is null ? misfit : throw unread;
+        if (unread is not null)
+        {
+            throw unread;
+        }
+
+        return misfit;
     }
 
     private static async Task TryAsync(IRegionStore store, byte[] key, CancellationToken cancel)

@@ -8,6 +8,7 @@ namespace Strongroom.Deployment.Backups.Uploads;
 /// <param name="name">The region that has the store.</param>
 internal sealed class StoreRound(Layout layout, ApiFile records, string name, IRegionStore store, DateTimeOffset now)
 {
+    // cloudhsm-api.json stores this text, and it also serves as the code of this damage. So it must not change.
     private const string WrongSize = "its size has changed";
 
     // Anybody who can write to the store can add cards. With these limits, they can't make cloudhsm-api.json too large to read.
@@ -31,7 +32,7 @@ internal sealed class StoreRound(Layout layout, ApiFile records, string name, IR
         }
 
         var uncopied = await CopyFromFormerStoresAsync(settings, cancel);
-        var known = Known.Where(backup => backup.State != BackupState.Creating && !File.Exists(_regions.FileOf(backup))).ToArray();
+        var known = Known.Where(backup => backup.State != BackupState.Creating && !_regions.HasFileOf(backup)).ToArray();
         var files = await store.ListByNameAsync(cancel);
         records.Change(record =>
             known.Where(backup => !backup.IsForeign).Aggregate(record, (all, backup) => all.WithBackup(backup.Backup, entry => Compare(entry, files)))
@@ -64,9 +65,12 @@ internal sealed class StoreRound(Layout layout, ApiFile records, string name, IR
     {
         var isWrong = entry.Bytes > 0 && files.GetValueOrDefault(entry.Backup + RegionUpload.Ending) is { } file && file.Bytes != entry.Bytes;
         var compared = entry with { IsMissing = entry is { State: BackupState.Ready, IsDeleted: false } && !RegionUpload.IsListed(files, entry) };
-        return isWrong ? compared with { Damage = WrongSize }
-            : entry.Damage == WrongSize ? compared with { Damage = null, Checked = null }
-            : compared;
+        if (isWrong)
+        {
+            return compared with { Damage = WrongSize };
+        }
+
+        return entry.Damage == WrongSize ? compared with { Damage = null, Checked = null } : compared;
     }
 
     private async Task UploadAsync(RegionRecord settings, BackupEntry backup, CancellationToken cancel)
@@ -87,7 +91,7 @@ internal sealed class StoreRound(Layout layout, ApiFile records, string name, IR
                     IsMissing = false,
                 }
             );
-            File.Delete(_regions.FileOf(backup));
+            _regions.DeleteFileOf(backup);
         }
     }
 
@@ -96,7 +100,11 @@ internal sealed class StoreRound(Layout layout, ApiFile records, string name, IR
     {
         try
         {
-            await (new FormerStores(layout, name).Pending is [] ? Task.CompletedTask : _regions.CopyBackupsAsync(name, settings, cancel));
+            if (new FormerStoreFiles(layout, name).Pending is not [])
+            {
+                await new FormerStores(layout, name).CopyToAsync(settings, cancel);
+            }
+
             return null;
         }
         catch (Exception failed) when (failed is RefusalException or IOException)
@@ -167,8 +175,7 @@ internal sealed class StoreRound(Layout layout, ApiFile records, string name, IR
     private async Task<BackupEntry> TakeUpAsync(RegionRecord settings, string id, bool isAnnounced, CancellationToken cancel)
     {
         var card = StoredBackupCard.Parse(await store.ReadSmallAsync(id + StoredBackupCard.Ending, null, cancel), id);
-        var (backup, copy) = (card.Backup, new RootKeyCopies(layout).FileOf(card.Backup.Hsm!));
-        backup = backup with { Policy = null, PolicyIds = null };
+        var backup = card.Backup with { Policy = null, PolicyIds = null };
         backup = SizeOf(backup) > MaxEntryBytes ? backup with { Tags = [] } : backup;
         if (SizeOf(backup) > MaxEntryBytes)
         {
@@ -177,10 +184,9 @@ internal sealed class StoreRound(Layout layout, ApiFile records, string name, IR
 
         var isSamePlace = _regions.ReadTarget(backup.Region) is { } target && (target.Store, target.S3Endpoint) == (settings.Store, settings.S3Endpoint);
         var isOfThisCluster = isSamePlace && records.Current.Find(backup.Content) is { Deleted: null };
-        if (card.OpenRootKey(_key) is { } rootKey && !File.Exists(copy))
+        if (card.OpenRootKey(_key) is { } rootKey)
         {
-            Directory.CreateDirectory(layout.BackupKeys, PrivateFile.OwnerOnlyDirectory);
-            DurableFile.Replace(copy, rootKey, PrivateFile.OwnerOnly);
+            new RootKeyCopies(layout).Add(backup.Hsm!, rootKey);
         }
 
         return backup with

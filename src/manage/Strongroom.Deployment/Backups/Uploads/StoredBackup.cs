@@ -26,13 +26,9 @@ public sealed record StoredBackup(string Cluster, long Bytes, DateTimeOffset Wri
             .Select(Read)
             .OfType<StoredBackup>()
             .Concat(
-                ApiFile
-                    .ReadFrom(layout)
-                    .Backups.Where(backup =>
-                        !backup.IsForeign
-                        && regions.StoreOf(backup) is not null
-                        && !File.Exists(Path.Combine(layout.RegionBackups(backup.Region), $"{backup.Backup}.backup"))
-                    )
+                new ApiRecordFile(layout)
+                    .Read()
+                    .Backups.Where(backup => !backup.IsForeign && regions.StoreOf(backup) is not null && !regions.HasFileOf(backup))
                     .Select(backup => new StoredBackup(backup.Content, backup.Bytes, backup.Created))
             );
     }

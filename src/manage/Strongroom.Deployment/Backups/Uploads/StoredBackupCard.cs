@@ -76,12 +76,13 @@ internal sealed record StoredBackupCard(int Format, BackupEntry Backup, byte[]? 
         }
         catch (CryptographicException error)
         {
-            throw new DamagedCardException(
-                RegionKeyId == IdOf(regionKey)
-                    ? "its card was changed"
-                    : $"it was made with another region key{(RegionKeyId is { } id ? $", {id}," : "")} than {IdOf(regionKey)}",
-                error
-            );
+            if (RegionKeyId == IdOf(regionKey))
+            {
+                throw new DamagedCardException("its card was changed", error);
+            }
+
+            var named = RegionKeyId is { } id ? $", {id}," : "";
+            throw new DamagedCardException($"it was made with another region key{named} than {IdOf(regionKey)}", error);
         }
     }
 

@@ -32,16 +32,30 @@ public sealed class KmsSetting : SharedSetting
 
     private bool NamesAuthorities => _member.EndsWith("_authorities", StringComparison.Ordinal);
 
-    public override JsonNode? Read() =>
-        (_member, ReadMember()) switch
+    public override JsonNode? Read()
+    {
+        if (ReadMember() is not { } value)
         {
-            (_, null) => null,
-            (_, var file) when NamesAuthorities => SettingFile.ReadAuthorities((string)file!),
-            ("trail_gigabytes" or "trail_days", var size) when (int)size < 1 => throw new RefusalException($"{_member} must be at least 1."),
-            ("proxy_addresses", var hosts) when !hosts.AsObject().All(host => IPEndPoint.TryParse((string?)host.Value ?? "", out _)) =>
-                throw new RefusalException("Each value in proxy_addresses must be an IP address with a port."),
-            var (_, value) => value,
-        };
+            return null;
+        }
+
+        if (NamesAuthorities)
+        {
+            return SettingFile.ReadAuthorities((string)value!);
+        }
+
+        if (_member is "trail_gigabytes" or "trail_days" && (int)value < 1)
+        {
+            throw new RefusalException($"{_member} must be at least 1.");
+        }
+
+        if (_member == "proxy_addresses" && !value.AsObject().All(host => IPEndPoint.TryParse((string?)host.Value ?? "", out _)))
+        {
+            throw new RefusalException("Each value in proxy_addresses must be an IP address with a port.");
+        }
+
+        return value;
+    }
 
     public override void Write(JsonNode? value)
     {
@@ -53,8 +67,11 @@ public sealed class KmsSetting : SharedSetting
         SettingFile.WriteMember(FileName, _member, value);
     }
 
-    internal static IEnumerable<SharedSetting> All(Layout layout) =>
-        new KmsFiles(layout) is var files && File.Exists(files.RecordFile) ? Members.Select(member => new KmsSetting(files, member)) : [];
+    internal static IEnumerable<SharedSetting> All(Layout layout)
+    {
+        var files = new KmsFiles(layout);
+        return File.Exists(files.RecordFile) ? Members.Select(member => new KmsSetting(files, member)) : [];
+    }
 
     private JsonNode? ReadMember() => JsonSerializer.SerializeToNode(_files.Read(), KmsJson.Default.KmsRecord!)?[_member];
 }

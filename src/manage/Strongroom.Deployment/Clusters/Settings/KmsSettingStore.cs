@@ -9,13 +9,9 @@ internal sealed class KmsSettingStore(Layout layout) : ISettingStore
 {
     private readonly DeploymentRecords _records = new EndpointFiles(layout).Records;
 
-    // A restore moves this file aside together with the machine's copy of the records.
-    public string CommonFile => Path.Combine(_records.Folder, "common-settings");
+    public MergeFiles Files => MergeFiles.OfKms(layout, _records);
 
-    public string RestoreFile => Path.Combine(layout.Root, "restored-settings");
-
-    public (RecordSet Records, DateTimeOffset Changed)? Read() =>
-        _records.Local.Revision > 0 ? (_records.Read(), File.GetLastWriteTimeUtc(Path.Combine(_records.Folder, DeploymentRecords.FileName))) : null;
+    public (RecordSet Records, DateTimeOffset Changed)? Read() => _records.Local.Revision > 0 ? (_records.Read(), SettingFile.LastChangeOf(_records)) : null;
 
     // Until the import, each machine has its own settings.
     public void RequireAlone() { }

@@ -15,25 +15,26 @@ public sealed class RegionStoreChange(Layout layout)
     public async Task RunAsync(string region, RegionRecord record, string keyFile, CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(record);
-        var isNew = !File.Exists(keyFile);
-        if (isNew && !Directory.Exists(Path.GetDirectoryName(keyFile)))
+        var file = new RegionKeyFile(keyFile);
+        var isNew = !file.Exists;
+        if (isNew && !file.HasFolder)
         {
             throw new RefusalException($"There is no folder {Path.GetDirectoryName(keyFile)} for the new key. Nothing was changed.");
         }
 
-        var key = isNew ? Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(RegionFiles.KeyBytes)) : RegionFiles.ReadKeyFile(keyFile);
+        var key = isNew ? Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(RegionKeyFile.KeyBytes)) : file.Read();
         await StoreProbe.RunAsync(record, Convert.FromHexString(key), keyFile, cancel);
         if (isNew)
         {
-            PrivateFile.Write(keyFile, key + "\n");
+            file.Write(key);
         }
 
         new SharedSettings(layout).Set(new RegionStoreSetting(layout, region), RegionStoreSetting.ValueOf(record, key), () =>
             _files.Replace(region, record, key)
         );
-        await _files.CopyBackupsAsync(region, record, cancel);
+        await new FormerStores(layout, region).CopyToAsync(record, cancel);
 
         // The store has changed since the servers saw the new record.
-        _files.CheckSoon(region);
+        _files.RequestCheck(region);
     }
 }

@@ -25,8 +25,6 @@ internal sealed class RegionStoreSetting(Layout layout, string region) : SharedS
 
     public override bool IsLeftOutOfTrials => true;
 
-    private string KeyFile => _files.KeyFile(region);
-
     public static IEnumerable<SharedSetting> All(Layout layout, RecordSet records) =>
         records
             .All(SharedValue.Kind)
@@ -39,7 +37,7 @@ internal sealed class RegionStoreSetting(Layout layout, string region) : SharedS
     public static JsonNode ValueOf(RegionRecord record, string key) =>
         new JsonObject { ["store"] = JsonSerializer.SerializeToNode(record, RegionJson.Default.RegionRecord), ["key"] = key.ToLowerInvariant() };
 
-    public override JsonNode? Read() => _files.Read(region) is { } record ? ValueOf(record, RegionFiles.CheckKey(File.ReadAllText(KeyFile), KeyFile)) : null;
+    public override JsonNode? Read() => _files.Read(region) is { } record ? ValueOf(record, _files.ReadKeyText(region)) : null;
 
     public override void Write(JsonNode? value) => _files.Replace(region, value!["store"].Deserialize(RegionJson.Default.RegionRecord)!, (string)value["key"]!);
 }

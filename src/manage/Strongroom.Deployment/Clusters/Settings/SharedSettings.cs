@@ -25,15 +25,10 @@ public sealed class SharedSettings(Layout layout, params SharedSetting[] more)
 
     /// <summary>Call this before a backup is restored into an HSM. The settings of this machine then count more than those of the backup.</summary>
     /// <param name="isTrial">Whether to leave out the backup's stores for backups and its audit settings.</param>
-    public void PrepareRestore(string cluster, bool isTrial)
-    {
-        var records = Records(cluster);
-        Directory.CreateDirectory(Path.GetDirectoryName(records.RestoreFile)!, PrivateFile.OwnerOnlyDirectory);
-        SettingMerge.PrepareRestore(records, isTrial);
-    }
+    public void PrepareRestore(string cluster, bool isTrial) => Records(cluster).Files.BeginRestore(isTrial);
 
     /// <summary>Call this before a restored KMS is installed.</summary>
-    public void PrepareRestoreOfKms() => SettingMerge.PrepareRestore(new KmsSettingStore(layout), isTrial: false);
+    public void PrepareRestoreOfKms() => _kmsStore.Files.BeginRestore(isTrial: false);
 
     /// <summary>Commits a value that an admin has chosen with a command, whatever the deployment had before.</summary>
     /// <param name="write">Writes the value into this machine's file. It is not called if the commit fails.</param>

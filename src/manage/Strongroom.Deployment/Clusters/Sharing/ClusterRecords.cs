@@ -26,9 +26,7 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
 
     public string Cluster => cluster;
 
-    public string CommonFile => Path.Combine(layout.Clusters, cluster, "common-settings");
-
-    public string RestoreFile => Path.Combine(layout.Clusters, cluster, "restored-settings");
+    public MergeFiles Files => MergeFiles.OfCluster(layout, cluster);
 
     public bool HasOtherMachines => KnownCluster.ElsewhereOf(layout, Hsms) is not [];
 
@@ -39,10 +37,16 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
 
     private IEnumerable<HsmRecord> Joined => Hsms.Where(hsm => layout.HasJoined(hsm.Id));
 
-    public (RecordSet Records, DateTimeOffset Changed)? Read() =>
-        !(_failure is { Paused: { } since } && TimeProvider.System.GetElapsedTime(since) < PauseAfterSilence) && Look() is { } seen
-            ? (seen.Records, seen.Changed)
-            : null;
+    public (RecordSet Records, DateTimeOffset Changed)? Read()
+    {
+        var isPaused = _failure?.Paused is { } since && TimeProvider.System.GetElapsedTime(since) < PauseAfterSilence;
+        if (isPaused || Look() is not { } seen)
+        {
+            return null;
+        }
+
+        return (seen.Records, seen.Changed);
+    }
 
     public void RequireAlone()
     {

@@ -5,11 +5,7 @@ namespace Strongroom.Deployment.Clusters.Sharing;
 /// <summary>A sealed store with <see cref="SharedValue"/>s: that of a cluster, or that of the KMS.</summary>
 internal interface ISettingStore
 {
-    /// <summary>The file with this machine's <see cref="CommonValue"/>s. Backups don't contain it.</summary>
-    string CommonFile { get; }
-
-    /// <summary>A file that exists from a restore of this store until the machine's settings agree with it.</summary>
-    string RestoreFile { get; }
+    MergeFiles Files { get; }
 
     /// <summary>Returns the records, and when they have changed by this machine's real clock. Returns null if the store has no settings yet, or can't be read now.</summary>
     (RecordSet Records, DateTimeOffset Changed)? Read();

@@ -3,6 +3,8 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Strongroom.Aws.Records;
+using Strongroom.Deployment.Servers.Endpoint;
 
 namespace Strongroom.Deployment.Clusters.Sharing;
 
@@ -27,7 +29,12 @@ internal static class SettingFile
         try
         {
             found.ImportFromPem(SavedText.ReadPemFile(file));
-            return found.Count > 0 ? found.ExportCertificatePems() + "\n" : throw new RefusalException($"{file} contains no certificate.");
+            if (found.Count == 0)
+            {
+                throw new RefusalException($"{file} contains no certificate.");
+            }
+
+            return found.ExportCertificatePems() + "\n";
         }
         catch (CryptographicException broken)
         {
@@ -54,6 +61,12 @@ internal static class SettingFile
         PrivateFile.Write(copy, pem);
         return copy;
     }
+
+    /// <summary>When the setting's file was last written, UTC.</summary>
+    public static DateTime LastChangeOf(SharedSetting setting) => File.GetLastWriteTimeUtc(setting.FileName);
+
+    /// <summary>When this machine's copy of the KMS's records was last written, UTC.</summary>
+    public static DateTime LastChangeOf(DeploymentRecords records) => File.GetLastWriteTimeUtc(Path.Combine(records.Folder, DeploymentRecords.FileName));
 
     // The start and end of the member's value. Without such a member, both are the place after the opening brace.
     private static (int Start, int End, bool IsThere) Find(ReadOnlySpan<byte> text, string name)

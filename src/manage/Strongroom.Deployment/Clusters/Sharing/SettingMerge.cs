@@ -10,36 +10,19 @@ namespace Strongroom.Deployment.Clusters.Sharing;
 
 /// <summary>
 /// Keeps settings equal to their records in one store. If only the file has changed, the edit is committed. If only the record has changed, the file
-/// follows. If both have changed, both stay, and <see cref="Check"/> reports the conflict.
+/// follows. If both have changed, both stay, and <see cref="Check"/> reports the conflict. <see cref="SettingRules"/> has all rules.
 /// </summary>
 /// <param name="settingsIn">Returns the settings, given the store's records.</param>
 internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<RecordSet, IEnumerable<SharedSetting>> settingsIn)
 {
-    private const string Trial = "trial";
-
     // The servers look every second. A difference that is younger than this is not worth a warning.
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(10);
-
-    private enum Step
-    {
-        None,
-        Remember,
-        Commit,
-        Follow,
-        Conflict,
-    }
 
     /// <summary>False if the store can have further settings that this merge leaves out. They must still be treated as restored when they are first merged.</summary>
     public bool IsComplete { get; init; } = true;
 
     /// <summary>Whether the store has restored settings that are not in this machine's files yet.</summary>
-    public bool IsRestoring => IsRestored && IsComplete && store.Read() is not null;
-
-    private bool IsRestored => File.Exists(store.RestoreFile);
-
-    /// <summary>Makes this machine's files count more than the records that a restore brings.</summary>
-    /// <param name="isTrial">Whether to remove the stores for backups and the audit settings from these records, unless this machine has its own.</param>
-    public static void PrepareRestore(ISettingStore store, bool isTrial) => PrivateFile.Write(store.RestoreFile, isTrial ? Trial : "");
+    public bool IsRestoring => store.Files.IsRestored && IsComplete && store.Read() is not null;
 
     public static bool IsFailure(Exception failed) =>
         failed
@@ -55,9 +38,9 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
     public void Set(SharedSetting setting, JsonNode? value, Action write)
     {
         // A restored store can't commit before admins have accepted the cluster.
-        if (IsRestored || store.Read() is null)
+        if (store.Files.IsRestored || store.Read() is null)
         {
-            if (!IsRestored)
+            if (!store.Files.IsRestored)
             {
                 store.RequireAlone();
             }
@@ -66,19 +49,25 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
             return;
         }
 
-        using var held = Lock();
-        var (json, known) = (SharedValue.JsonOf(value), CommonOf(setting)?.Revision ?? 0);
+        using var held = store.Files.Lock();
+        var (json, known) = (SharedValue.JsonOf(value), store.Files.CommonOf(setting)?.Revision ?? 0);
         var after = store.Change(all => all.With(SharedValue.Kind, SharedValue.After(Find(all, setting), known, isNew: true, setting.Name, json)));
         write();
-        Remember(setting, Find(after, setting), null);
+        store.Files.Remember(setting, Find(after, setting), null);
     }
 
     /// <inheritdoc cref="SharedSettings.Inherit"/>
     public void Inherit(Func<RecordSet, IEnumerable<SharedSetting>> meant)
     {
-        if (store.Read() is var (records, _))
+        if (store.Read()?.Records is not { } records)
         {
-            Array.ForEach([.. meant(records).Where(setting => Compare(setting, records) is (Step.Follow, null))], setting => Update(setting));
+            return;
+        }
+
+        var unset = meant(records).Where(setting => Compare(setting, records) is (MergeStep.Follow, Own: null)).ToArray();
+        foreach (var setting in unset)
+        {
+            Update(setting);
         }
     }
 
@@ -88,7 +77,7 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
     /// <param name="onlyCommits">Whether to write no files, because the caller can't put new values into effect.</param>
     public void Update(List<SharedSetting> written, List<string> failures, bool onlyCommits = false, SettledSettings? settled = null)
     {
-        var (isRestored, isSettled) = (IsRestored, !onlyCommits);
+        var (isRestored, isSettled) = (store.Files.IsRestored, !onlyCommits);
         var last = isRestored ? null : settled?.Find(store);
 
         // Without other machines, each commit also changes a file here. So the HSM need not be asked.
@@ -101,7 +90,7 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
             return;
         }
 
-        if (store.Read() is not var (records, _))
+        if (store.Read()?.Records is not { } records)
         {
             return;
         }
@@ -116,12 +105,12 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
         var areEqual = true;
         foreach (var setting in settings)
         {
-            var step = Step.None;
+            var step = MergeStep.None;
             try
             {
                 step = Compare(setting, records).Step;
-                areEqual &= step == Step.None;
-                var isDue = onlyCommits ? step == Step.Commit : step is not (Step.None or Step.Conflict);
+                areEqual &= step == MergeStep.None;
+                var isDue = onlyCommits ? step == MergeStep.Commit : step is not (MergeStep.None or MergeStep.Conflict);
                 if (isDue && Update(setting))
                 {
                     written.Add(setting);
@@ -129,7 +118,7 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
             }
             catch (Exception failed) when (IsFailure(failed))
             {
-                isSettled &= step == Step.None;
+                isSettled &= step == MergeStep.None;
                 failures.Add(failed.Message);
             }
         }
@@ -141,13 +130,13 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
 
         if (isRestored && isSettled && IsComplete)
         {
-            File.Delete(store.RestoreFile);
+            store.Files.EndRestore();
         }
     }
 
     /// <inheritdoc cref="SharedSettings.Check"/>
     public Finding[] Check(DateTimeOffset now) =>
-        store.Read() is var (records, changed) ? [.. settingsIn(records).Select(setting => FindingOf(setting, records, changed, now)).OfType<Finding>()] : [];
+        store.Read() is { } read ? [.. settingsIn(read.Records).Select(setting => FindingOf(setting, read.Records, read.Changed, now)).OfType<Finding>()] : [];
 
     private static SharedValue? Find(RecordSet records, SharedSetting setting) => records.Find(SharedValue.Kind, setting.Name);
 
@@ -155,20 +144,20 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
     {
         try
         {
-            var isLate = (now - changed).Duration() > Grace && (now - File.GetLastWriteTimeUtc(setting.FileName)).Duration() > Grace;
+            var isLate = (now - changed).Duration() > Grace && (now - SettingFile.LastChangeOf(setting)).Duration() > Grace;
             var logs = $"This machine's servers do that. To see why they don't, run: {OwnCommand.In(layout, "logs")}";
             return Compare(setting, records).Step switch
             {
-                Step.Conflict => new Finding(
+                MergeStep.Conflict => new Finding(
                     setting.IsEssential ? FindingKind.SettingConflict : FindingKind.SettingPending,
                     setting.Name,
                     $"{setting.Title} differs from the value that the deployment has from elsewhere",
                     setting.ConflictRemedy
                 ),
-                Step.Commit when setting.PendingCheck is { } command => Pending($"the edit of {setting.Title} is not in effect yet", $"Run: {command}"),
-                Step.Commit when isLate => Pending($"the edit of {setting.Title} is not committed for all machines yet", logs),
-                Step.Follow when isLate => Pending($"{setting.Title} does not have the deployment's value yet", logs),
-                _ when CommonOf(setting)?.Written is { } written && setting.RestartFor(written) is { } command => Pending(
+                MergeStep.Commit when setting.PendingCheck is { } command => Pending($"the edit of {setting.Title} is not in effect yet", $"Run: {command}"),
+                MergeStep.Commit when isLate => Pending($"the edit of {setting.Title} is not committed for all machines yet", logs),
+                MergeStep.Follow when isLate => Pending($"{setting.Title} does not have the deployment's value yet", logs),
+                _ when store.Files.CommonOf(setting)?.Written is { } written && setting.RestartFor(written) is { } command => Pending(
                     $"{setting.Title} has got the deployment's value, which is not in effect yet",
                     $"Run: {command}"
                 ),
@@ -183,23 +172,14 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
         Finding Pending(string text, string remedy) => new(FindingKind.SettingPending, setting.Name, text, remedy);
     }
 
-    private (Step Step, string? Own) Compare(SharedSetting setting, RecordSet records)
+    private (MergeStep Step, string? Own) Compare(SharedSetting setting, RecordSet records)
     {
-        var (common, shared) = (CommonOf(setting), Find(records, setting));
+        var (common, shared) = (store.Files.CommonOf(setting), Find(records, setting));
         var own = SharedValue.JsonOf(ReadOwn());
-        var (isRestored, revision) = (common is null && IsRestored, shared?.Revision ?? 0);
-        var step =
-            own == shared?.Json ? (!isRestored && SharedValue.HashOf(own) == common?.Hash && revision == (common?.Revision ?? 0) ? Step.None : Step.Remember)
-            : isRestored && setting.IsRestoredAsFile && shared is not null ? Step.Follow
-            : isRestored && (own is not null || (setting.IsLeftOutOfTrials && File.ReadAllText(store.RestoreFile) == Trial)) ? Step.Commit
-            : setting.IsEssential && own is null ? Step.Follow
-            : shared is null || revision < common?.Revision ? Step.Commit
-            : setting.IsEssential && shared.Json is null ? Step.Commit
-            : SharedValue.HashOf(own) == common?.Hash ? Step.Follow
-            : SharedValue.HashOf(shared.Json) == common?.Hash || shared.Json is null ? Step.Commit
-            : own is null ? Step.Follow
-            : Step.Conflict;
-        return (step, own);
+        var isRestored = common is null && store.Files.IsRestored;
+        var isLeftOut = isRestored && setting.IsLeftOutOfTrials && store.Files.IsTrial;
+        var context = new MergeContext(setting.IsEssential, isRestored, setting.IsRestoredAsFile, isLeftOut);
+        return (SettingRules.Decide(own, shared, common, context), own);
 
         JsonNode? ReadOwn()
         {
@@ -217,57 +197,34 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
     // Returns whether it has written the file. It reads the records again, because a command may have committed a value before it had the lock.
     private bool Update(SharedSetting setting)
     {
-        using var held = Lock();
-        if (store.Read() is not var (records, _))
+        using var held = store.Files.Lock();
+        if (store.Read()?.Records is not { } records)
         {
             throw new RefusalException($"{setting.Title} is not updated, because its store does not answer any more.");
         }
 
-        var ((step, own), shared, common) = (Compare(setting, records), Find(records, setting), CommonOf(setting));
+        var (step, own) = Compare(setting, records);
+        var shared = Find(records, setting);
+        var common = store.Files.CommonOf(setting);
         switch (step)
         {
-            case Step.Follow:
+            case MergeStep.Follow:
                 setting.Write(shared!.Json is null ? null : JsonNode.Parse(shared.Json));
-                Remember(setting, shared, DateTime.UtcNow); // It is compared with the times of files.
+                store.Files.Remember(setting, shared, DateTime.UtcNow); // It is compared with the times of files.
                 return true;
-            case Step.Commit when setting.PendingCheck is null || (common is null && IsRestored): // A restored HSM checks its settings when it is accepted.
+            case MergeStep.Commit when setting.PendingCheck is null || (common is null && store.Files.IsRestored): // A restored HSM checks its settings when it is accepted.
                 var next = SharedValue.After(shared, common?.Revision ?? 0, SharedValue.HashOf(own) != common?.Hash, setting.Name, own);
                 if (Find(store.Change(all => Find(all, setting) == shared ? all.With(SharedValue.Kind, next) : all), setting) == next)
                 {
-                    Remember(setting, next, null);
+                    store.Files.Remember(setting, next, null);
                 }
 
                 return false;
-            case Step.Remember:
-                Remember(setting, shared, common?.Written);
+            case MergeStep.Remember:
+                store.Files.Remember(setting, shared, common?.Written);
                 return false;
             default:
                 return false;
         }
-    }
-
-    private IDisposable Lock() => FileLock.Take(store.CommonFile + ".lock");
-
-    private string KeyOf(SharedSetting setting) => $"{setting.Name} {Path.GetRelativePath(layout.Root, setting.FileName)}";
-
-    private CommonValue? CommonOf(SharedSetting setting) => ReadCommon().GetValueOrDefault(KeyOf(setting));
-
-    private Dictionary<string, CommonValue> ReadCommon()
-    {
-        try
-        {
-            return File.Exists(store.CommonFile) ? SavedJson.Read(store.CommonFile, SharingJson.Default.DictionaryStringCommonValue) ?? [] : [];
-        }
-        catch (JsonException)
-        {
-            return []; // Without it, two different values are a conflict. So nothing is overwritten.
-        }
-    }
-
-    private void Remember(SharedSetting setting, SharedValue? value, DateTime? written)
-    {
-        var common = ReadCommon();
-        common[KeyOf(setting)] = new(SharedValue.HashOf(value?.Json), value?.Revision ?? 0, written);
-        PrivateFile.Write(store.CommonFile, JsonSerializer.Serialize(common, SharingJson.Default.DictionaryStringCommonValue) + "\n");
     }
 }

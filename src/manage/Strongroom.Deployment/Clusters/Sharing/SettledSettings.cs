@@ -11,18 +11,12 @@ public sealed class SettledSettings
     private readonly Dictionary<string, (Inputs Seen, PollTimer Valid)> _stores = [];
 
     internal static Inputs Observe(ISettingStore store, RecordSet records, IEnumerable<SharedSetting> settings) =>
-        new(
-            records,
-            string.Join(
-                ' ',
-                settings.Select(setting => setting.FileName).Append(store.CommonFile).Distinct().Select(file => File.GetLastWriteTimeUtc(file).Ticks)
-            )
-        );
+        new(records, store.Files.ReadDates(settings));
 
     /// <summary>Returns the inputs with which all settings were recently found equal, or null.</summary>
-    internal Inputs? Find(ISettingStore store) => _stores.TryGetValue(store.CommonFile, out var last) && !last.Valid.IsOver ? last.Seen : null;
+    internal Inputs? Find(ISettingStore store) => _stores.TryGetValue(store.Files.CommonFile, out var last) && !last.Valid.IsOver ? last.Seen : null;
 
-    internal void Add(ISettingStore store, Inputs seen) => _stores[store.CommonFile] = (seen, new PollTimer(CompareEvery));
+    internal void Add(ISettingStore store, Inputs seen) => _stores[store.Files.CommonFile] = (seen, new PollTimer(CompareEvery));
 
     internal sealed record Inputs(RecordSet Records, string Dates);
 }

@@ -21,9 +21,17 @@ internal sealed record SharedValue(string Name, string? Json, long Revision)
     public static SharedValue After(SharedValue? stored, long known, bool isNew, string name, string? json)
     {
         var revision = stored?.Revision ?? 0;
-        return stored is not null && stored.Json == json && revision >= known ? stored
-            : !isNew && known > revision ? new(name, json, known)
-            : new(name, json, Math.Max(known, revision) + 1);
+        if (stored is not null && stored.Json == json && revision >= known)
+        {
+            return stored;
+        }
+
+        if (!isNew && known > revision)
+        {
+            return new(name, json, known);
+        }
+
+        return new(name, json, Math.Max(known, revision) + 1);
     }
 
     /// <summary>Identifies a value without revealing it.</summary>

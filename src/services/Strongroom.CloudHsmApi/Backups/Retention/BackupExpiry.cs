@@ -15,10 +15,20 @@ internal sealed class BackupExpiry(ApiFile records, IBackupFiles files, RegionSt
 
     /// <summary>The next step of a backup; null if there is none.</summary>
     /// <param name="isWriting">Whether this process is writing the backup with this id.</param>
-    public Func<CancellationToken, Task>? Next(BackupEntry backup, Func<string, bool> isWriting) =>
-        CauseOfDeletion(records.Current, backup, isWriting) is not null ? cancel => DeleteIfDueAsync(backup, isWriting, cancel)
-        : IsExpired(records.Current, backup) ? _ => ExpireAsync(backup)
-        : null;
+    public Func<CancellationToken, Task>? Next(BackupEntry backup, Func<string, bool> isWriting)
+    {
+        if (CauseOfDeletion(records.Current, backup, isWriting) is not null)
+        {
+            return cancel => DeleteIfDueAsync(backup, isWriting, cancel);
+        }
+
+        if (IsExpired(records.Current, backup))
+        {
+            return _ => ExpireAsync(backup);
+        }
+
+        return null;
+    }
 
     // Delete the file first. An interrupted deletion is repeated as long as the record lists the backup.
     public async Task DeleteAsync(BackupEntry backup, string cause, CancellationToken cancel)
@@ -88,7 +98,10 @@ internal sealed class BackupExpiry(ApiFile records, IBackupFiles files, RegionSt
             records.Change(Mark);
         }
 
-        await (cause is null ? Task.CompletedTask : DeleteAsync(backup, cause, cancel));
+        if (cause is not null)
+        {
+            await DeleteAsync(backup, cause, cancel);
+        }
 
         ApiRecord Mark(ApiRecord record) =>
             record.WithBackup(backup.Backup, entry => (cause = CauseOfDeletion(record, entry, isWriting)) is null ? entry : entry with { IsDeleted = true });
@@ -119,8 +132,7 @@ internal sealed class BackupExpiry(ApiFile records, IBackupFiles files, RegionSt
     private bool IsExpired(ApiRecord record, BackupEntry backup) =>
         backup is { State: BackupState.Ready, IsDeleted: false, IsForeign: false, NeverExpires: false, Origin: null }
         && record.Find(backup.Content) is { } cluster
-        && TimeSpan.FromDays(cluster.RetentionDays) is var retention
-        && passed.IsOver((backup.Restored ?? backup.Created) + retention, retention)
+        && IsOlderThan(backup, TimeSpan.FromDays(cluster.RetentionDays))
         && IsReplaced(record, backup);
 
     // Records of earlier releases do not say whether a backup has the KMS.
@@ -136,4 +148,6 @@ internal sealed class BackupExpiry(ApiFile records, IBackupFiles files, RegionSt
 
     // The servers read the newest backup every day.
     private bool IsReadBack(BackupEntry backup) => backup.Sha256 is not null && (time.GetUtcNow() - backup.Checked)?.Duration() < TimeSpan.FromDays(2);
+
+    private bool IsOlderThan(BackupEntry backup, TimeSpan age) => passed.IsOver((backup.Restored ?? backup.Created) + age, age);
 }

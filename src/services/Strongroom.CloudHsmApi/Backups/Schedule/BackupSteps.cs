@@ -51,19 +51,27 @@ internal sealed class BackupSteps(
     /// Whether an active cluster needs a backup: it has none, its newest regular one is a day old, its newest one is damaged or lacks the KMS, or its HSMs,
     /// their roots or its store have changed. A new automatic backup is the newest, whatever its date is. So a clock that was set forward and back causes only one backup.
     /// </summary>
-    public bool IsDue(ClusterEntry cluster) =>
-        cluster is { IsDeployed: true, Stage: ClusterStage.Active }
-        && (
-            records.Current.LastBackupOf(cluster) is not { } last
-                ? !cluster.IsAdopted || IsPast(cluster.Created, FirstAfter)
-                : IsPast((records.Current.BackupsOf(cluster).LastOrDefault(backup => !backup.IsExtra) ?? last).Created, MakeEvery)
-                    || (last.Damage is not null && IsPast(last.Created, ReplaceDamagedAfter))
-                    || last.Hsms?.Order().SequenceEqual(HsmsOf(cluster)) == false
-                    || HasNewRoot(cluster)
-                    || HasNewStore(cluster)
-                    || NeedsKms(cluster, last)
-                    || MayHaveLostKms(cluster, last)
-        );
+    public bool IsDue(ClusterEntry cluster)
+    {
+        if (cluster is not { IsDeployed: true, Stage: ClusterStage.Active })
+        {
+            return false;
+        }
+
+        if (records.Current.LastBackupOf(cluster) is not { } last)
+        {
+            return !cluster.IsAdopted || IsPast(cluster.Created, FirstAfter);
+        }
+
+        var regular = records.Current.BackupsOf(cluster).LastOrDefault(backup => !backup.IsExtra) ?? last;
+        return IsPast(regular.Created, MakeEvery)
+            || (last.Damage is not null && IsPast(last.Created, ReplaceDamagedAfter))
+            || last.Hsms?.Order().SequenceEqual(HsmsOf(cluster)) == false
+            || HasNewRoot(cluster)
+            || HasNewStore(cluster)
+            || NeedsKms(cluster, last)
+            || MayHaveLostKms(cluster, last);
+    }
 
     /// <summary>Returns the step that makes an extra backup if the cluster has changed. Returns null if it is too early, or if backups stay in DIR.</summary>
     public Func<CancellationToken, Task>? NextExtra(ClusterEntry cluster)
@@ -86,7 +94,10 @@ internal sealed class BackupSteps(
             var whole = records
                 .Current.BackupsOf(cluster)
                 .LastOrDefault(backup => backup is { State: BackupState.Ready, IsDeleted: false, IsMissing: false, Damage: null });
-            await (whole is null || await files.LacksChangesAsync(whole, cancel) ? MakeAsync(cluster, cancel, isExtra: true) : Task.CompletedTask);
+            if (whole is null || await files.LacksChangesAsync(whole, cancel))
+            {
+                await MakeAsync(cluster, cancel, isExtra: true);
+            }
         };
     }
 

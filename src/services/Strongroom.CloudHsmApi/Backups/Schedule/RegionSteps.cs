@@ -15,33 +15,38 @@ internal sealed class RegionSteps(ApiFile records, IBackupFiles files, string ac
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
 
-    // When each region's store was last used, and when a command had last set it or asked for a check.
+    // When each region's store was last used, and its version at that time.
     private readonly ConcurrentDictionary<string, long> _looked = new(StringComparer.Ordinal);
-    private readonly ConcurrentDictionary<string, DateTime> _set = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, string> _versions = new(StringComparer.Ordinal);
 
     // Separate from the troubles of other steps, because a new backup or a new store ends the pause after a failure.
     private readonly Troubles _troubles = new(time);
 
     /// <summary>The next step of a region; null if there is none.</summary>
-    public Func<CancellationToken, Task>? Next(string region) =>
-        !_looked.TryGetValue(region, out var last)
-        || _set.GetValueOrDefault(region) != files.StoreSet(region)
-        || (_troubles.Of(region) is null ? time.GetElapsedTime(last) >= Interval : _troubles.MayTry(region))
-            ? cancel => StoreAsync(region, cancel)
-            : null;
+    public Func<CancellationToken, Task>? Next(string region) => IsDue(region) ? cancel => StoreAsync(region, cancel) : null;
 
     /// <summary>Makes the next step of a backup's store due now.</summary>
     public void Hurry(BackupEntry backup) => _looked.TryRemove(files.StoreOf(backup) ?? "", out _);
 
+    private bool IsDue(string region)
+    {
+        if (!_looked.TryGetValue(region, out var last) || _versions.GetValueOrDefault(region) != files.StoreVersion(region))
+        {
+            return true;
+        }
+
+        return _troubles.Of(region) is null ? time.GetElapsedTime(last) >= Interval : _troubles.MayTry(region);
+    }
+
     private async Task StoreAsync(string region, CancellationToken cancel)
     {
-        var set = files.StoreSet(region);
-        if (_set.GetOrAdd(region, set) != set)
+        var version = files.StoreVersion(region);
+        if (_versions.GetOrAdd(region, version) != version)
         {
             ReadAgain(region);
         }
 
-        (_looked[region], _set[region]) = (time.GetTimestamp(), set);
+        (_looked[region], _versions[region]) = (time.GetTimestamp(), version);
         BackupEntry[] known = [.. records.Current.Backups.Where(backup => files.StoreOf(backup) == region)];
         RegionSnapshot snapshot;
         try
@@ -99,8 +104,11 @@ internal sealed class RegionSteps(ApiFile records, IBackupFiles files, string ac
         records.Change(record =>
         {
             var others = (record.StoreFaults ?? []).Where(known => known.Region != region).ToArray();
-            return fault is not null ? record with { StoreFaults = [.. others, fault] }
-                : others.Length < record.StoreFaults?.Length ? record with { StoreFaults = others }
-                : record;
+            if (fault is not null)
+            {
+                return record with { StoreFaults = [.. others, fault] };
+            }
+
+            return others.Length < record.StoreFaults?.Length ? record with { StoreFaults = others } : record;
         });
 }

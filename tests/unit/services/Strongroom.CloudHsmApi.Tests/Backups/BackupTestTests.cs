@@ -1,6 +1,7 @@
 using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.Restore;
 using Strongroom.Deployment.Backups.TestRestore;
+using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.CloudHsmApi.Tests.Backups;
 
@@ -38,6 +39,60 @@ public sealed class BackupTestTests : IDisposable
 
         using var running = Files.FileLock.Take(_world.Layout.BackupTest.Root + ".lock");
         Assert.False(TrialHsm.IsLeftBehind(_world.Layout));
+    }
+
+    [Theory]
+    [InlineData(5ul, 6ul, true, true)]
+    [InlineData(5ul, 4ul, true, false)]
+    [InlineData(5ul, 6ul, false, false)]
+    [InlineData(null, 6ul, true, true)]
+    public async Task Test_takes_the_backup_that_a_restore_chooses(ulong? ownSequence, ulong otherSequence, bool otherHasKms, bool isOtherChosen)
+    {
+        var cancel = TestContext.Current.CancellationToken;
+        _world.RootOfTrust = "file";
+        await _world.SetStoreAsync("store");
+        var own = ownSequence is { } sequence ? _world.Make(change: backup => backup with { Position = new(1, sequence) }) : null;
+        var other = _world.Make(otherHasKms, backup => backup with { Position = new(1, otherSequence) });
+        await _world.SettleAsync();
+
+        // Only the repository knows this backup now, as if another machine had just stored it.
+        _world.Records.Change(record => record.WithoutBackup(other));
+        var tested = await FindAsync();
+        var (file, rootKey) = await tested.FetchAsync(_world.Folder("test"), cancel);
+
+        string? restored = null;
+        var restore = new StoreRestore(
+            new(_world.Folder("new")),
+            tested.Store!,
+            _world.PathOf("region.key"),
+            RestoreOptions.ForTrial(null),
+            ProgressReport.Ignored,
+            _world.Clock
+        );
+        await restore.RunAsync(
+            (path, _, _) =>
+            {
+                restored = path;
+                return Task.FromResult<IReadOnlyList<RefusalException>>([]);
+            },
+            cancel
+        );
+        Assert.Equal(isOtherChosen ? other : own, tested.Entry.Backup);
+        Assert.Equal(Path.GetFileName(restored), Path.GetFileName(file));
+        Assert.Equal("root key", await File.ReadAllTextAsync(rootKey!, cancel));
+        Assert.False(tested.HasOtherHash);
+    }
+
+    [Fact]
+    public async Task Test_does_not_take_an_older_backup_when_the_repository_has_lost_the_newest()
+    {
+        await _world.SetStoreAsync("store");
+        _world.Make(change: backup => backup with { Position = new(1, 5) });
+        var newest = _world.Make(change: backup => backup with { Position = new(1, 6) });
+        await _world.SettleAsync();
+        File.Delete(_world.PathOf($"store/{newest}.backup"));
+
+        Assert.Equal(newest, (await FindAsync()).Entry.Backup);
     }
 
     public void Dispose() => _world.Dispose();

@@ -26,9 +26,9 @@ public sealed class FormerStoresTests
         var second = new RegionRecord(RegionRecord.CurrentFormat, world.Folder("second"));
         var stores = new FormerStores(world.Layout, BackupWorld.Region)
         {
-            Open = record => record == second ? new FaultyStore(record.Store, backups[0] + ending, fault) : RegionFiles.Open(record),
+            Open = record => record == second ? new FaultyStore(record.Store, backups[0] + ending, fault) : RegionStores.Open(record),
         };
-        stores.Add(new RegionFiles(world.Layout).Read(BackupWorld.Region)!);
+        new FormerStoreFiles(world.Layout, BackupWorld.Region).Add(new RegionFiles(world.Layout).Read(BackupWorld.Region)!);
 
         await Assert.ThrowsAsync<RefusalException>(() => stores.CopyToAsync(second, TestContext.Current.CancellationToken));
         Assert.Equal(originals, Contents(world.PathOf("first")));

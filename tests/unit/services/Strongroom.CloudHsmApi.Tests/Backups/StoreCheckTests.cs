@@ -132,6 +132,21 @@ public sealed class StoreCheckTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Request_for_a_check_does_not_use_the_date_of_the_settings()
+    {
+        await _world.SetStoreAsync("store");
+        var regions = new RegionFiles(_world.Layout);
+        var before = regions.ReadVersion(BackupWorld.Region);
+        File.SetLastWriteTimeUtc(regions.RecordFile(BackupWorld.Region), DateTime.UnixEpoch);
+        Assert.Equal(before, regions.ReadVersion(BackupWorld.Region));
+
+        regions.RequestCheck(BackupWorld.Region);
+
+        Assert.NotEqual(before, regions.ReadVersion(BackupWorld.Region));
+        Assert.Equal(DateTime.UnixEpoch, regions.StoreChosen(BackupWorld.Region));
+    }
+
+    [Fact]
     public async Task Doctor_reads_the_newest_backup_at_once()
     {
         await _world.SetStoreAsync(_world.InS3(_server.Url));

@@ -55,7 +55,7 @@ public sealed class S3StoreTests : IDisposable
             TestContext.Current.CancellationToken
         );
         await using var server = await ScriptedServer.StartAsync(AnswerAsync);
-        using var store = RegionFiles.Open(
+        using var store = RegionStores.Open(
             new RegionRecord(RegionRecord.CurrentFormat, "s3://bucket/p") { S3Endpoint = server.Url.ToString(), Credentials = credentials }
         );
         await store.DeleteAsync("a", TestContext.Current.CancellationToken);

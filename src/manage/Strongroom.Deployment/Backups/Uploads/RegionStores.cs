@@ -1,0 +1,34 @@
+using System.Text.Json;
+using Strongroom.Deployment.Backups.Files;
+using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Backups.S3;
+using Strongroom.Deployment.Servers.Endpoint;
+
+namespace Strongroom.Deployment.Backups.Uploads;
+
+/// <summary>Connects to the store that a <see cref="RegionRecord"/> describes.</summary>
+internal static class RegionStores
+{
+    public static IRegionStore Open(RegionRecord record) =>
+        new TimedRegionStore(
+            record.Bucket is null ? new FolderRegionStore(record.Store, record.IsMarked) : new S3RegionStore(record),
+            record.Store,
+            TimeProvider.System
+        );
+
+    /// <summary>Checks that a store's files can be listed.</summary>
+    /// <exception cref="RefusalException">The store can't be used.</exception>
+    public static async Task TryAsync(RegionRecord record, CancellationToken cancel)
+    {
+        try
+        {
+            using var store = Open(record);
+            await store.ListAsync(withVersions: false, cancel);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw new RefusalException($"The store can't be used: {error.Message}", inner: error);
+        }
+    }
+}
