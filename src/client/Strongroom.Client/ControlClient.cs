@@ -232,6 +232,14 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
     public async Task<WirePendingRequest?> OpenRequestAsync(OpenRequestRequest request, CancellationToken cancel = default) =>
         (await CallAsync<OpenRequestRequest, OpenRequestReply>(request, cancel).ConfigureAwait(false)).Requests is [var found] ? found : null;
 
+    /// <summary>Checks passwords, and permits nothing. See CheckAdmins in docs/reference/protocol.md.</summary>
+    public Task CheckAdminsAsync(WireAdminWord[] words, string copy, CancellationToken cancel = default) =>
+        CallAsync<CheckAdminsRequest, CheckAdminsReply>(new(words, copy), cancel);
+
+    /// <summary>Approves an open request with the credentials of as many admins as it needs.</summary>
+    public Task ApproveWithPasswordsAsync(string id, WireAdminWord[] words, string answer, CancellationToken cancel = default) =>
+        CallAsync<ApproveWithPasswordsRequest, ApproveWithPasswordsReply>(new(id, words, answer), cancel);
+
     /// <summary>Adds a mark to the cluster's chain for a log of calls, and returns the signed value.</summary>
     public Task<AnchorTrailReply> AnchorTrailAsync(AnchorTrailRequest request, CancellationToken cancel = default) =>
         CallAsync<AnchorTrailRequest, AnchorTrailReply>(request, cancel);

@@ -19,4 +19,7 @@ public sealed class HsmRefusedException : Exception
 
     /// <summary>The HSM's explanation, without the name of the request and the return value.</summary>
     public string Cause { get; }
+
+    /// <summary>Distinguishes refusals that have the same <see cref="Rv"/>.</summary>
+    public RefusalReason Reason => HsmCauses.ReasonOf(Cause);
 }

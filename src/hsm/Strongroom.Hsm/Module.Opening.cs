@@ -130,9 +130,7 @@ public sealed partial class Module
                 SecondFactor factor = credential.Signature.IsEmpty ? SecondFactor.NotShown : SecondFactor.Of(said, credential.Signature);
                 if (factor.Refusal(admin) is { } refusal)
                 {
-                    return refusal == Refusals.MfaNeeded
-                        ? new Cause(refusal.Rv, $"{admin.Name} has a second factor: also sign the SHA-256 of '{statement}' with its key")
-                        : refusal;
+                    return refusal == Refusals.MfaNeeded ? AdminRefusals.SecondFactorMissing(admin.Name, statement) : refusal;
                 }
 
                 if (!await PasswordHash.VerifyAsync(credential.Password, admin.PasswordHash, cancel) || !factor.Holds(admin))
@@ -143,9 +141,7 @@ public sealed partial class Module
                 admins.Add(admin.Name);
             }
 
-            return admins.Count >= state.Quorum.Quorum
-                ? Outcome.Ok
-                : new Cause(Rv.FunctionRejected, $"the cluster's quorum requires approvals from {state.Quorum.Quorum} different admins");
+            return admins.Count >= state.Quorum.Quorum ? Outcome.Ok : AdminRefusals.TooFewToAccept(state.Quorum.Quorum);
         }
     }
 

@@ -56,6 +56,7 @@ public sealed partial class Module : IAsyncDisposable
         Cluster = new ClusterRequests(parts.Options, parts.Mode, parts.State, parts.Committer, parts.Journal, parts.Logins, parts.Gate);
         SharedRecords = new SharedRecordRequests(parts.State, parts.Committer, parts.Journal, new Time.Clock(parts.Options.Clock, parts.Options.BootClock));
         Approvals = parts.Requests;
+        AdminPasswords = new AdminPasswordRequests(parts.AdminCredentials, parts.Requests, parts.State.Users, parts.Committer, parts.Journal);
         Rights = new RightsRequests(parts.State, parts.KeyTokenRing, parts.Requests);
         TrailAnchors = new TrailAnchors(parts.Options.Hsm, parts.State, parts.Committer, new Time.Clock(parts.Options.Clock, parts.Options.BootClock));
         Quorum = new QuorumRequests(
@@ -175,6 +176,9 @@ public sealed partial class Module : IAsyncDisposable
 
     /// <summary>The requests that wait for admins.</summary>
     public Quorum.ApprovalRequests Approvals { get; }
+
+    /// <summary>Checks the passwords of admins, and approves requests with them.</summary>
+    public AdminPasswordRequests AdminPasswords { get; }
 
     /// <summary>Approves operations that need several users.</summary>
     public QuorumRequests Quorum { get; }

@@ -322,6 +322,8 @@ public enum Function : ulong
     ProveBackup = 243,
     CompareBackups = 244,
     BackupCopy = 245,
+    CheckAdmins = 246,
+    ApproveWithPasswords = 247,
     ChangeKmsServer = 239,
 }
 
@@ -9868,6 +9870,93 @@ public readonly record struct BackupCopyReply() : IWireFields<BackupCopyReply>
     public static BackupCopyReply Read(CborReader reader)
     {
         return new BackupCopyReply();
+    }
+
+    public void Write(CborWriter writer)
+    {
+    }
+}
+
+/// <summary>Checks passwords before a procedure changes anything, and permits nothing. Skips admins with a second factor. An HSM that serves counts wrong passwords. Any other unsealed HSM delays its refusal instead, and requires as many admins as AcceptStore.</summary>
+/// <param name="Words">one for each admin</param>
+/// <param name="Copy">path of a SQLite copy of the store, which is used only if the HSM does not serve; empty for the store that waits for acceptance</param>
+public readonly record struct CheckAdminsRequest(WireAdminWord[] Words, string Copy) : IWireRequest<CheckAdminsRequest, CheckAdminsReply>
+{
+    public const int FieldCount = 2;
+
+    static int IWireFields<CheckAdminsRequest>.Count => FieldCount;
+
+    static Function IWireRequest<CheckAdminsRequest, CheckAdminsReply>.Function => Function.CheckAdmins;
+
+    public static CheckAdminsRequest Read(CborReader reader)
+    {
+        var @words = Fields.List(reader, 16, WireAdminWord.Read, "CheckAdminsRequest.Words");
+        var @copy = Fields.Text(reader, 4096, "CheckAdminsRequest.Copy");
+        return new CheckAdminsRequest(@words, @copy);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.WriteList(writer, Words, static (w, item) => item.Write(w));
+        Fields.Write(writer, Copy);
+    }
+}
+
+/// <summary>Answers CheckAdmins.</summary>
+public readonly record struct CheckAdminsReply() : IWireFields<CheckAdminsReply>
+{
+    public const int FieldCount = 0;
+
+    static int IWireFields<CheckAdminsReply>.Count => FieldCount;
+
+    public static CheckAdminsReply Read(CborReader reader)
+    {
+        return new CheckAdminsReply();
+    }
+
+    public void Write(CborWriter writer)
+    {
+    }
+}
+
+/// <summary>Approves an open request with the credentials of as many admins as its quorum service requires.</summary>
+/// <param name="Id">of the request</param>
+/// <param name="Words">one for each admin</param>
+/// <param name="Answer">as for ApproveRequest</param>
+public readonly record struct ApproveWithPasswordsRequest(string Id, WireAdminWord[] Words, string Answer) : IWireRequest<ApproveWithPasswordsRequest, ApproveWithPasswordsReply>
+{
+    public const int FieldCount = 3;
+
+    static int IWireFields<ApproveWithPasswordsRequest>.Count => FieldCount;
+
+    static Function IWireRequest<ApproveWithPasswordsRequest, ApproveWithPasswordsReply>.Function => Function.ApproveWithPasswords;
+
+    public static ApproveWithPasswordsRequest Read(CborReader reader)
+    {
+        var @id = Fields.Text(reader, 32, "ApproveWithPasswordsRequest.Id");
+        var @words = Fields.List(reader, 16, WireAdminWord.Read, "ApproveWithPasswordsRequest.Words");
+        var @answer = Fields.Text(reader, 8192, "ApproveWithPasswordsRequest.Answer");
+        return new ApproveWithPasswordsRequest(@id, @words, @answer);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Id);
+        Fields.WriteList(writer, Words, static (w, item) => item.Write(w));
+        Fields.Write(writer, Answer);
+    }
+}
+
+/// <summary>Answers ApproveWithPasswords.</summary>
+public readonly record struct ApproveWithPasswordsReply() : IWireFields<ApproveWithPasswordsReply>
+{
+    public const int FieldCount = 0;
+
+    static int IWireFields<ApproveWithPasswordsReply>.Count => FieldCount;
+
+    public static ApproveWithPasswordsReply Read(CborReader reader)
+    {
+        return new ApproveWithPasswordsReply();
     }
 
     public void Write(CborWriter writer)

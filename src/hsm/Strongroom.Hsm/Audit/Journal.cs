@@ -187,4 +187,21 @@ internal sealed class Journal(AuditLog? log)
             Mechanisms.Use.Decapsulate => AuditOperation.DecapsulateKey,
             _ => throw new ArgumentOutOfRangeException(nameof(use), use, "Unknown use of a key."),
         };
+
+    /// <summary>Records a check of an admin's password as a login, so that searches for failed logins find it.</summary>
+    /// <param name="admin">Null if there is no such admin.</param>
+    public ValueTask RecordPasswordCheckAsync(string? admin, Rv result) =>
+        log is null
+            ? ValueTask.CompletedTask
+            : log.RecordAsync(
+                new AuditEvent
+                {
+                    Operation = AuditOperation.Login,
+                    Subject = AuditSubject.Hsm,
+                    TargetUser = admin,
+                    TargetRole = admin is null ? Role.None : Role.Admin,
+                    Detail = "password check",
+                    Result = result,
+                }
+            );
 }

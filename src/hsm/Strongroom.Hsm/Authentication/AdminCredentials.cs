@@ -13,8 +13,6 @@ namespace Strongroom.Hsm.Authentication;
 /// </summary>
 internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView state, ApprovalRequests requests)
 {
-    private const string RequestWaits = "request ";
-
     /// <summary>
     /// Returns a permission if enough different admins approve a statement: as many as changes of the cluster need. If fewer give their credentials, it
     /// opens a request, and permits the statement when that is approved.
@@ -26,9 +24,27 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
     {
         if (IsRequest(words))
         {
-            return await RequestAsync(statement, isFinal, cancel);
+            return await RequestAsync(statement, isFinal, tooFew: null, cancel);
         }
 
+        Outcome<UserRecord[]> admins = await AuthenticateAsync(words, statement, cancel);
+        if (!admins.IsOk)
+        {
+            return admins.Cause;
+        }
+
+        if (TooFew(admins.Value.Length, QuorumService.Cluster) is not { } refusal)
+        {
+            return MandateOf(admins.Value, QuorumService.Cluster);
+        }
+
+        return words.Count == 0 ? refusal : await RequestAsync(statement, isFinal, refusal, cancel);
+    }
+
+    /// <summary>Checks all credentials, and returns each admin once.</summary>
+    /// <param name="statement">A second factor signs its SHA-256.</param>
+    public async ValueTask<Outcome<UserRecord[]>> AuthenticateAsync(IEnumerable<AdminCredential> words, string statement, CancellationToken cancel)
+    {
         byte[] said = new byte[SignerKey.ValueSize];
         Digest.Compute(DigestAlgorithm.Sha256, Encoding.UTF8.GetBytes(statement), said);
         var admins = new Dictionary<UserId, UserRecord>();
@@ -44,41 +60,27 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
             Outcome<UserRecord> proven = await passwords.AuthenticateAsync(Role.Admin, name.Value, word.Password, factor, attempt: 0, cancel);
             if (!proven.IsOk)
             {
-                return proven.Cause == Refusals.MfaNeeded
-                    ? new Cause(proven.Rv, $"{name.Value} has a second factor: also sign the SHA-256 of '{statement}' with its key")
-                    : proven.Cause;
+                return proven.Cause == Refusals.MfaNeeded ? AdminRefusals.SecondFactorMissing(name.Value, statement) : proven.Cause;
             }
 
             admins[proven.Value.Id] = proven.Value;
         }
 
-        if (TooFew(admins.Count) is not { } refusal)
-        {
-            return new Mandate(Judge);
-        }
+        return admins.Values.ToArray();
+    }
 
-        // If no request can be opened, return the refusal that asks for more passwords.
-        return admins.Count == 0 ? refusal
-            : await RequestAsync(statement, isFinal, cancel) is var requested && requested.IsOk ? requested
-            : requested.Cause.Text.StartsWith(RequestWaits, StringComparison.Ordinal) ? refusal with { Text = $"{refusal.Text}: {requested.Cause.Text}" }
-            : refusal;
-
-        // Checked again in the transaction, because an admin may have been deleted, or may have got a new password.
-        Cause? Judge(ISealedView view)
+    /// <summary>Counts authenticated admins in the transaction, because an admin may have been deleted, or may have got a new password.</summary>
+    public Mandate MandateOf(UserRecord[] admins, QuorumService service) =>
+        new(view =>
         {
             view.Version(QuorumRecord.Path);
-            foreach (UserRecord admin in admins.Values)
+            foreach (UserRecord admin in admins)
             {
                 view.Version(admin.Path);
             }
 
-            return TooFew(
-                admins.Values.Count(admin =>
-                    state.Users.Find(admin.Id) is { Locked: false } now && now.Role == admin.Role && now.Generation == admin.Generation
-                )
-            );
-        }
-    }
+            return TooFew(admins.Count(IsUnchanged), service);
+        });
 
     /// <summary>Returns the admins' names for the audit log. An unknown name is not logged, because it may be a mistyped password.</summary>
     /// <param name="isDone">Whether the act was permitted. With too few admins, a request has permitted it.</param>
@@ -90,7 +92,11 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
 
     private static bool IsRequest(IReadOnlyList<AdminCredential> words) => words is [{ Name: "" }];
 
-    private async ValueTask<Outcome<Mandate>> RequestAsync(string statement, bool isFinal, CancellationToken cancel)
+    private bool IsUnchanged(UserRecord admin) =>
+        state.Users.Find(admin.Id) is { Locked: false } now && now.Role == admin.Role && now.Generation == admin.Generation;
+
+    // tooFew is the refusal that asks for more passwords. It is null if the caller has given none.
+    private async ValueTask<Outcome<Mandate>> RequestAsync(string statement, bool isFinal, Cause? tooFew, CancellationToken cancel)
     {
         if (requests.Permit(statement, QuorumService.Cluster, isFinal) is { } permitted)
         {
@@ -98,14 +104,14 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
         }
 
         Outcome<RequestInfo> opened = await requests.OpenAsync(statement, "", QuorumService.Cluster, cancel);
-        return opened.IsOk
-            ? new Cause(
-                Rv.FunctionRejected,
-                $"{RequestWaits}{opened.Value.Number} (code {ApprovalActs.Code(statement)}) waits for {opened.Value.Missing} more admin(s)"
-            )
-            : opened.Cause;
+        if (!opened.IsOk)
+        {
+            return tooFew ?? opened.Cause;
+        }
+
+        Cause waits = AdminRefusals.RequestWaits(opened.Value.Number, statement, opened.Value.Missing);
+        return tooFew is null ? waits : tooFew with { Text = $"{tooFew.Text}: {waits.Text}" };
     }
 
-    private Cause? TooFew(int admins) =>
-        admins >= state.Quorum.Cluster ? null : new Cause(Rv.FunctionRejected, $"approval by {state.Quorum.Cluster} different admin(s) is needed");
+    private Cause? TooFew(int admins, QuorumService service) => admins >= state.Quorum.Of(service) ? null : AdminRefusals.TooFew(state.Quorum.Of(service));
 }

@@ -2,6 +2,7 @@ using Strongroom.Audit;
 using Strongroom.Audit.Records;
 using Strongroom.Files;
 using Strongroom.Hsm.Audit;
+using Strongroom.Hsm.Membership;
 using Strongroom.Hsm.Settings;
 using Strongroom.Hsm.Time;
 using Strongroom.Hsm.Users;
@@ -120,23 +121,7 @@ public sealed class ApprovalRequests
 
         (RequestRecord asked, UserRecord user) = signed.Value;
 
-        Outcome<RequestInfo> done = await _committer.TryAsync(
-            view =>
-            {
-                if (Read(view, asked) is not { } request)
-                {
-                    return Proposal.Refuse<Outcome<RequestInfo>>(Unknown);
-                }
-
-                request = request with
-                {
-                    Signers = [.. request.Signers.Where(signer => signer.User != user.Id).TakeLast(MaxSigners - 1), (user.Id, user.TokenKey.ToArray())],
-                    Answer = answer is "" || request.Question is "" ? request.Answer : answer,
-                };
-                return Proposal.Write<Outcome<RequestInfo>>(Describe(request), request.Put());
-            },
-            cancel
-        );
+        Outcome<RequestInfo> done = await _committer.TryAsync(view => AddApprovals(view, asked, [(user.Id, user.TokenKey.ToArray())], answer), cancel);
         await (done.IsOk ? RecordAsync(AuditOperation.ApproveRequest, $"request {asked.Number}, by {user.Name}") : ValueTask.CompletedTask);
         return done;
     }
@@ -154,13 +139,7 @@ public sealed class ApprovalRequests
         }
 
         (RequestRecord asked, UserRecord user) = signed.Value;
-        Outcome done = await _committer.TryAsync(
-            view =>
-                Read(view, asked) is not { } request ? Proposal.Refuse<Outcome>(Unknown)
-                : request.Uses.Any(use => use != 0) ? Proposal.Refuse<Outcome>(Begun)
-                : Proposal.Write(Outcome.Ok, (request with { Expires = 0 }).Put()),
-            cancel
-        );
+        Outcome done = await _committer.TryAsync(view => Reject(view, asked), cancel);
         await (done.IsOk ? RecordAsync(AuditOperation.RejectRequest, $"request {asked.Number}, by {user.Name}") : ValueTask.CompletedTask);
         return done;
     }
@@ -195,9 +174,7 @@ public sealed class ApprovalRequests
         }
 
         Outcome<RequestInfo> opened = await OpenAsync(act, "", service, cancel);
-        return opened.IsOk
-            ? new Cause(Rv.FunctionRejected, $"request {opened.Value.Number} (code {ApprovalActs.Code(act)}) waits for {opened.Value.Missing} more admin(s)")
-            : opened.Cause;
+        return opened.IsOk ? AdminRefusals.RequestWaits(opened.Value.Number, act, opened.Value.Missing) : opened.Cause;
     }
 
     /// <summary>Returns the permission for an act if enough admins have approved a request with it. Otherwise returns null.</summary>
@@ -220,6 +197,33 @@ public sealed class ApprovalRequests
                 : [];
     }
 
+    internal async ValueTask<Outcome<RequestRecord>> FindByIdAsync(string id, CancellationToken cancel)
+    {
+        // Another HSM may have opened the request a moment ago.
+        if (await _committer.TryLookAsync(cancel) is { IsOk: false } away)
+        {
+            return away.Cause;
+        }
+
+        return Valid.FirstOrDefault(request => request.Id == id) is { } found ? found : Unknown;
+    }
+
+    /// <summary>Proposes approvals that the caller has verified. They replace earlier approvals of the same admins.</summary>
+    internal Proposal<Outcome<RequestInfo>> AddApprovals(ISealedView view, RequestRecord asked, (UserId User, byte[] Key)[] added, string answer)
+    {
+        if (Read(view, asked) is not { } request)
+        {
+            return Proposal.Refuse<Outcome<RequestInfo>>(Unknown);
+        }
+
+        request = request with
+        {
+            Signers = [.. request.Signers.Where(signer => added.All(one => one.User != signer.User)).Concat(added).TakeLast(MaxSigners)],
+            Answer = answer is "" || request.Question is "" ? request.Answer : answer,
+        };
+        return Proposal.Write<Outcome<RequestInfo>>(Describe(request), request.Put());
+    }
+
     private static ulong Draw()
     {
         Span<byte> bytes = stackalloc byte[sizeof(ulong)];
@@ -235,15 +239,10 @@ public sealed class ApprovalRequests
         CancellationToken cancel
     )
     {
-        // Another HSM may have opened the request a moment ago.
-        if (await _committer.TryLookAsync(cancel) is { IsOk: false } away)
+        Outcome<RequestRecord> asked = await FindByIdAsync(id, cancel);
+        if (!asked.IsOk)
         {
-            return away.Cause;
-        }
-
-        if (Valid.FirstOrDefault(request => request.Id == id) is not { } asked)
-        {
-            return Unknown;
+            return asked.Cause;
         }
 
         if (UserNames.Normalize(admin) is not { IsOk: true, Value: var name } || _state.Users.Find(Role.Admin, name) is not { Approves: true } user)
@@ -251,7 +250,34 @@ public sealed class ApprovalRequests
             return Refusals.ApproverWrong;
         }
 
-        return SignerKey.Verify(user.TokenKey, digest(asked), signature.Span) ? (asked, user) : Refusals.ApprovalWrong;
+        return SignerKey.Verify(user.TokenKey, digest(asked.Value), signature.Span) ? (asked.Value, user) : Refusals.ApprovalWrong;
+    }
+
+    private Proposal<Outcome> Reject(ISealedView view, RequestRecord asked)
+    {
+        if (Read(view, asked) is not { } request)
+        {
+            return Proposal.Refuse<Outcome>(Unknown);
+        }
+
+        if (request.Uses.Any(use => use != 0) || HasReleasedHsm(view, request))
+        {
+            return Proposal.Refuse<Outcome>(Begun);
+        }
+
+        return Proposal.Write(Outcome.Ok, (request with { Expires = 0 }).Put());
+    }
+
+    // The release of an HSM does not use its act up, but the HSM may have destroyed its keys since.
+    private bool HasReleasedHsm(ISealedView view, RequestRecord request)
+    {
+        Member[] named = [.. _state.Membership.Members.Values.Where(member => request.Acts.Contains(ApprovalActs.WithdrawHsm(member.Hsm, _cluster)))];
+        foreach (Member member in named)
+        {
+            view.Version(WithdrawnRecord.PathOf(member.IdentityKey));
+        }
+
+        return named.Any(_state.Membership.IsLeaving) && Approvers(request).Count() >= _state.Quorum.Cluster;
     }
 
     private Proposal<Outcome<RequestInfo>> Propose(ISealedView view, RequestRecord wanted)
@@ -281,7 +307,7 @@ public sealed class ApprovalRequests
     private IEnumerable<UserRecord> Approvers(RequestRecord request) =>
         from signer in request.Signers
         let user = _state.Users.Find(signer.User)
-        where user is { Role: Role.Admin, Approves: true } && user.TokenKey.Span.SequenceEqual(signer.Key)
+        where user is { Role: Role.Admin } && RequestRecord.IsCredentialOf(user, signer.Key)
         select user;
 
     private RequestInfo Describe(RequestRecord request)

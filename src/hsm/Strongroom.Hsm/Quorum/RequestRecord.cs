@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using System.Formats.Cbor;
+using System.Text;
 using Strongroom.Hsm.Settings;
+using Strongroom.Hsm.Users;
 using Strongroom.Store.Commits;
 
 namespace Strongroom.Hsm.Quorum;
@@ -10,7 +12,7 @@ namespace Strongroom.Hsm.Quorum;
 /// <c>[1, number, expires (Unix s), service, question, answer, [act, use …], [admin's id, key …]]</c>.
 /// </summary>
 /// <param name="Uses">For each act: the random number of the permission that has used it; 0 while it is unused.</param>
-/// <param name="Signers">The admins who have approved it, each with the key that has signed.</param>
+/// <param name="Signers">The admins who have approved it, each with the key that has signed or with a <see cref="PasswordMark"/>.</param>
 internal sealed record RequestRecord(
     string Id,
     ulong Number,
@@ -30,6 +32,13 @@ internal sealed record RequestRecord(
     public string Path => Prefix + Id;
 
     public string Text => string.Join('\n', Acts);
+
+    /// <summary>Takes the place of the key if an admin approves with a password. It matches no key, so older HSMs don't count the approval.</summary>
+    public static byte[] PasswordMark(UserRecord admin) => Encoding.ASCII.GetBytes($"password {admin.Generation}");
+
+    /// <summary>Whether the admin still has the key or the password that has approved.</summary>
+    public static bool IsCredentialOf(UserRecord admin, ReadOnlySpan<byte> key) =>
+        (admin.Approves && key.SequenceEqual(admin.TokenKey.Span)) || (!admin.Locked && key.SequenceEqual(PasswordMark(admin)));
 
     public Change Put()
     {

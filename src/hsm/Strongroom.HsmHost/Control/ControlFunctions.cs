@@ -150,6 +150,12 @@ internal static class ControlFunctions
         Of<ReadSharedRecordsRequest, ReadSharedRecordsReply>(async (hsm, request, cancel) => await hsm.SharedRecords.ReadAsync(request, cancel)),
         Of<WriteSharedRecordRequest, WriteSharedRecordReply>((hsm, request, cancel) => hsm.SharedRecords.WriteAsync(request, cancel)),
         Of<OpenRequestRequest, OpenRequestReply>((hsm, request, cancel) => hsm.SharedRecords.OpenRequestAsync(request, cancel)),
+        Of<ApproveWithPasswordsRequest, ApproveWithPasswordsReply>(
+            (hsm, request, cancel) => hsm.SharedRecords.ApproveAsync(request, Words(request.Words), cancel)
+        ),
+        Of<CheckAdminsRequest, CheckAdminsReply>(
+            async (hsm, request, cancel) => (await hsm.Acceptance.CheckAdminsAsync(Words(request.Words), request.Copy, cancel)).With(new CheckAdminsReply())
+        ),
         Of<AnchorTrailRequest, AnchorTrailReply>(async (hsm, request, cancel) => await hsm.Trails.AnchorAsync(request, cancel)),
         Of<ListTrailsRequest, ListTrailsReply>(async (hsm, _, cancel) => await hsm.Trails.ListAsync(cancel)),
         Of<ChangeKmsServerRequest, ChangeKmsServerReply>(

@@ -67,6 +67,12 @@ internal sealed class SharedRecordFunctions(RunningHsm running)
         return opened.IsOk ? new OpenRequestReply([PendingRequests.ToWire(opened.Value)]) : opened.Cause;
     }
 
+    public async Task<Outcome<ApproveWithPasswordsReply>> ApproveAsync(ApproveWithPasswordsRequest request, AdminCredential[] admins, CancellationToken cancel)
+    {
+        var module = Serving ?? throw new NotNowException(NotServing);
+        return (await module.AdminPasswords.ApproveAsync(request.Id, admins, request.Answer, cancel)).With(new ApproveWithPasswordsReply());
+    }
+
     public async Task<Outcome<ChangeKmsServerReply>> ChangeKmsServerAsync(ChangeKmsServerRequest request, AdminCredential[] admins, CancellationToken cancel)
     {
         var module = Serving ?? throw new NotNowException(NotServing);

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Strongroom.Hsm.Authentication;
 using Strongroom.HsmHost.Clusters;
+using Strongroom.HsmHost.Identity;
 using Strongroom.Store;
 using Strongroom.Store.Anchors;
 using Strongroom.Store.Sealing;
@@ -64,6 +65,55 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
             },
             cancel
         );
+
+    /// <summary>Checks passwords before a procedure changes anything. See CheckAdmins in docs/reference/protocol.md.</summary>
+    public async Task<Outcome> CheckAdminsAsync(IReadOnlyList<AdminCredential> words, string copy, CancellationToken cancel)
+    {
+        // While the HSM serves, a copy must not be a way around the lockout.
+        if (running is { State: HsmState.Active, Cluster: { } cluster } && await cluster.Module.FindStoreTroubleAsync(cancel) is null)
+        {
+            return await cluster.Module.AdminPasswords.CheckAsync(words, cancel);
+        }
+
+        // This is outside the step, because no step can begin while the HSM's start waits for its store.
+        if (running.State == HsmState.Sealed)
+        {
+            throw new NotNowException("this HSM is sealed, or waits for its store");
+        }
+
+        if (copy is "" && running.Unaccepted is null)
+        {
+            throw new NotNowException("this HSM does not serve");
+        }
+
+        return await steps.RunAsync(() => CheckStoredAdminsAsync(words, copy, cancel), cancel);
+    }
+
+    // A right password does not reset the delay. Otherwise one admin could guess the passwords of the others quickly.
+    private async Task<Outcome> CheckStoredAdminsAsync(IReadOnlyList<AdminCredential> words, string copy, CancellationToken cancel)
+    {
+        Outcome result;
+        try
+        {
+            var location = copy is "" ? new StoreLocation(state) : new StoreLocation(Path.GetFullPath(copy));
+            using var identity = ClusterIdentity.Open(state, running.Root!);
+            await using var store = await location.OpenAsync(cancel);
+            result = await StoredAdmins.CheckAsync(store, identity.Keys, words, cancel);
+        }
+        catch (Exception failed) when (failed is IOException or UnauthorizedAccessException or ArgumentException or StateException or StoreException)
+        {
+            // A fault of the caller's file must not stop the HSM.
+            throw new NotNowException(StepRunner.Shorten(failed.Message));
+        }
+
+        if (result.Cause == Refusals.NoSuchAdmin)
+        {
+            await guesses.PunishAsync(cancel);
+            Log.WrongAdmin(logger, guesses.Wrong);
+        }
+
+        return result;
+    }
 
     // Returns false if a name, a password or a second factor is wrong.
     private async Task<bool> TryAcceptAsync(

@@ -263,7 +263,7 @@ internal sealed class UnsealingSteps(
         counting.Begin();
     }
 
-    // `strongroom status` distinguishes a sealed HSM from a starting one by the words "recovery shares".
+    // Clients (HsmCauses) distinguish a sealed HSM from a starting one by the words "recovery shares".
     private string SealedCause()
     {
         if (trust.Current.Described?.Shares?.Set is not { } set || (trust.Current.Kind.HasPassphrase() && trust.Trouble is null && _given is null))

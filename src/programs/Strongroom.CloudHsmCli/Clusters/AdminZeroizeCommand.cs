@@ -53,7 +53,7 @@ internal static class AdminZeroizeCommand
         {
             return await client.CallAsync<ZeroizeAsAdminRequest, ZeroizeAsAdminReply>(new(hsm), cancel);
         }
-        catch (HsmRefusedException refused) when (refused.Cause.StartsWith("Quorum approval is required", StringComparison.Ordinal))
+        catch (HsmRefusedException refused) when (refused.Reason == RefusalReason.ApprovalNeeded)
         {
             throw new CommandRefusedException("Several admins must approve this. Repeat the command with --token PATH, and let them sign that file", refused);
         }

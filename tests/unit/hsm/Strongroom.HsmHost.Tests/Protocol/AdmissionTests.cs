@@ -75,6 +75,18 @@ public sealed class AdmissionTests(TestHsm hsm) : IClassFixture<TestHsm>, IDispo
     }
 
     [Fact]
+    public async Task Hsm_raises_its_soft_limit_of_locked_memory()
+    {
+        hsm.Program = ["prlimit", "--memlock=65536:8388608", HsmProcess.Executable];
+        await hsm.RestartAsync();
+        var limits = await File.ReadAllTextAsync($"/proc/{hsm.Process.Id}/limits", TestContext.Current.CancellationToken);
+        hsm.Program = [];
+        await hsm.RestartAsync();
+
+        Assert.Matches("Max locked memory +8388608 +8388608", limits);
+    }
+
+    [Fact]
     public async Task Metrics_are_served_beside_silent_connections()
     {
         for (var i = 0; i < Limits.MetricsConnections + 8; i++)

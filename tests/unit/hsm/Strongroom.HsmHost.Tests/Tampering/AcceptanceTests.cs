@@ -116,6 +116,23 @@ public sealed class AcceptanceTests : IClassFixture<KeptHsm>
     }
 
     [Fact]
+    public async Task Check_of_passwords_accepts_nothing_and_survives_a_missing_copy()
+    {
+        File.Copy(_hsm.Yesterday(_hsm.Store), _hsm.Store, overwrite: true);
+        var (process, _, _) = await _hsm.StartAsync();
+        await using (process)
+        {
+            await using var control = Control();
+            var wrong = await Assert.ThrowsAsync<HsmRefusedException>(() => control.CheckAdminsAsync([KeptHsm.Word("nobody")], "", Cancel));
+            await Assert.ThrowsAsync<HsmRefusedException>(() => control.CheckAdminsAsync([KeptHsm.Word("admin")], _hsm.Store + ".missing", Cancel));
+            await control.CheckAdminsAsync([KeptHsm.Word("admin")], _hsm.Store, Cancel);
+
+            Assert.Contains("no unlocked admin", wrong.Cause, StringComparison.Ordinal);
+            Assert.Equal(HsmState.Unaccepted, (HsmState)(await control.DescribeAsync(Cancel)).State);
+        }
+    }
+
+    [Fact]
     public async Task Damaged_store_cannot_be_accepted()
     {
         FileTampering.Truncate(_hsm.Store, 2 * 4096); // keeps two pages; much of the file is reserved space, whose loss would do no harm

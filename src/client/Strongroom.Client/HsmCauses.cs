@@ -1,0 +1,99 @@
+using System.ComponentModel;
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Strongroom.Pkcs11;
+
+namespace Strongroom.Client;
+
+/// <summary>
+/// The only class that interprets the texts of HSMs. The protocol can't carry a code instead: released clients reject a refusal with an additional
+/// field, and released HSMs send only the text.
+/// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public static partial class HsmCauses
+{
+    // Complete messages of CloudHSM, after which the HSM may add more text.
+    private static readonly string[] CloudHsmSentences =
+    [
+        "Invalid quorum value provided.",
+        "Maximum number of certificates registered.",
+        "Failed to set the mtls enforcement. Current connection must be mtls to set this enforcement.",
+    ];
+
+    /// <summary>For <see cref="RefusalReason.ApprovalPending"/>: the code of the request.</summary>
+    public static string RequestCodeOf(string cause) => PendingRequest().Match(cause).Groups["code"].Value;
+
+    /// <summary>For <see cref="RefusalReason.SecondFactorMissing"/>: the admin, and the statement to sign.</summary>
+    public static (string Admin, string Statement) MissingSignatureOf(string cause)
+    {
+        var groups = MissingSignature().Match(cause).Groups;
+        return (groups["admin"].Value, groups["text"].Value);
+    }
+
+    /// <summary>Whether a sealed HSM with this cause has not finished its first attempt to unseal itself.</summary>
+    public static bool IsStarting(string? cause) => cause == "starts";
+
+    /// <summary>Whether a sealed HSM with this cause asks for its recovery shares.</summary>
+    public static bool WaitsForRecoveryShares(string? cause) => cause is not null && cause.Contains("recovery shares", StringComparison.Ordinal);
+
+    /// <summary>Returns the anchor that the cause of an unaccepted HSM names, or zeros. Release 0.1 has no counters for it.</summary>
+    public static (ulong Epoch, ulong Sequence) AnchorOf(string cause)
+    {
+        var match = Anchor().Match(cause);
+        if (!match.Success)
+        {
+            return default;
+        }
+
+        return (ulong.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture), ulong.Parse(match.Groups[2].Value, CultureInfo.InvariantCulture));
+    }
+
+    /// <summary>Splits a refusal into the text that CloudHSM has for it, such as "Quorum Failed", and the details that Strongroom adds.</summary>
+    public static (string Headline, string? Detail) Split(ulong rv, string cause)
+    {
+        ArgumentNullException.ThrowIfNull(cause);
+        if (rv == Ckr.FunctionRejected)
+        {
+            var parts = cause.Split(": ", 2);
+            return (parts[0], parts.ElementAtOrDefault(1));
+        }
+
+        var sentence = Array.Find(CloudHsmSentences, known => cause.StartsWith(known, StringComparison.Ordinal));
+        if (sentence is null || sentence.Length == cause.Length)
+        {
+            return (cause, null);
+        }
+
+        return (sentence, cause[sentence.Length..].TrimStart());
+    }
+
+    internal static RefusalReason ReasonOf(string cause)
+    {
+        // This is tested first, because the statement to sign can contain any text.
+        if (MissingSignature().IsMatch(cause))
+        {
+            return RefusalReason.SecondFactorMissing;
+        }
+
+        if (PendingRequest().IsMatch(cause))
+        {
+            return RefusalReason.ApprovalPending;
+        }
+
+        if (cause.Contains("different admin", StringComparison.Ordinal))
+        {
+            return RefusalReason.TooFewAdmins;
+        }
+
+        return cause.StartsWith("Quorum approval is required", StringComparison.Ordinal) ? RefusalReason.ApprovalNeeded : RefusalReason.Other;
+    }
+
+    [GeneratedRegex(@"(?<admin>\S+) has a second factor: also sign the SHA-256 of '(?<text>.*)' with its key")]
+    private static partial Regex MissingSignature();
+
+    [GeneratedRegex(@"request \d+ \(code (?<code>[\d-]+)\) waits")]
+    private static partial Regex PendingRequest();
+
+    [GeneratedRegex(@"anchor is at epoch (\d{1,19}), sequence (\d{1,19})")]
+    private static partial Regex Anchor();
+}

@@ -1,0 +1,17 @@
+using Strongroom.Files;
+
+namespace Strongroom.Hsm.Outcomes;
+
+/// <summary>Refusals that say which approvals are missing. Released clients recognize these texts (HsmCauses), so they must not change.</summary>
+public static class AdminRefusals
+{
+    public static Cause SecondFactorMissing(string admin, string statement) =>
+        new(Refusals.MfaNeeded.Rv, $"{admin} has a second factor: also sign the SHA-256 of '{statement}' with its key");
+
+    public static Cause TooFew(int needed) => new(Rv.FunctionRejected, $"approval by {needed} different admin(s) is needed");
+
+    public static Cause TooFewToAccept(int needed) => new(Rv.FunctionRejected, $"the cluster's quorum requires approvals from {needed} different admins");
+
+    public static Cause RequestWaits(ulong number, string acts, int missing) =>
+        new(Rv.FunctionRejected, $"request {number} (code {ApprovalActs.Code(acts)}) waits for {missing} more admin(s)");
+}

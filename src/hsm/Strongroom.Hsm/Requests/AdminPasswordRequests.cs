@@ -1,0 +1,94 @@
+using Strongroom.Audit;
+using Strongroom.Audit.Records;
+using Strongroom.Files;
+using Strongroom.Hsm.Audit;
+using Strongroom.Hsm.Authentication;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Quorum;
+using Strongroom.Hsm.Users;
+using Strongroom.Store.Commits;
+
+namespace Strongroom.Hsm.Requests;
+
+/// <summary>Requests in which admins give their passwords without a login. Wrong passwords count as in a login.</summary>
+public sealed class AdminPasswordRequests
+{
+    private readonly AdminCredentials _credentials;
+    private readonly ApprovalRequests _requests;
+    private readonly UserTable _users;
+    private readonly Committer _committer;
+    private readonly Journal _journal;
+
+    internal AdminPasswordRequests(AdminCredentials credentials, ApprovalRequests requests, UserTable users, Committer committer, Journal journal) =>
+        (_credentials, _requests, _users, _committer, _journal) = (credentials, requests, users, committer, journal);
+
+    /// <summary>
+    /// Checks passwords, and permits nothing. Admins with a second factor are skipped, because nobody may test their passwords without that factor.
+    /// </summary>
+    public async ValueTask<Outcome> CheckAsync(IReadOnlyList<AdminCredential> credentials, CancellationToken cancel)
+    {
+        // Another HSM may have changed a password a moment ago.
+        if (await _committer.TryLookAsync(cancel) is { IsOk: false } away)
+        {
+            return away;
+        }
+
+        foreach (AdminCredential credential in credentials.Where(credential => !HasSecondFactor(credential.Name)))
+        {
+            Outcome done = (await _credentials.AuthenticateAsync([credential with { Signature = default }], "check the password", cancel)).WithoutValue();
+            await _journal.RecordPasswordCheckAsync(_users.NameForAudit(credential.Name, Role.Admin), done.Rv);
+            if (!done.IsOk)
+            {
+                return done;
+            }
+        }
+
+        return Outcome.Ok;
+    }
+
+    /// <summary>
+    /// Approves a request if the credentials are those of as many admins as its service requires. This gives admins no new right, because the same
+    /// credentials can register an approval key.
+    /// </summary>
+    /// <param name="answer">See <see cref="ApprovalRequests.ApproveAsync"/>.</param>
+    public async ValueTask<Outcome> ApproveAsync(string id, IReadOnlyList<AdminCredential> credentials, string answer, CancellationToken cancel)
+    {
+        Outcome<RequestRecord> found = await _requests.FindByIdAsync(id, cancel);
+        if (!found.IsOk)
+        {
+            return found.Cause;
+        }
+
+        Outcome done = await AddApprovalsAsync(found.Value, credentials, answer, cancel);
+        string names = _credentials.NamesForAudit(credentials, isDone: false);
+        await _journal.RecordAsync(AuditOperation.ApproveRequest, $"request {found.Value.Number}, by {names}", done.Rv);
+        return done;
+    }
+
+    private async ValueTask<Outcome> AddApprovalsAsync(
+        RequestRecord request,
+        IReadOnlyList<AdminCredential> credentials,
+        string answer,
+        CancellationToken cancel
+    )
+    {
+        // The id is random, so a signature is valid for only one request.
+        string statement = $"approve request {request.Number} with the code {ApprovalActs.Code(request.Text)} and the id {request.Id}";
+        Outcome<UserRecord[]> admins = await _credentials.AuthenticateAsync(credentials, statement, cancel);
+        if (!admins.IsOk)
+        {
+            return admins.Cause;
+        }
+
+        (UserId, byte[])[] approvals = [.. admins.Value.Select(admin => (admin.Id, RequestRecord.PasswordMark(admin)))];
+        Mandate mandate = _credentials.MandateOf(admins.Value, request.Service);
+        return (await _committer.TryAsync(mandate, view => _requests.AddApprovals(view, request, approvals, answer), cancel)).WithoutValue();
+    }
+
+    private bool HasSecondFactor(string admin)
+    {
+        Outcome<string> name = UserNames.Normalize(admin);
+        return name.IsOk && _users.Find(Role.Admin, name.Value) is { MultiFactor: true };
+    }
+}
