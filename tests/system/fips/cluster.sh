@@ -139,6 +139,7 @@ hsm_without_module_is_refused() {
 
 repeated_addition_keeps_to_its_options() {
     refused 'password' strongroom hsm add --as admin --as-password-file data &&
+        refused 'waits to be admitted' strongroom hsm add &&
         refused 'already exists without this FIPS provider' strongroom hsm add "${admin[@]}" "${fips[@]}" --fips-certificate 5000 &&
         strongroom hsm add "${admin[@]}" "${fips[@]}"
 }

@@ -1,3 +1,4 @@
+using Strongroom.AdminCli.Approvals;
 using Strongroom.AdminCli.Supervision;
 using Strongroom.Client;
 using Strongroom.Deployment.Hsms;
@@ -20,7 +21,7 @@ internal static class ApplyCommand
             "Make the deployment match a file that describes its endpoint, HSMs and zones, backup locations and prices. Shows the plan and asks first. Parts that the file does not name are not changed.",
             "strongroom apply deployment.json",
             RunAsync,
-            [CommandLineOptions.Directory, Yes, .. AdminCredentialsInput.Options]
+            [CommandLineOptions.Directory, Yes, .. CommandApprovals.Options]
         );
         command.Add(Description);
         return command;
@@ -29,11 +30,13 @@ internal static class ApplyCommand
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         var (layout, file) = (parsed.Layout(), Path.GetFullPath(parsed.GetValue(Description)!));
+        using var approvals = new CommandApprovals(parsed);
         var credentials = new List<WireAdminWord>();
         var hasDone = false;
         try
         {
             var wanted = WantedDeployment.Read(file);
+            approvals.ClusterId = wanted.Cluster?.Id;
             var planner = new DeploymentPlan(
                 layout,
                 new TerminalHsmCommands(),
@@ -47,7 +50,9 @@ internal static class ApplyCommand
                 () => planner.ReadAsync(wanted, cancel),
                 IsAgreed
             );
-            if (!await plan.RunAsync(Tell, cancel))
+            var isApplied = false;
+            await approvals.RunAsync(async () => isApplied = await plan.RunAsync(Tell, cancel), cancel);
+            if (!isApplied)
             {
                 return 1;
             }
@@ -62,10 +67,6 @@ internal static class ApplyCommand
         catch (HsmRefusedException refusal) when (credentials.Count == 0 && refusal.Rv == Ckr.FunctionRejected)
         {
             throw new RefusalException($"An admin must approve changes of the cluster's HSMs: {refusal.Message}", "Repeat the command with --as admin.");
-        }
-        finally
-        {
-            AdminCredentialsInput.Wipe(credentials);
         }
 
         void Tell(PlannedStep step)
@@ -87,9 +88,9 @@ internal static class ApplyCommand
                 return false;
             }
 
-            if (credentials.Count == 0 && AdminCredentialsInput.AreGiven(parsed))
+            if (credentials.Count == 0)
             {
-                AdminCredentialsInput.Read(parsed, credentials, "to change the cluster's HSMs");
+                credentials.AddRange(approvals.AskAdminsIfChosen("to change the cluster's HSMs"));
             }
 
             return true;

@@ -128,13 +128,17 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
             }
         }
 
-        return open is []
-            || _approved.Count > 0
-            || (
-                Console.IsInputRedirected
-                    ? throw new RefusalException("Nothing was approved: there is no terminal to ask on.", "Name the request with --request.")
-                    : false
-            );
+        if (open is [] || _approved.Count > 0)
+        {
+            return true;
+        }
+
+        if (Console.IsInputRedirected)
+        {
+            throw new RefusalException("Nothing was approved: there is no terminal to ask on.", "Name the request with --request.");
+        }
+
+        return false;
     }
 
     private static void Show(WirePendingRequest request, string cluster)
@@ -155,9 +159,12 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
         if (roots is not null && request.Question is not "")
         {
             _passphrase ??= RootsOption.ReadPassphrase(parsed, roots);
-            certificates = RequestApproval.HasOwnQuestion(request, cluster)
-                ? HsmCertificates.Issue(new CeremonyRoots(roots), request.Question, _passphrase, DateTimeOffset.UtcNow)
-                : throw new RefusalException($"Request {request.Number} asks the identity CAs to certify another HSM than it names. It was not approved.");
+            if (!RequestApproval.HasOwnQuestion(request, cluster))
+            {
+                throw new RefusalException($"Request {request.Number} asks the identity CAs to certify another HSM than it names. It was not approved.");
+            }
+
+            certificates = HsmCertificates.Issue(new CeremonyRoots(roots), request.Question, _passphrase, DateTimeOffset.UtcNow);
         }
 
         var after = await RequestApproval.ApproveAsync(client, cluster, request, admin, _key, certificates, cancel);

@@ -1,3 +1,4 @@
+using Strongroom.AdminCli.Approvals;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.Deployment.Clients.Apps;
 using Strongroom.Deployment.Clusters.Approvals;
@@ -25,14 +26,14 @@ internal static class AppCommand
             "Create an application's crypto-user, and an IAM user that may use the KMS keys alias/NAME and alias/NAME/*. Needs an admin.",
             "strongroom app create web --out web.bundle --as alice",
             (parsed, cancel) => RunAsync(parsed, overlap: null, cancel),
-            [.. Actor.Options, Out, ApprovalPrompt.File]
+            [.. CommandApprovals.LoginOptions, Out]
         );
         var rotate = CommandLineOptions.Command(
             "rotate",
             "Replace an application's password and access key. The present ones stay valid during the overlap. Needs an admin.",
             "strongroom app rotate web --overlap 24h --out web-new.bundle --as alice",
             (parsed, cancel) => RunAsync(parsed, DurationOption.Read(parsed, Overlap, maxDays: 30), cancel),
-            [.. Actor.Options, Out, Overlap, ApprovalPrompt.File]
+            [.. CommandApprovals.LoginOptions, Out, Overlap]
         );
         create.Add(Name);
         rotate.Add(Name);
@@ -51,17 +52,19 @@ internal static class AppCommand
         }
 
         var cluster = new ClusterControl(layout).Find(parsed.GetValue(ClusterCommand.Cluster));
-        await using var admin = await Actor.LoginAdminAsync(parsed, cancel);
+        using var approvals = new CommandApprovals(parsed);
+        await using var admin = await approvals.LoginAsync(Role.Admin, cancel);
         var credentials = new AppCredentials(
             layout,
             cluster,
             admin,
-            (change, act) => ApprovalPrompt.RunAsync(parsed, new AdminApprovals(admin, QuorumService.User), change, act, cancel),
+            (change, act) => approvals.RunInLoginAsync(new AdminApprovals(admin, QuorumService.User), change, act, cancel),
             TimeProvider.System
         );
         await (overlap is { } time ? credentials.RotateAsync(name, file, time, cancel) : credentials.CreateAsync(name, file, cancel));
         Screen.Done($"{file} has the credentials of {name}{(overlap is null ? "" : $". The former ones end at {DateTimeOffset.UtcNow + overlap:u}")}");
-        if (overlap is not null && new Applications(layout).EnvironmentOf(name) is var old && File.Exists(old))
+        var old = new Applications(layout).EnvironmentOf(name);
+        if (overlap is not null && File.Exists(old))
         {
             Screen.Warning($"{old} and {name}.bundle beside it have the former credentials. Programs that use them need the new file too.");
         }

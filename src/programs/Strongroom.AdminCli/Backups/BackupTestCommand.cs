@@ -2,6 +2,7 @@ using System.CommandLine.Parsing;
 using System.Net.Security;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
+using Strongroom.AdminCli.Approvals;
 using Strongroom.AdminCli.Ceremony;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.AdminCli.Supervision;
@@ -40,7 +41,7 @@ internal static class BackupTestCommand
                 CommandLineOptions.Directory,
                 ClusterCommand.Cluster,
                 .. RootsOption.All,
-                .. AdminCredentialsInput.Options,
+                .. CommandApprovals.PasswordOptions,
                 User,
                 PasswordFile,
                 ClientCertificate,
@@ -60,7 +61,8 @@ internal static class BackupTestCommand
         using var secrets = new BackupTestSecrets();
         secrets.ClientCertificate = ReadClientCertificate(parsed);
         secrets.RootsPassphrase = RootsOption.ReadPassphrase(parsed, ceremony);
-        AdminCredentialsInput.Read(parsed, secrets.Admins, "to accept the restored copy");
+        using var approvals = new CommandApprovals(parsed);
+        secrets.Admins.AddRange(approvals.AskAdmins("to accept the restored copy"));
         secrets.UserPassword = user is null ? [] : SecretInput.Read(parsed.GetValue(PasswordFile), $"Password of {user}");
 
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel);
@@ -88,11 +90,14 @@ internal static class BackupTestCommand
     private static SslStreamCertificateContext? ReadClientCertificate(ParseResult parsed)
     {
         var (certificate, key) = (parsed.GetValue(ClientCertificate), parsed.GetValue(ClientKey));
+        if (certificate is null && key is not null)
+        {
+            throw new RefusalException("--client-key is for a client certificate.", "Name the certificate with --client-cert.");
+        }
+
         try
         {
-            return certificate is not null ? ClientCertificateFile.Read(certificate, key)
-                : key is null ? null
-                : throw new RefusalException("--client-key is for a client certificate.", "Name the certificate with --client-cert.");
+            return certificate is null ? null : ClientCertificateFile.Read(certificate, key);
         }
         catch (Exception wrong) when (wrong is CryptographicException or ArgumentException)
         {

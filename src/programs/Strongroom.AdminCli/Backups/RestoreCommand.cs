@@ -1,6 +1,7 @@
 using System.CommandLine.Parsing;
 using System.Net;
 using System.Security.Cryptography;
+using Strongroom.AdminCli.Approvals;
 using Strongroom.AdminCli.Ceremony;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.AdminCli.Supervision;
@@ -91,12 +92,13 @@ internal static class RestoreCommand
                 .. RootsOption.All,
                 .. StoreOption.All,
                 Machines.MachineOptions.Name,
-                .. AdminCredentialsInput.Options,
+                .. CommandApprovals.PasswordOptions,
             ]
         );
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
+        using var approvals = new CommandApprovals(parsed);
         var options = new RestoreOptions(
             parsed.GetValue(RootKey),
             parsed.GetValue(Address),
@@ -105,7 +107,7 @@ internal static class RestoreCommand
             parsed.GetValue(ReplaceEndpoint)
         )
         {
-            IsAcceptedNext = AdminCredentialsInput.AreGiven(parsed),
+            IsAcceptedNext = approvals.AreChosen,
             Machine = StoreOption.FindMachine(parsed),
             HasExternalKey = parsed.GetValue(RootOfTrust) is { } root && RootsOfTrust.IsExternal(root),
         };
@@ -131,9 +133,8 @@ internal static class RestoreCommand
             CryptographicOperations.ZeroMemory(RootsOption.ReadPassphrase(parsed, RootsOption.Find(parsed)));
         }
 
-        // These are asked for only once, even if several backups are tried.
+        // This is asked for only once, even if several backups are tried.
         byte[]? passphrase = null;
-        List<WireAdminWord> credentials = [];
         try
         {
             return (await ChooseAndRestoreAsync()).Count == 0 ? 0 : 1;
@@ -141,7 +142,6 @@ internal static class RestoreCommand
         finally
         {
             CryptographicOperations.ZeroMemory(passphrase);
-            AdminCredentialsInput.Wipe(credentials);
         }
 
         Task<IReadOnlyList<RefusalException>> ChooseAndRestoreAsync()
@@ -173,7 +173,7 @@ internal static class RestoreCommand
             {
                 RootsPassphrase = [.. passphrase],
                 OptionsToContinue = OptionsToContinue(parsed, path),
-                AskAdmins = AskAdmins,
+                AskAdmins = () => approvals.AskAdmins("to accept this"),
                 WaivesFipsProvider = parsed.GetValue(StoreCommand.WaiveFipsProvider),
                 ShowMissing = ShowMissing,
             };
@@ -185,16 +185,6 @@ internal static class RestoreCommand
             }
 
             return missing;
-        }
-
-        WireAdminWord[] AskAdmins()
-        {
-            if (credentials.Count == 0)
-            {
-                AdminCredentialsInput.Read(parsed, credentials, "to accept this");
-            }
-
-            return [.. credentials];
         }
     }
 

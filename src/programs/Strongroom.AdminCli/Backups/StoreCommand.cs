@@ -1,3 +1,4 @@
+using Strongroom.AdminCli.Approvals;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.AdminCli.Machines;
 using Strongroom.AdminCli.Supervision;
@@ -34,7 +35,7 @@ internal static class StoreCommand
                     "Accept a store that is older than its HSM remembers (after a loss or a restore), or continue without its damaged records. Also accepts older records of the cluster's KMS. Needs an admin, or the cluster's quorum of admins. A new epoch begins, and the audit log records who accepted what. Keys, users and changes that are not in the store are lost. Succeeds only if the HSMs and the KMS then serve.",
                     "strongroom store accept --as admin --as-password-file admin-password",
                     AcceptAsync,
-                    [CommandLineOptions.Directory, ClusterCommand.Cluster, WaiveFipsProvider, .. AdminCredentialsInput.Options]
+                    [CommandLineOptions.Directory, ClusterCommand.Cluster, WaiveFipsProvider, .. CommandApprovals.PasswordOptions]
                 ),
             },
             "strongroom store accept"
@@ -57,31 +58,13 @@ internal static class StoreCommand
     {
         var layout = parsed.Layout();
         var cluster = new ClusterControl(layout).Find(parsed.GetValue(ClusterCommand.Cluster));
-        var credentials = new List<WireAdminWord>();
-        try
+        using var approvals = new CommandApprovals(parsed);
+        await new StoreAcceptance(layout, cluster, () => approvals.AskAdmins("to accept this"), Screen.Progress, TimeProvider.System)
         {
-            await new StoreAcceptance(layout, cluster, Words, Screen.Progress, TimeProvider.System)
-            {
-                WaivesFipsProvider = parsed.GetValue(WaiveFipsProvider),
-            }.RunAsync(cancel);
-        }
-        finally
-        {
-            AdminCredentialsInput.Wipe(credentials);
-        }
+            WaivesFipsProvider = parsed.GetValue(WaiveFipsProvider),
+        }.RunAsync(cancel);
 
         await ShowAcceptedAsync(layout, cluster, cancel);
         return 0;
-
-        // The admins are asked only once, and only if there is something to accept.
-        WireAdminWord[] Words()
-        {
-            if (credentials.Count == 0)
-            {
-                AdminCredentialsInput.Read(parsed, credentials, "to accept this");
-            }
-
-            return [.. credentials];
-        }
     }
 }

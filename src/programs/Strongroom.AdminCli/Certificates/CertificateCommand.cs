@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
+using Strongroom.AdminCli.Approvals;
 using Strongroom.AdminCli.Ceremony;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.Deployment.Clusters.Certificates;
@@ -52,14 +53,14 @@ internal static class CertificateCommand
                 "Install a new certificate of the cluster, from the same or another CA. Needs an admin, or the cluster's quorum of admins.",
                 "strongroom certificate renew-cluster --signed-cert cluster.crt --trust-anchor customerCA.crt --as admin",
                 RenewClusterAsync,
-                [.. common, ClusterCommand.SignedCert, ClusterCommand.TrustAnchor, .. AdminCredentialsInput.Options]
+                [.. common, ClusterCommand.SignedCert, ClusterCommand.TrustAnchor, .. CommandApprovals.Options]
             ),
             CommandLineOptions.Command(
                 "renew-client-ca",
                 "Replace or add a CA for client certificates (mTLS), even if no client can connect. Needs an admin, or the cluster's quorum of admins.",
                 "strongroom certificate renew-client-ca --trust-anchor clients.crt --replace 1 --as admin",
                 RenewClientAuthorityAsync,
-                [.. common, ClusterCommand.TrustAnchor, Replace, .. AdminCredentialsInput.Options]
+                [.. common, ClusterCommand.TrustAnchor, Replace, .. CommandApprovals.Options]
             ),
             CommandLineOptions.Command(
                 "renew-hsms",
@@ -112,10 +113,16 @@ internal static class CertificateCommand
 
         return 0;
 
-        Cell[] End(DatedCertificate one) =>
-            one.Expires is { } end && (long)Math.Floor((end - now).TotalDays) is var days
-                ? [Cell.Time(end), new($"{days}", one.NeedsAttention(now) ? Tone.Bad : Tone.Good, JsonValue.Create(days))]
-                : ["unknown", "unknown"];
+        Cell[] End(DatedCertificate one)
+        {
+            if (one.Expires is not { } end)
+            {
+                return ["unknown", "unknown"];
+            }
+
+            var days = (long)Math.Floor((end - now).TotalDays);
+            return [Cell.Time(end), new($"{days}", one.NeedsAttention(now) ? Tone.Bad : Tone.Good, JsonValue.Create(days))];
+        }
     }
 
     private static async Task<int> RequestAsync(ParseResult parsed, CancellationToken cancel)
@@ -138,21 +145,30 @@ internal static class CertificateCommand
             ClusterCommand.ReadPem(parsed.GetValue(ClusterCommand.SignedCert)!),
             ClusterCommand.ReadPem(parsed.GetValue(ClusterCommand.TrustAnchor)!)
         );
-        return AsAdminsAsync(parsed, "to install the certificate", async (renewal, words) =>
-        {
-            await renewal.RenewCertificateAsync(certificate, anchor, words, cancel);
-            Screen.Done("the cluster has its new certificate");
-            Screen.Line(
-                "If the CA's certificate has changed, give it to the clients on other machines (configure-pkcs11 --hsm-ca-cert FILE), and restart all programs that use the cluster."
-            );
-        });
+        return AsAdminsAsync(
+            parsed,
+            "to install the certificate",
+            async (renewal, words) =>
+            {
+                await renewal.RenewCertificateAsync(certificate, anchor, words, cancel);
+                Screen.Done("the cluster has its new certificate");
+                Screen.Line(
+                    "If the CA's certificate has changed, give it to the clients on other machines (configure-pkcs11 --hsm-ca-cert FILE), and restart all programs that use the cluster."
+                );
+            },
+            cancel
+        );
     }
 
     private static Task<int> RenewClientAuthorityAsync(ParseResult parsed, CancellationToken cancel)
     {
         var anchor = ClusterCommand.ReadPem(parsed.GetValue(ClusterCommand.TrustAnchor)!);
-        return AsAdminsAsync(parsed, "to trust this CA", async (renewal, words) =>
-            Screen.Done($"the CA is trust anchor {await renewal.RenewClientAuthorityAsync(anchor, parsed.GetValue(Replace), words, cancel)}")
+        return AsAdminsAsync(
+            parsed,
+            "to trust this CA",
+            async (renewal, words) =>
+                Screen.Done($"the CA is trust anchor {await renewal.RenewClientAuthorityAsync(anchor, parsed.GetValue(Replace), words, cancel)}"),
+            cancel
         );
     }
 
@@ -217,20 +233,17 @@ internal static class CertificateCommand
         return 0;
     }
 
-    private static async Task<int> AsAdminsAsync(ParseResult parsed, string purpose, Func<ClusterRenewal, WireAdminWord[], Task> renew)
+    private static async Task<int> AsAdminsAsync(
+        ParseResult parsed,
+        string purpose,
+        Func<ClusterRenewal, WireAdminWord[], Task> renew,
+        CancellationToken cancel
+    )
     {
         var renewal = new ClusterRenewal(parsed.Layout(), Find(parsed));
-        var words = new List<WireAdminWord>();
-        try
-        {
-            AdminCredentialsInput.Read(parsed, words, purpose);
-            await renew(renewal, [.. words]);
-            return 0;
-        }
-        finally
-        {
-            AdminCredentialsInput.Wipe(words);
-        }
+        using var approvals = new CommandApprovals(parsed);
+        await approvals.RunAsync(() => renew(renewal, approvals.AskAdmins(purpose)), cancel);
+        return 0;
     }
 
     private static DeployedCluster Find(ParseResult parsed) => new ClusterControl(parsed.Layout()).Find(parsed.GetValue(ClusterCommand.Cluster));

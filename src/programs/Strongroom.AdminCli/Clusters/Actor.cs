@@ -4,7 +4,7 @@ using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Clusters;
 
-/// <summary>The cluster user with which a command logs in.</summary>
+/// <summary>The admin with which a command logs in, if it needs no approvals.</summary>
 internal static class Actor
 {
     private static readonly Option<string> Name = new("--as")
@@ -22,24 +22,15 @@ internal static class Actor
     /// <summary>The options for this user, and for the cluster to log in to.</summary>
     public static Option[] Options { get; } = [CommandLineOptions.Directory, ClusterCommand.Cluster, Name, PasswordFile, SecondFactorLogin.Token];
 
-    public static string NameOf(ParseResult parsed) => parsed.GetValue(Name)!.ToLowerInvariant();
-
     /// <summary>Logs in as an admin to the cluster that the command line names.</summary>
-    public static Task<HsmClient> LoginAdminAsync(ParseResult parsed, CancellationToken cancel) => LoginAsync(parsed, Role.Admin, cancel);
-
-    /// <summary>Logs in to the cluster that the command line names.</summary>
-    public static Task<HsmClient> LoginAsync(ParseResult parsed, Role role, CancellationToken cancel) =>
-        LoginAsync(parsed, parsed.GetValue(ClusterCommand.Cluster), role, cancel);
-
-    /// <summary>Logs in to a cluster. Null stands for the deployment's only one.</summary>
-    public static Task<HsmClient> LoginAsync(ParseResult parsed, string? cluster, Role role, CancellationToken cancel)
+    public static Task<HsmClient> LoginAdminAsync(ParseResult parsed, CancellationToken cancel)
     {
         var clusters = new ClusterControl(parsed.Layout());
         var name = parsed.GetValue(Name)!;
         return UserLogin.LoginAsync(
             clusters,
-            clusters.Find(cluster),
-            role,
+            clusters.Find(parsed.GetValue(ClusterCommand.Cluster)),
+            Role.Admin,
             name,
             SecretInput.ReadExisting(parsed.GetValue(PasswordFile), $"Password of {name}"),
             challenge => SecondFactorLogin.SignAsync(parsed, name, challenge, cancel),

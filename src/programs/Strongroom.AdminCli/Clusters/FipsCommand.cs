@@ -46,9 +46,12 @@ internal static class FipsCommand
             throw new RefusalException("--fips-module and --fips-config each need a file.");
         }
 
-        var certificate = parsed.GetValue(Certificate) is var number and (null or (>= 1 and <= 99_999))
-            ? number
-            : throw new RefusalException("--fips-certificate is a number from 1 to 99999.");
+        var certificate = parsed.GetValue(Certificate);
+        if (certificate is < 1 or > 99_999)
+        {
+            throw new RefusalException("--fips-certificate is a number from 1 to 99999.");
+        }
+
         await new FipsChoice(parsed.Layout(), Screen.Progress, TimeProvider.System).RunAsync(
             new(Path.GetFullPath(module), Path.GetFullPath(config), certificate),
             cancel

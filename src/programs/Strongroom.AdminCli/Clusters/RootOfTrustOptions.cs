@@ -62,7 +62,7 @@ internal static class RootOfTrustOptions
             .. Pair(Tpm, parsed.GetValue(Tpm)),
             .. Pair(Pcrs, parsed.GetValue(Pcrs)),
             .. Pair(ExternalKey, parsed.GetValue(ExternalKey)),
-            .. Pair(Variables, parsed.GetValue(Variables) is var file && file is { Length: > 0 } ? Path.GetFullPath(file) : file),
+            .. Pair(Variables, parsed.GetValue(Variables) is { Length: > 0 } file ? Path.GetFullPath(file) : parsed.GetValue(Variables)),
         ];
 
     /// <summary>Returns an option with its value, or nothing if there is no value.</summary>

@@ -1,3 +1,4 @@
+using Strongroom.AdminCli.Approvals;
 using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Wire;
 
@@ -17,7 +18,7 @@ internal static class RotateKeyCommand
             "Replace the key that encrypts the cluster's records. The cluster keeps serving. Needs an admin.",
             "strongroom cluster rotate-key --as admin",
             RunAsync,
-            [.. Actor.Options, RotationInterval.Every, EndLogins, ApprovalPrompt.File]
+            [.. CommandApprovals.LoginOptions, RotationInterval.Every, EndLogins]
         );
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
@@ -29,12 +30,13 @@ internal static class RotateKeyCommand
         }
 
         var cluster = new ClusterControl(parsed.Layout()).Find(parsed.GetValue(ClusterCommand.Cluster));
-        await using var admin = await Actor.LoginAdminAsync(parsed, cancel);
+        using var approvals = new CommandApprovals(parsed);
+        await using var admin = await approvals.LoginAsync(Role.Admin, cancel);
         var rotation = new ClusterKeyRotation(
             parsed.Layout(),
             cluster.Cluster,
             admin,
-            (change, act) => ApprovalPrompt.RunAsync(parsed, new AdminApprovals(admin, QuorumService.Cluster), change, act, cancel),
+            (change, act) => approvals.RunInLoginAsync(new AdminApprovals(admin, QuorumService.Cluster), change, act, cancel),
             Screen.Progress,
             TimeProvider.System
         )

@@ -17,10 +17,18 @@ internal static class RotationInterval
     public static bool TryRead(ParseResult parsed, out int? days)
     {
         var every = parsed.GetValue(Every);
-        days =
-            every is null or "never" ? null
-            : int.TryParse(every, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number is >= 1 and <= 3650 ? number
-            : throw new RefusalException($"--every must be a number of days from 1 to 3650, or never, not '{every}'.");
-        return every is not null;
+        days = null;
+        if (every is null or "never")
+        {
+            return every is not null;
+        }
+
+        if (!int.TryParse(every, NumberStyles.None, CultureInfo.InvariantCulture, out var number) || number is < 1 or > 3650)
+        {
+            throw new RefusalException($"--every must be a number of days from 1 to 3650, or never, not '{every}'.");
+        }
+
+        days = number;
+        return true;
     }
 }

@@ -32,7 +32,12 @@ internal static class SecondFactorLogin
         await SignedFile.AwaitAsync($"{user} must sign for the second factor", file, user, "the file was signed", () =>
         {
             signature = QuorumTokenFile.Bytes(QuorumTokenFile.Only(QuorumTokenFile.Read(file), file), "signed", file);
-            return signature.IsEmpty ? throw new InvalidDataException($"{file} is not signed yet: its member \"signed\" is empty.") : Task.CompletedTask;
+            if (signature.IsEmpty)
+            {
+                throw new InvalidDataException($"{file} is not signed yet: its member \"signed\" is empty.");
+            }
+
+            return Task.CompletedTask;
         });
         return signature;
     }

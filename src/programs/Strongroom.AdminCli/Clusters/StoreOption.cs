@@ -49,21 +49,39 @@ internal static class StoreOption
     public static bool IsEtcd(ParseResult parsed) => parsed.GetValue(Store) == InEtcd;
 
     /// <summary>Returns this machine's name if the options ask for an etcd without naming one, so that Strongroom runs it. Otherwise returns null.</summary>
-    public static string? FindMachine(ParseResult parsed) =>
-        IsEtcd(parsed) && parsed.GetValue(Endpoints) is null or "" && !Etcd.Any(option => parsed.GetResult(option) is { Implicit: false })
-            ? Machines.MachineOptions.NameOf(parsed)
-        : parsed.GetValue(Machines.MachineOptions.Name) is null ? null
-        : throw new RefusalException(
-            "--machine is for an etcd that Strongroom runs.",
-            "Add --store etcd without the options and variables for etcd, or leave it out."
-        );
+    public static string? FindMachine(ParseResult parsed)
+    {
+        if (IsEtcd(parsed) && parsed.GetValue(Endpoints) is null or "" && !Etcd.Any(option => parsed.GetResult(option) is { Implicit: false }))
+        {
+            return Machines.MachineOptions.NameOf(parsed);
+        }
+
+        if (parsed.GetValue(Machines.MachineOptions.Name) is not null)
+        {
+            throw new RefusalException(
+                "--machine is for an etcd that Strongroom runs.",
+                "Add --store etcd without the options and variables for etcd, or leave it out."
+            );
+        }
+
+        return null;
+    }
 
     /// <summary>Returns the etcd that the options name. Returns null if the cluster's records are not to be stored in etcd.</summary>
-    public static EtcdAccess? Find(ParseResult parsed) =>
-        IsEtcd(parsed) ? FindEtcd(parsed)
-        : Etcd.FirstOrDefault(option => parsed.GetResult(option) is { Implicit: false }) is { } given
-            ? throw new RefusalException($"{given.Name} is for a cluster whose records are in etcd.", "Add --store etcd, or leave it out.")
-        : null;
+    public static EtcdAccess? Find(ParseResult parsed)
+    {
+        if (IsEtcd(parsed))
+        {
+            return FindEtcd(parsed);
+        }
+
+        if (Etcd.FirstOrDefault(option => parsed.GetResult(option) is { Implicit: false }) is { } given)
+        {
+            throw new RefusalException($"{given.Name} is for a cluster whose records are in etcd.", "Add --store etcd, or leave it out.");
+        }
+
+        return null;
+    }
 
     /// <summary>Returns the etcd that the options name, for commands that support only etcd.</summary>
     public static EtcdAccess FindEtcd(ParseResult parsed) =>

@@ -72,9 +72,13 @@ internal static class ZeroizeCommand
     {
         var asking = Task.Run(() => new KmsKeyArrival(layout, TimeProvider.System).FindOthersLackingAsync(hsm, cancel), cancel);
         await Task.WhenAny(asking, Task.Delay(TimeSpan.FromSeconds(3), cancel));
-        return !asking.IsCompletedSuccessfully ? " It is not known whether another HSM has the KMS's keys."
-            : await asking is [_, ..] lacking
-                ? $" The KMS's domain keys have not reached {string.Join(", ", lacking)}. Unless another HSM has them, only a backup brings the KMS's keys back."
+        if (!asking.IsCompletedSuccessfully)
+        {
+            return " It is not known whether another HSM has the KMS's keys.";
+        }
+
+        return await asking is [_, ..] lacking
+            ? $" The KMS's domain keys have not reached {string.Join(", ", lacking)}. Unless another HSM has them, only a backup brings the KMS's keys back."
             : "";
     }
 }

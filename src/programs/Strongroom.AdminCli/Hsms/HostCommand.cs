@@ -1,13 +1,16 @@
 using System.Security.Cryptography;
+using Strongroom.AdminCli.Approvals;
 using Strongroom.AdminCli.Ceremony;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.AdminCli.Machines;
 using Strongroom.AdminCli.Supervision;
 using Strongroom.Client;
+using Strongroom.Deployment.Clients.Approving;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Hsms.Adding;
 using Strongroom.Deployment.Hsms.Removing;
 using Strongroom.Deployment.Machines.Joining;
+using Strongroom.Deployment.Setup.Ceremony;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
@@ -75,7 +78,7 @@ internal static class HostCommand
                 "On a machine of the cluster: certify and admit the new HSM. Needs an admin, unless the cluster's setting auto-join is on.",
                 "strongroom hsm host admit --application hsm-abcdefghijk.application --sha256 HEX --as admin",
                 AdmitAsync,
-                [CommandLineOptions.Directory, Application, Sha256, .. RootsOption.All, .. AdminCredentialsInput.Options, MachineOptions.NoWait, Out]
+                [CommandLineOptions.Directory, Application, Sha256, .. RootsOption.All, .. CommandApprovals.Options, MachineOptions.NoWait, Out]
             ),
             CommandLineOptions.Command(
                 "join",
@@ -111,11 +114,18 @@ internal static class HostCommand
         var layout = parsed.Layout();
         var id = ClusterId.Parse(parsed.GetValue(Cluster)!);
         var root = parsed.GetValue(HsmMembersCommand.RootOfTrust);
-        var namesModule = NewHsmOptions.Given(parsed).Contains("--fips-module");
-        var ofMachine =
-            !parsed.GetValue(MachinesFips) ? null
-            : namesModule ? throw new RefusalException($"Give either {MachinesFips.Name} or --fips-module.")
-            : FipsFiles.OfMachine(layout) ?? throw new RefusalException("This machine has no FIPS provider.", FipsFiles.HowToName(layout));
+        var usesMachines = parsed.GetValue(MachinesFips);
+        if (usesMachines && NewHsmOptions.Given(parsed).Contains("--fips-module"))
+        {
+            throw new RefusalException($"Give either {MachinesFips.Name} or --fips-module.");
+        }
+
+        var ofMachine = usesMachines ? FipsFiles.OfMachine(layout) : null;
+        if (usesMachines && ofMachine is null)
+        {
+            throw new RefusalException("This machine has no FIPS provider.", FipsFiles.HowToName(layout));
+        }
+
         string[] options = [.. NewHsmOptions.Given(parsed), .. ofMachine?.Options ?? []];
         var addition = new HsmAddition(layout, new TerminalHsmCommands(), Screen.Progress, TimeProvider.System);
         var (hsm, file, sha256) = await addition.EnrollAsync(id, root, ReadOptions, parsed.GetValue(Out), cancel, options, parsed.GetValue(WithServers));
@@ -159,15 +169,43 @@ internal static class HostCommand
         return 0;
     }
 
-    private static Task<string> AdmitWithServersAsync(ParseResult parsed, SentApplication application, string file, CancellationToken cancel)
+    private static async Task<string> AdmitWithServersAsync(ParseResult parsed, SentApplication application, string file, CancellationToken cancel)
     {
-        var admission = new HostAdmission(parsed.Layout(), Screen.Progress, TimeProvider.System) { Waits = !parsed.GetValue(MachineOptions.NoWait) };
-        return RootsOption.All.Concat(AdminCredentialsInput.Options).FirstOrDefault(option => parsed.GetResult(option) is { Implicit: false }) is { } unused
-            ? throw new RefusalException(
-                $"{unused.Name} is not for a machine that joins with its servers.",
-                "Leave it out. The admins use `strongroom approve`."
-            )
-            : admission.RunAsync(application, Path.GetFullPath(file), cancel);
+        using var approvals = new CommandApprovals(parsed) { ClusterId = application.Cluster };
+        var given = RootsOption.All.Concat(CommandApprovals.Options).FirstOrDefault(option => parsed.GetResult(option) is { Implicit: false });
+        if (given is not null && !approvals.AreChosen)
+        {
+            throw new RefusalException($"{given.Name} is not for a machine that joins with its servers.", "Leave it out. The admins use `strongroom approve`.");
+        }
+
+        var sha256 = "";
+        await approvals.RunProcedureAsync($"to admit {application.Hsm}", RunAsync, approvals.AreChosen ? Certify(parsed, application) : "", cancel);
+        return sha256;
+
+        async Task RunAsync(bool mayWait)
+        {
+            var admission = new HostAdmission(parsed.Layout(), Screen.Progress, TimeProvider.System)
+            {
+                Waits = mayWait && !parsed.GetValue(MachineOptions.NoWait),
+            };
+            sha256 = await admission.RunAsync(application, Path.GetFullPath(file), cancel);
+        }
+    }
+
+    // Passwords and token files carry no certificates, so the identity CAs must be on this machine.
+    private static string Certify(ParseResult parsed, SentApplication application)
+    {
+        var cluster = new ClusterControl(parsed.Layout()).Find(application.Cluster);
+        var ceremony = RootsOption.Find(parsed, cluster.Cluster);
+        var passphrase = RootsOption.ReadPassphrase(parsed, ceremony);
+        try
+        {
+            return RequestApproval.Certify(parsed.Layout(), cluster, application, new CeremonyRoots(ceremony), passphrase).Text;
+        }
+        finally
+        {
+            CryptographicOperations.ZeroMemory(passphrase);
+        }
     }
 
     private static async Task<string> AdmitHsmAsync(ParseResult parsed, SentApplication application, string file, CancellationToken cancel)
@@ -180,30 +218,24 @@ internal static class HostCommand
         var layout = parsed.Layout();
         var ceremony = RootsOption.Find(parsed, new ClusterControl(layout).Find(application.Cluster).Cluster);
         var passphrase = RootsOption.ReadPassphrase(parsed, ceremony);
-        var credentials = new List<WireAdminWord>();
+        using var approvals = new CommandApprovals(parsed) { ClusterId = application.Cluster };
         try
         {
-            if (AdminCredentialsInput.AreGiven(parsed))
-            {
-                AdminCredentialsInput.Read(parsed, credentials, $"to admit {application.Hsm}");
-            }
-
-            return await new HostAdmission(layout, Screen.Progress, TimeProvider.System).AdmitAsync(
-                application,
-                ceremony,
-                passphrase,
-                [.. credentials],
-                Path.GetFullPath(file),
+            var credentials = approvals.AskAdminsIfChosen($"to admit {application.Hsm}");
+            var admission = new HostAdmission(layout, Screen.Progress, TimeProvider.System);
+            var sha256 = "";
+            await approvals.RunAsync(
+                async () => sha256 = await admission.AdmitAsync(application, ceremony, passphrase, credentials, Path.GetFullPath(file), cancel),
                 cancel
             );
+            return sha256;
         }
-        catch (HsmRefusedException refusal) when (credentials.Count == 0 && refusal.Rv == Ckr.FunctionRejected)
+        catch (HsmRefusedException refusal) when (!approvals.AreChosen && refusal.Rv == Ckr.FunctionRejected)
         {
             throw new RefusalException($"{application.Hsm} is not admitted: {refusal.Message}", "Repeat the command with --as admin.");
         }
         finally
         {
-            AdminCredentialsInput.Wipe(credentials);
             CryptographicOperations.ZeroMemory(passphrase);
         }
     }

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text.Json;
+using Strongroom.AdminCli.Approvals;
 using Strongroom.AdminCli.Ceremony;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.AdminCli.Supervision;
@@ -52,7 +53,7 @@ internal static class HsmMembersCommand
                     .. NewHsmOptions.All,
                     AddressOption.Address,
                     .. RootsOption.All,
-                    .. AdminCredentialsInput.Options,
+                    .. CommandApprovals.Options,
                 ]
             ),
             CommandLineOptions.Command(
@@ -60,7 +61,7 @@ internal static class HsmMembersCommand
                 "Remove an HSM from its cluster and destroy its copy of the keys. Needs an admin. The other HSMs keep all users and keys. The cluster changes to a new encryption key, which the removed HSM never gets. Its audit log is kept.",
                 "strongroom hsm remove --hsm hsm-abcdefghijk",
                 RemoveAsync,
-                [CommandLineOptions.Directory, ClusterCommand.Cluster, Hsm, Receipt, .. AdminCredentialsInput.Options]
+                [CommandLineOptions.Directory, ClusterCommand.Cluster, Hsm, Receipt, .. CommandApprovals.Options]
             ),
             HostCommand.Create(),
             RestartCommand.Create(),
@@ -85,25 +86,24 @@ internal static class HsmMembersCommand
         var layout = parsed.Layout();
         var ceremony = RootsOption.Find(parsed, new ClusterControl(layout).Find(parsed.GetValue(ClusterCommand.Cluster)).Cluster);
         var passphrase = RootsOption.ReadPassphrase(parsed, ceremony);
-        var credentials = new List<WireAdminWord>();
+        using var approvals = new CommandApprovals(parsed);
         try
         {
-            if (AdminCredentialsInput.AreGiven(parsed))
-            {
-                AdminCredentialsInput.Read(parsed, credentials, "to admit the HSM");
-            }
+            var credentials = approvals.AskAdminsIfChosen("to admit the HSM");
 
             var wanted = new NewHsm(parsed.GetValue(RootOfTrust), parsed.GetValue(Zone)!, ceremony, parsed.GetValue(AddressOption.Address))
             {
                 Options = NewHsmOptions.Given(parsed),
             };
             var addition = new HsmAddition(layout, new TerminalHsmCommands(), Screen.Progress, TimeProvider.System);
-            await addition.AddAsync(parsed.GetValue(ClusterCommand.Cluster), wanted, passphrase, [.. credentials], [.. RootsOption.Again(parsed)], cancel);
+            await approvals.RunAsync(
+                () => addition.AddAsync(parsed.GetValue(ClusterCommand.Cluster), wanted, passphrase, credentials, [.. RootsOption.Again(parsed)], cancel),
+                cancel
+            );
             return 0;
         }
         finally
         {
-            AdminCredentialsInput.Wipe(credentials);
             CryptographicOperations.ZeroMemory(passphrase);
         }
     }
@@ -113,18 +113,11 @@ internal static class HsmMembersCommand
         var layout = parsed.Layout();
         _ = new ClusterControl(layout).Find(parsed.GetValue(ClusterCommand.Cluster));
         var id = HsmId.Parse(parsed.GetValue(Hsm)!).Value;
-        var credentials = new List<WireAdminWord>();
-        try
-        {
-            AdminCredentialsInput.Read(parsed, credentials, $"to take out {id}");
-            var removal = new HsmRemoval(layout, Screen.Progress, TimeProvider.System);
-            await removal.RunAsync(parsed.GetValue(ClusterCommand.Cluster), id, parsed.GetValue(Receipt), [.. credentials], cancel);
-            return 0;
-        }
-        finally
-        {
-            AdminCredentialsInput.Wipe(credentials);
-        }
+        using var approvals = new CommandApprovals(parsed);
+        var credentials = approvals.AskAdmins($"to take out {id}");
+        var removal = new HsmRemoval(layout, Screen.Progress, TimeProvider.System);
+        await approvals.RunAsync(() => removal.RunAsync(parsed.GetValue(ClusterCommand.Cluster), id, parsed.GetValue(Receipt), credentials, cancel), cancel);
+        return 0;
     }
 
     private static async Task<int> ListAsync(ParseResult parsed, CancellationToken cancel)

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
+using Strongroom.AdminCli.Approvals;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters.Approvals;
@@ -33,7 +34,7 @@ internal static class KmsCommand
                     "Create this deployment's KMS, and let it use a cluster for its keys. Enrols a withdrawn server again, with a new identity.",
                     "strongroom kms create --cluster cluster-abcdefghijk",
                     CreateAsync,
-                    [.. admin, ApprovalPrompt.File]
+                    CommandApprovals.LoginOptions
                 ),
                 KmsAccessCommand.Create(),
                 KmsSeedCommand.Create(),
@@ -57,7 +58,7 @@ internal static class KmsCommand
                     "Revoke a KMS server's access to a cluster. It can then use no keys. Run `kms rotate-key` afterwards.",
                     "strongroom kms withdraw --name kms-0123abcd",
                     WithdrawAsync,
-                    [.. admin, Name, ApprovalPrompt.File]
+                    [.. CommandApprovals.LoginOptions, Name]
                 ),
             },
             "strongroom kms create"
@@ -74,20 +75,21 @@ internal static class KmsCommand
     /// Changes which servers may use the KMS keys, or which deployments may get them. Asks for approvals if the cluster's quorum requires them.
     /// </summary>
     public static Task ChangeAsync(
-        ParseResult parsed,
+        CommandApprovals approvals,
         HsmClient admin,
         ApprovedOperation operation,
         string target,
         Func<Task> change,
         CancellationToken cancel
-    ) => ApprovalPrompt.RunAsync(parsed, new AdminApprovals(admin, QuorumService.Cluster), new ApprovedChange(operation, target), change, cancel);
+    ) => approvals.RunInLoginAsync(new AdminApprovals(admin, QuorumService.Cluster), new ApprovedChange(operation, target), change, cancel);
 
     private static async Task<int> CreateAsync(ParseResult parsed, CancellationToken cancel)
     {
+        using var approvals = new CommandApprovals(parsed);
         var enrolment = new KmsEnrolment(
             parsed.Layout(),
-            () => Actor.LoginAdminAsync(parsed, cancel),
-            (admin, name, enrol) => ChangeAsync(parsed, admin, ApprovedOperation.EnrolKmsServer, name, enrol, cancel),
+            () => approvals.LoginAsync(Role.Admin, cancel),
+            (admin, name, enrol) => ChangeAsync(approvals, admin, ApprovedOperation.EnrolKmsServer, name, enrol, cancel),
             Screen.Progress,
             TimeProvider.System
         );
@@ -137,16 +139,20 @@ internal static class KmsCommand
 
         // An epoch whose beginning was not recorded has the time 1.
         static string Day(ulong seconds) =>
-            seconds == 0 ? ""
-            : seconds == 1 ? "before"
-            : DateTimeOffset.FromUnixTimeSeconds((long)seconds).ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
+            seconds switch
+            {
+                0 => "",
+                1 => "before",
+                _ => DateTimeOffset.FromUnixTimeSeconds((long)seconds).ToString("yyyy-MM-dd", CultureInfo.InvariantCulture),
+            };
     }
 
     private static async Task<int> WithdrawAsync(ParseResult parsed, CancellationToken cancel)
     {
-        await using var admin = await Actor.LoginAdminAsync(parsed, cancel);
+        using var approvals = new CommandApprovals(parsed);
+        await using var admin = await approvals.LoginAsync(Role.Admin, cancel);
         var name = parsed.GetValue(Name)!;
-        await ChangeAsync(parsed, admin, ApprovedOperation.WithdrawKmsServer, name, () => admin.WithdrawKmsServerAsync(name, cancel), cancel);
+        await ChangeAsync(approvals, admin, ApprovedOperation.WithdrawKmsServer, name, () => admin.WithdrawKmsServerAsync(name, cancel), cancel);
         Screen.Done($"{parsed.GetValue(Name)} may no longer use keys");
         if (new KmsFiles(parsed.Layout()).Read() is { } own && own.Server == name)
         {

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
+using Strongroom.AdminCli.Approvals;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.Aws.Clients;
 using Strongroom.Wire;
@@ -75,7 +76,7 @@ internal static class KmsPartnerCommands
                         "Allow keys to be exchanged with another deployment.",
                         "strongroom kms partner add --name paris --address paris.address",
                         AddAsync,
-                        [.. Actor.Options, Name, Address, ApprovalPrompt.File]
+                        [.. CommandApprovals.LoginOptions, Name, Address]
                     ),
                     CommandLineOptions.Command(
                         "list",
@@ -89,7 +90,7 @@ internal static class KmsPartnerCommands
                         "Stop exchanging keys with a deployment. Keys that were already sent stay there.",
                         "strongroom kms partner remove --name paris",
                         RemoveAsync,
-                        [.. Actor.Options, Known, ApprovalPrompt.File]
+                        [.. CommandApprovals.LoginOptions, Known]
                     ),
                 },
                 "strongroom kms partner list"
@@ -129,9 +130,17 @@ internal static class KmsPartnerCommands
     private static async Task<int> AddAsync(ParseResult parsed, CancellationToken cancel)
     {
         var address = await ReadAsync(parsed.GetValue(Address)!, AddressLabel, cancel);
-        await using var admin = await Actor.LoginAdminAsync(parsed, cancel);
+        using var approvals = new CommandApprovals(parsed);
+        await using var admin = await approvals.LoginAsync(Role.Admin, cancel);
         var name = parsed.GetValue(Name)!;
-        await KmsCommand.ChangeAsync(parsed, admin, ApprovedOperation.EnrolKeyPartner, name, () => admin.EnrolKeyPartnerAsync(name, address, cancel), cancel);
+        await KmsCommand.ChangeAsync(
+            approvals,
+            admin,
+            ApprovedOperation.EnrolKeyPartner,
+            name,
+            () => admin.EnrolKeyPartnerAsync(name, address, cancel),
+            cancel
+        );
         var known = (await admin.ListKeyPartnersAsync(cancel)).Partners.First(partner => partner.Name == name);
         Screen.Done($"multi-Region keys may be sent to {name} and taken from it");
         Screen.Line(
@@ -157,9 +166,10 @@ internal static class KmsPartnerCommands
 
     private static async Task<int> RemoveAsync(ParseResult parsed, CancellationToken cancel)
     {
-        await using var admin = await Actor.LoginAdminAsync(parsed, cancel);
+        using var approvals = new CommandApprovals(parsed);
+        await using var admin = await approvals.LoginAsync(Role.Admin, cancel);
         var name = parsed.GetValue(Known)!;
-        await KmsCommand.ChangeAsync(parsed, admin, ApprovedOperation.WithdrawKeyPartner, name, () => admin.WithdrawKeyPartnerAsync(name, cancel), cancel);
+        await KmsCommand.ChangeAsync(approvals, admin, ApprovedOperation.WithdrawKeyPartner, name, () => admin.WithdrawKeyPartnerAsync(name, cancel), cancel);
         Screen.Done($"no more keys are sent to {parsed.GetValue(Known)} or taken from it");
         return 0;
     }

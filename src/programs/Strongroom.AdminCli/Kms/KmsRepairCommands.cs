@@ -1,3 +1,4 @@
+using Strongroom.AdminCli.Approvals;
 using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Wire;
 
@@ -46,21 +47,21 @@ internal static class KmsRepairCommands
                 "Replace a key policy that locks everybody out. Needs the cluster's quorum of admins. Prints the new policy. Admins who approve a request see only its hash.",
                 "strongroom kms replace-policy --key 1234abcd-12ab-34cd-56ef-1234567890ab --as admin",
                 ReplaceAsync,
-                [CommandLineOptions.Directory, Key, Policy, .. AdminCredentialsInput.Options]
+                [CommandLineOptions.Directory, Key, Policy, .. CommandApprovals.Options]
             ),
             CommandLineOptions.Command(
                 "set-aside",
                 "Set damaged KMS records aside, so that the KMS serves again. Needs the cluster's quorum of admins.",
                 "strongroom kms set-aside --as admin",
                 SetAsideAsync,
-                [CommandLineOptions.Directory, GiveUp, .. AdminCredentialsInput.Options]
+                [CommandLineOptions.Directory, GiveUp, .. CommandApprovals.Options]
             ),
             CommandLineOptions.Command(
                 "restore-records",
                 "Restore the records that were set aside from a backup. Needs the cluster's quorum of admins.",
                 "strongroom kms restore-records --from /srv/rescue --as admin",
                 RestoreAsync,
-                [CommandLineOptions.Directory, From, KmipObject, WithoutTakenNames, .. AdminCredentialsInput.Options]
+                [CommandLineOptions.Directory, From, KmipObject, WithoutTakenNames, .. CommandApprovals.Options]
             ),
         ];
 
@@ -89,17 +90,12 @@ internal static class KmsRepairCommands
 
     private static async Task<ReadOnlyMemory<byte>> ApproveAsync(ParseResult parsed, KmsRecord made, string statement, string purpose, CancellationToken cancel)
     {
-        var credentials = new List<WireAdminWord>();
-        try
-        {
-            AdminCredentialsInput.Read(parsed, credentials, purpose);
-            var clusters = new ClusterControl(parsed.Layout());
-            return await clusters.ApproveRepairAsync(clusters.Find(made.Cluster), statement, [.. credentials], cancel);
-        }
-        finally
-        {
-            AdminCredentialsInput.Wipe(credentials);
-        }
+        using var approvals = new CommandApprovals(parsed) { ClusterId = made.Cluster };
+        var credentials = approvals.AskAdmins(purpose);
+        var clusters = new ClusterControl(parsed.Layout());
+        ReadOnlyMemory<byte> approval = default;
+        await approvals.RunAsync(async () => approval = await clusters.ApproveRepairAsync(clusters.Find(made.Cluster), statement, credentials, cancel), cancel);
+        return approval;
     }
 
     private static KmsRepair Repair(ParseResult parsed, string purpose, CancellationToken cancel) =>

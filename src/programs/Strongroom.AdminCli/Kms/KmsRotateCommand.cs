@@ -1,3 +1,4 @@
+using Strongroom.AdminCli.Approvals;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Wire;
@@ -13,7 +14,7 @@ internal static class KmsRotateCommand
             "Replace this KMS server's identity, and the key that encrypts the KMS's records. The KMS keeps serving.",
             "strongroom kms rotate-key --as admin",
             RunAsync,
-            [.. Actor.Options, RotationInterval.Every, ApprovalPrompt.File]
+            [.. CommandApprovals.LoginOptions, RotationInterval.Every]
         );
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
@@ -25,11 +26,12 @@ internal static class KmsRotateCommand
             throw new RefusalException($"The KMS makes its keys in {kms.Cluster}, not in {named}.", "Leave out --cluster.");
         }
 
-        await using var admin = await Actor.LoginAsync(parsed, kms.Cluster, Role.Admin, cancel);
+        using var approvals = new CommandApprovals(parsed) { ClusterId = kms.Cluster };
+        await using var admin = await approvals.LoginAsync(Role.Admin, cancel);
         var rotation = new KmsRotation(
             parsed.Layout(),
             admin,
-            (change, act) => KmsCommand.ChangeAsync(parsed, admin, change.Operation, change.Target, act, cancel),
+            (change, act) => KmsCommand.ChangeAsync(approvals, admin, change.Operation, change.Target, act, cancel),
             Screen.Progress,
             TimeProvider.System
         );

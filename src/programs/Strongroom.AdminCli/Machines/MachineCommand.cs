@@ -1,3 +1,4 @@
+using Strongroom.AdminCli.Approvals;
 using Strongroom.AdminCli.Supervision;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Machines.Joining;
@@ -38,9 +39,7 @@ internal static class MachineCommand
             "Take another machine out of the cluster, and replace the keys that it knew. Waits until admins have approved it. After an interruption, repeat the command.",
             "strongroom machine remove a",
             RemoveAsync,
-            CommandLineOptions.Directory,
-            Stolen,
-            MachineOptions.NoWait
+            [CommandLineOptions.Directory, Stolen, MachineOptions.NoWait, .. CommandApprovals.Options]
         );
         remove.Add(Names);
         return ExampleHelp.Add(
@@ -60,7 +59,7 @@ internal static class MachineCommand
                     "Continue the cluster with only this machine, after most machines are lost. Their last writes may be lost. Needs admins, as `store accept` does. After an interruption, repeat the command.",
                     "strongroom machine recover --off a --off b --as alice --as bob",
                     RecoverAsync,
-                    [CommandLineOptions.Directory, Off, IgnoreBackup, .. AdminCredentialsInput.Options]
+                    [CommandLineOptions.Directory, Off, IgnoreBackup, .. CommandApprovals.PasswordOptions]
                 ),
             },
             "strongroom machine invite"
@@ -82,39 +81,28 @@ internal static class MachineCommand
 
     private static async Task<int> RemoveAsync(ParseResult parsed, CancellationToken cancel)
     {
-        await new MachineRemoval(parsed.Layout(), [.. parsed.GetValue(Names)!.Distinct()], Screen.Progress, TimeProvider.System)
-        {
-            IsStolen = parsed.GetValue(Stolen),
-            Waits = !parsed.GetValue(MachineOptions.NoWait),
-        }.RunAsync(cancel);
+        using var approvals = new CommandApprovals(parsed) { ClusterId = MachineList.Find(parsed.Layout())?.Cluster.Cluster };
+        await approvals.RunProcedureAsync("to approve the removal", RunAsync, answer: "", cancel);
         Screen.Line((await MachinesReader.ReadAsync(MachineList.Require(parsed.Layout()), cancel)).Summary);
         return 0;
+
+        Task RunAsync(bool mayWait) =>
+            new MachineRemoval(parsed.Layout(), [.. parsed.GetValue(Names)!.Distinct()], Screen.Progress, TimeProvider.System)
+            {
+                IsStolen = parsed.GetValue(Stolen),
+                Waits = mayWait && !parsed.GetValue(MachineOptions.NoWait),
+            }.RunAsync(cancel);
     }
 
     private static async Task<int> RecoverAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var credentials = new List<WireAdminWord>();
-        try
+        using var approvals = new CommandApprovals(parsed);
+        await new MachineRecovery(parsed.Layout(), parsed.GetValue(Off) ?? [], new TerminalHsmCommands(), Ask, Screen.Progress, TimeProvider.System)
         {
-            await new MachineRecovery(parsed.Layout(), parsed.GetValue(Off) ?? [], new TerminalHsmCommands(), Ask, Screen.Progress, TimeProvider.System)
-            {
-                IgnoresNewerBackup = parsed.GetValue(IgnoreBackup),
-            }.RunAsync(cancel);
-            return 0;
-        }
-        finally
-        {
-            AdminCredentialsInput.Wipe(credentials);
-        }
+            IgnoresNewerBackup = parsed.GetValue(IgnoreBackup),
+        }.RunAsync(cancel);
+        return 0;
 
-        WireAdminWord[] Ask()
-        {
-            if (credentials.Count == 0)
-            {
-                AdminCredentialsInput.Read(parsed, credentials, "to accept the recovery");
-            }
-
-            return [.. credentials];
-        }
+        WireAdminWord[] Ask() => approvals.AskAdmins("to accept the recovery");
     }
 }

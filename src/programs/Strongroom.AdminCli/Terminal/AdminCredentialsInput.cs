@@ -1,24 +1,23 @@
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
-using System.Text.RegularExpressions;
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Terminal;
 
-/// <summary>The options with which one or more admins approve an action without a login.</summary>
-internal static partial class AdminCredentialsInput
+/// <summary>The options with which one or more admins approve an action with their passwords. Commands use CommandApprovals.</summary>
+internal static class AdminCredentialsInput
 {
     private static readonly Option<string[]> As = new("--as")
     {
-        Description = "the approving admin; repeat the option if the cluster's quorum needs several",
+        Description = "who does or approves it; repeat the option if the cluster's quorum needs several admins",
         HelpName = "USER",
         DefaultValueFactory = _ => ["admin"],
     };
     private static readonly Option<string[]> AsPasswordFile = new("--as-password-file")
     {
-        Description = "file whose first line is the admin's password; one for each --as",
+        Description = "file whose first line is that user's password; one for each --as",
         HelpName = "FILE",
     };
     private static readonly Option<string[]> AsSignatureFile = new("--as-signature-file")
@@ -29,13 +28,15 @@ internal static partial class AdminCredentialsInput
 
     public static Option[] Options => [As, AsPasswordFile, AsSignatureFile];
 
+    public static string[] NamesOf(ParseResult parsed) => parsed.GetValue(As)!;
+
     /// <summary>Whether the command line names an admin or a password file.</summary>
     public static bool AreGiven(ParseResult parsed) => parsed.GetResult(As) is { Implicit: false } || (parsed.GetValue(AsPasswordFile) ?? []).Length > 0;
 
     /// <summary>Reads the names, passwords and signatures of admins.</summary>
     /// <param name="credentials">Receives them. The caller owns the list, so it can clear the passwords that were read even if a later one can't be read.</param>
-    /// <param name="purpose">The end of the prompt, such as "to accept this".</param>
-    public static void Read(ParseResult parsed, List<WireAdminWord> credentials, string purpose)
+    /// <param name="read">Returns a user's password. Its arguments are the name, and the password file or null.</param>
+    public static void Read(ParseResult parsed, List<WireAdminWord> credentials, Func<string, string?, byte[]> read)
     {
         var admins = parsed.GetValue(As)!;
         var files = parsed.GetValue(AsPasswordFile) ?? [];
@@ -66,13 +67,7 @@ internal static partial class AdminCredentialsInput
 
         for (var i = 0; i < admins.Length; i++)
         {
-            credentials.Add(
-                new WireAdminWord(
-                    admins[i],
-                    SecretInput.Read(files.Length > 0 ? files[i] : null, $"Password of {admins[i]}, {purpose}"),
-                    signatures.GetValueOrDefault(admins[i])
-                )
-            );
+            credentials.Add(new WireAdminWord(admins[i], read(admins[i], files.ElementAtOrDefault(i)), signatures.GetValueOrDefault(admins[i])));
         }
     }
 
@@ -84,19 +79,19 @@ internal static partial class AdminCredentialsInput
             return null;
         }
 
-        // Other refusals have the same return value, so the HSM's text is matched.
-        if (MissingSignature().Match(refused.Cause) is { Success: true } missing)
+        if (refused.Reason == RefusalReason.SecondFactorMissing)
         {
-            var (admin, text) = (missing.Groups["admin"].Value, missing.Groups["text"].Value);
+            var (admin, text) = HsmCauses.MissingSignatureOf(refused.Cause);
             var sign = OwnCommand.Of("approve", $"{admin}.signature", "--as", admin, "--key", $"{admin}.key", "--text", text);
             return $"To sign it, run:\n{sign}\nThen repeat the command with {AsSignatureFile.Name} {admin}={admin}.signature";
         }
 
-        return refused.Cause.Contains("(code ", StringComparison.Ordinal)
-                ? $"{PendingRequests.HowToApprove}\nThen repeat this command. Or repeat it now, with --as once for each admin."
-            : refused.Cause.Contains("different admin", StringComparison.Ordinal)
-                ? "Repeat the command with --as once for each admin, for example: --as alice --as bob"
-            : null;
+        return refused.Reason switch
+        {
+            RefusalReason.ApprovalPending => $"{PendingRequests.HowToApprove}\nThen repeat this command. Or repeat it now, with --as once for each admin.",
+            RefusalReason.TooFewAdmins => "Repeat the command with --as once for each admin, for example: --as alice --as bob",
+            _ => null,
+        };
     }
 
     /// <summary>Clears the passwords.</summary>
@@ -107,7 +102,4 @@ internal static partial class AdminCredentialsInput
             CryptographicOperations.ZeroMemory(MemoryMarshal.AsMemory(credential.Password).Span);
         }
     }
-
-    [GeneratedRegex(@"(?<admin>\S+) has a second factor: also sign the SHA-256 of '(?<text>.*)' with its key")]
-    private static partial Regex MissingSignature();
 }

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Strongroom.AdminCli.Approvals;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.Deployment.Clusters.Users;
 using Strongroom.Wire;
@@ -6,8 +7,8 @@ using Strongroom.Wire;
 namespace Strongroom.AdminCli.Users;
 
 /// <summary>
-/// The commands for the users of a cluster. Passwords are typed, or read from files or a pipe. In a pipe, the first line is the password of the user who
-/// logs in, and the second line is the new password.
+/// The commands for the users of a cluster. Passwords are typed, or read from files or a pipe. In a pipe, one line for each <c>--as</c> comes first,
+/// and then the new password.
 /// </summary>
 internal static class UserCommands
 {
@@ -43,13 +44,13 @@ internal static class UserCommands
 
     private static IEnumerable<Command> Subcommands()
     {
-        Option[] actor = [.. Actor.Options, AsRole];
+        Option[] actor = [.. CommandApprovals.LoginOptions, AsRole];
         yield return CommandLineOptions.Command(
             "create",
             "Create a user. Needs an admin.",
             "strongroom user create --name app --role crypto-user",
             CreateAsync,
-            [.. actor, Name, UserRole, PasswordFile, ApprovalPrompt.File]
+            [.. actor, Name, UserRole, PasswordFile]
         );
         yield return CommandLineOptions.Command(
             "list",
@@ -65,24 +66,24 @@ internal static class UserCommands
             "Delete a user. A user who owns keys needs --new-owner. Needs an admin.",
             "strongroom user delete --name app --role crypto-user",
             DeleteAsync,
-            [.. actor, Name, UserRole, NewOwner, ApprovalPrompt.File]
+            [.. actor, Name, UserRole, NewOwner]
         );
         yield return CommandLineOptions.Command(
             "change-password",
             "Set a user's password, which ends the user's logins. Needs an admin, or the same user (--as).",
             "strongroom user change-password --name app --role crypto-user",
             ChangePasswordAsync,
-            [.. actor, Name, UserRole, PasswordFile, ApprovalPrompt.File]
+            [.. actor, Name, UserRole, PasswordFile]
         );
     }
 
     private static async Task<int> CreateAsync(ParseResult parsed, CancellationToken cancel)
     {
-        await using var users = await LoginAsync(parsed, cancel);
+        using var approvals = new CommandApprovals(parsed);
+        await using var users = await LoginAsync(parsed, approvals, cancel);
         var (name, role) = (parsed.GetValue(Name)!, parsed.GetValue(UserRole)!);
         var password = SecretInput.Read(parsed.GetValue(PasswordFile), $"New password of {name}", confirm: true);
-        await ApprovalPrompt.RunAsync(
-            parsed,
+        await approvals.RunInLoginAsync(
             users.Approvals,
             new ApprovedChange(ApprovedOperation.CreateUser, name, RoleName.Parse(role)),
             () => users.CreateAsync(name, RoleName.Parse(role), password, cancel),
@@ -94,12 +95,12 @@ internal static class UserCommands
 
     private static async Task<int> DeleteAsync(ParseResult parsed, CancellationToken cancel)
     {
-        await using var users = await LoginAsync(parsed, cancel);
+        using var approvals = new CommandApprovals(parsed);
+        await using var users = await LoginAsync(parsed, approvals, cancel);
         var (name, role) = (parsed.GetValue(Name)!, parsed.GetValue(UserRole)!);
         if (parsed.GetValue(NewOwner) is not { } newOwner)
         {
-            await ApprovalPrompt.RunAsync(
-                parsed,
+            await approvals.RunInLoginAsync(
                 users.Approvals,
                 new ApprovedChange(ApprovedOperation.DeleteUser, name, RoleName.Parse(role)),
                 () => users.DeleteAsync(name, RoleName.Parse(role), cancel),
@@ -115,8 +116,7 @@ internal static class UserCommands
         }
 
         var given = 0L;
-        await ApprovalPrompt.RunAsync(
-            parsed,
+        await approvals.RunInLoginAsync(
             users.Approvals,
             new ApprovedChange(ApprovedOperation.DeleteKeyOwner, $"{name} {newOwner}", Role.CryptoUser),
             async () => given = await users.DeleteAsync(name, newOwner, cancel),
@@ -128,11 +128,11 @@ internal static class UserCommands
 
     private static async Task<int> ChangePasswordAsync(ParseResult parsed, CancellationToken cancel)
     {
-        await using var users = await LoginAsync(parsed, cancel);
+        using var approvals = new CommandApprovals(parsed);
+        await using var users = await LoginAsync(parsed, approvals, cancel);
         var (name, role) = (parsed.GetValue(Name)!, parsed.GetValue(UserRole)!);
         var password = SecretInput.Read(parsed.GetValue(PasswordFile), $"New password of {name}", confirm: true);
-        await ApprovalPrompt.RunAsync(
-            parsed,
+        await approvals.RunInLoginAsync(
             users.Approvals,
             new ApprovedChange(ApprovedOperation.ChangePassword, name, RoleName.Parse(role)),
             () => users.ChangePasswordAsync(name, RoleName.Parse(role), password, cancel),
@@ -162,8 +162,8 @@ internal static class UserCommands
         return 0;
     }
 
-    private static async Task<ClusterUsers> LoginAsync(ParseResult parsed, CancellationToken cancel) =>
-        new(await Actor.LoginAsync(parsed, RoleName.Parse(parsed.GetValue(AsRole)!), cancel));
+    private static async Task<ClusterUsers> LoginAsync(ParseResult parsed, CommandApprovals approvals, CancellationToken cancel) =>
+        new(await approvals.LoginAsync(RoleName.Parse(parsed.GetValue(AsRole)!), cancel));
 
     private static Option<string> MakeRole(string name, string description, string usual) =>
         new Option<string>(name)

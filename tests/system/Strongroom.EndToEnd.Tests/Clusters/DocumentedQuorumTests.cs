@@ -86,6 +86,8 @@ public sealed class DocumentedQuorumTests : IDisposable
             "multi-Region keys may be sent to paris"
         );
 
+        ApproveInTheOtherWays(login);
+
         // Without approvals, a command prints the command that accepts them.
         void Approve(string[] command, string shown, string done)
         {
@@ -123,6 +125,27 @@ public sealed class DocumentedQuorumTests : IDisposable
                 Type(line, line.Contains("--username admin", StringComparison.Ordinal) ? admin : Password);
             }
         }
+    }
+
+    // Passwords approve an operation in a login, and a token file approves an act at the control socket.
+    private void ApproveInTheOtherWays(string[] login)
+    {
+        string[] delete = ["user", "delete", "--name", "app2", "--as", "admin", .. login, "--as", "bob", "--as-password-file"];
+        _deployment.Strongroom([.. delete, _scratch.Write("wrong", "wrong-password")]).MustFail("password is wrong");
+        _deployment.Strongroom([.. delete, _scratch["password"]]).MustSucceed();
+
+        using var terminal = new PseudoTerminal(
+            $"cd {_scratch.Folder} && {Programs.Repository}/strongroom hsm add --dir {_deployment.Dir} {string.Join(' ', login)} --approval hsm.token",
+            new Dictionary<string, string>()
+        );
+        terminal.Await("press Enter");
+        Sh("strongroom approve hsm.token --key alice.key");
+        terminal.Type("\r");
+        terminal.Await("waits for 1 admin");
+        Sh("strongroom approve hsm.token --key bob.key");
+        terminal.Type("\r");
+        terminal.Await("has joined");
+        Assert.Equal(0, terminal.AwaitEnd());
     }
 
     private void Type(string line, string password)

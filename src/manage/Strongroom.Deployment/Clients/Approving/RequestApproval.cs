@@ -2,6 +2,7 @@ using System.Net;
 using Strongroom.Client;
 using Strongroom.Deployment.Clients.Apps;
 using Strongroom.Deployment.Hsms.Adding;
+using Strongroom.Deployment.Setup.Ceremony;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Clients.Approving;
@@ -54,5 +55,18 @@ public static class RequestApproval
         return (
             await client.CallAsync<ApproveRequestRequest, ApproveRequestReply>(new(request.Id, admin, signature, certificates?.Text ?? ""), cancel)
         ).Request;
+    }
+
+    /// <summary>Checks an application, and issues the certificates that its request asks for.</summary>
+    public static HsmCertificates Certify(
+        Layout layout,
+        DeployedCluster cluster,
+        SentApplication application,
+        CeremonyRoots roots,
+        ReadOnlySpan<byte> passphrase
+    )
+    {
+        new HsmAdmission(layout, cluster).Check(application);
+        return HsmCertificates.Issue(roots, application.IdentityRequest, passphrase, DateTimeOffset.UtcNow);
     }
 }

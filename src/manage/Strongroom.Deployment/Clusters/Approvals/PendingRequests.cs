@@ -1,5 +1,6 @@
 using Strongroom.Client;
 using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Clusters.Approvals;
@@ -12,24 +13,25 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
 
     internal const string OpenAgain = "To open a new request, repeat the command.";
 
+    private const string RequestKey = "request";
     private readonly ClusterControl _clusters = new(layout);
 
     /// <summary>Makes an HSM use the approvals of a request in place of passwords.</summary>
     public static WireAdminWord[] Credentials => [new("", default, null)];
 
     /// <summary>Says what a request waits for. Returns null if its acts are permitted.</summary>
-    public static string? WaitOf(WirePendingRequest request) =>
-        (request.Missing, request is { Question: not "", Answer: "" }) switch
+    public static string? WaitOf(WirePendingRequest request)
+    {
+        var needsRoots = request is { Question: not "", Answer: "" };
+        var waits = $"request {request.Number} (code {ApprovalActs.Code(request.Acts)}) waits for";
+        if (request.Missing == 0)
         {
-            (0, false) => null,
-            var (missing, needsRoots) => $"request {request.Number} (code {ApprovalActs.Code(request.Acts)}) waits for "
-                + (
-                    missing == 0 ? "the admin who has the identity CAs"
-                    : missing == 1 ? "1 admin"
-                    : $"{missing} admins"
-                )
-                + (missing > 0 && needsRoots ? " and for the identity CAs" : ""),
-        };
+            return needsRoots ? $"{waits} the admin who has the identity CAs" : null;
+        }
+
+        var admins = request.Missing == 1 ? "1 admin" : $"{request.Missing} admins";
+        return needsRoots ? $"{waits} {admins} and for the identity CAs" : $"{waits} {admins}";
+    }
 
     public Task<WirePendingRequest?> FindAsync(string acts, CancellationToken cancel) => AskAsync(new(acts, "", (ulong)QuorumService.Cluster, false), cancel);
 
@@ -53,7 +55,7 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
         {
             if (!waits)
             {
-                throw Waiting(text);
+                throw Waiting(text, request);
             }
 
             if (text != shown)
@@ -69,11 +71,84 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
     }
 
     /// <param name="text">A result of <see cref="WaitOf"/>.</param>
-    public static RefusalException Waiting(string text) => new($"The {text}.", $"{HowToApprove}\nThen repeat this command.");
+    /// <param name="request">The request, if this machine can approve it.</param>
+    public static RefusalException Waiting(string text, WirePendingRequest? request = null) =>
+        new($"The {text}.", $"{HowToApprove}\nThen repeat this command.") { Data = { [RequestKey] = request } };
+
+    /// <summary>Returns the code of the request for which a refused act waits. Returns null if the act has failed for another reason.</summary>
+    public static string? FindAwaitedCode(Exception failure)
+    {
+        var cause = failure.GetBaseException();
+        if (cause is HsmRefusedException { Reason: RefusalReason.ApprovalPending } refused)
+        {
+            return HsmCauses.RequestCodeOf(refused.Cause);
+        }
+
+        return cause.Data[RequestKey] is WirePendingRequest request ? ApprovalActs.Code(request.Acts) : null;
+    }
+
+    /// <summary>Returns the request whose code <see cref="FindAwaitedCode"/> has found.</summary>
+    public async Task<WirePendingRequest> ReadAwaitedAsync(Exception failure, CancellationToken cancel)
+    {
+        if (failure.GetBaseException().Data[RequestKey] is WirePendingRequest known)
+        {
+            return known;
+        }
+
+        var code = FindAwaitedCode(failure);
+        await using var client = await _clusters.ConnectAsync(cluster, cancel);
+        var open = (await client.CallAsync<ListRequestsRequest, ListRequestsReply>(new(), cancel)).Requests;
+        var found = Array.FindAll(open, request => ApprovalActs.Code(request.Acts) == code);
+        if (found.Length != 1)
+        {
+            throw new RefusalException($"{cluster.Cluster} has {found.Length} open requests with the code {code}.", OpenAgain);
+        }
+
+        return found[0];
+    }
+
+    /// <summary>Approves a request with the passwords of as many admins as it needs.</summary>
+    /// <param name="answer">The certificates that the request asks for; or empty.</param>
+    public async Task ApproveAsync(WirePendingRequest request, WireAdminWord[] credentials, string answer, CancellationToken cancel)
+    {
+        try
+        {
+            await using var control = await ConnectAsync(cancel);
+            await control.ApproveWithPasswordsAsync(request.Id, credentials, answer, cancel);
+        }
+        catch (HsmRefusedException refused) when (refused.Rv == Ckr.FunctionNotSupported)
+        {
+            throw new RefusalException(
+                $"Passwords can't approve request {request.Number} (code {ApprovalActs.Code(request.Acts)}), because the HSM runs an older release.",
+                $"{HowToApprove}\nThen repeat this command.",
+                refused
+            );
+        }
+    }
+
+    /// <summary>Adds the signatures of a <see cref="RequestFile"/> to its request, and returns the request as it is then.</summary>
+    public async Task<WirePendingRequest> AddSignaturesAsync(
+        WirePendingRequest request,
+        (string Admin, byte[] Signature)[] signatures,
+        string answer,
+        CancellationToken cancel
+    )
+    {
+        await using var client = await _clusters.ConnectAsync(cluster, cancel);
+        foreach (var (admin, signature) in signatures)
+        {
+            request = (await client.CallAsync<ApproveRequestRequest, ApproveRequestReply>(new(request.Id, admin, signature, answer), cancel)).Request;
+        }
+
+        return request;
+    }
 
     private async Task<WirePendingRequest?> AskAsync(OpenRequestRequest request, CancellationToken cancel)
     {
-        await using var control = new ControlClient(_clusters.ControlSocket(await _clusters.ServingHsmAsync(cluster, except: null, cancel)));
+        await using var control = await ConnectAsync(cancel);
         return await control.OpenRequestAsync(request, cancel);
     }
+
+    private async Task<ControlClient> ConnectAsync(CancellationToken cancel) =>
+        new(_clusters.ControlSocket(await _clusters.ServingHsmAsync(cluster, except: null, cancel)));
 }

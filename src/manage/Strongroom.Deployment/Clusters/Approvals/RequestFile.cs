@@ -4,7 +4,7 @@ using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Clusters.Approvals;
 
-/// <summary>A token file for a request that waits in the cluster. The console gives it to admins whose computers don't reach the HSMs.</summary>
+/// <summary>A token file for a request that waits in the cluster. It is for admins whose computers don't reach the HSMs.</summary>
 /// <param name="Expires">In Unix seconds.</param>
 public sealed record RequestFile(string Cluster, string Id, long Expires, string Acts)
 {
@@ -17,18 +17,40 @@ public sealed record RequestFile(string Cluster, string Id, long Expires, string
 
     /// <returns>Null if the file is another kind of token file.</returns>
     /// <exception cref="InvalidDataException">A part of the request is missing.</exception>
-    public static RequestFile? Find(JsonObject file, string path) =>
-        file[Member] switch
+    public static RequestFile? Find(JsonObject file, string path)
+    {
+        if (file[Member] is null)
         {
-            null => null,
-            JsonObject request
-                when Read<string>(request, "cluster") is { } cluster
-                    && Read<string>(request, "id") is { } id
-                    && Read<long>(request, "expires") is > 0 and var expires
-                    && Read<string>(request, "acts") is { } acts
-                    && !$"{cluster}{id}".Any(char.IsWhiteSpace) => new(cluster, id, expires, acts),
-            _ => throw new InvalidDataException($"{path}: its \"{Member}\" is not complete. Download the file again."),
-        };
+            return null;
+        }
+
+        var request = file[Member] as JsonObject ?? [];
+        var (cluster, id, acts) = (Read<string>(request, "cluster"), Read<string>(request, "id"), Read<string>(request, "acts"));
+        var expires = Read<long>(request, "expires");
+        if (cluster is null || id is null || acts is null || expires <= 0 || $"{cluster}{id}".Any(char.IsWhiteSpace))
+        {
+            throw new InvalidDataException($"{path}: its \"{Member}\" is not complete. Download the file again.");
+        }
+
+        return new(cluster, id, expires, acts);
+    }
+
+    /// <summary>Returns the signatures that admins have added to this request's file.</summary>
+    /// <exception cref="InvalidDataException">The file is damaged, or belongs to another request.</exception>
+    public (string Admin, byte[] Signature)[] SignaturesIn(JsonObject file, string path)
+    {
+        if (Find(file, path) != this)
+        {
+            throw new InvalidDataException($"{path} belongs to another request.");
+        }
+
+        return
+        [
+            .. (file["signatures"] as JsonArray ?? [])
+                .OfType<JsonObject>()
+                .Select(one => (Read<string>(one, "username") ?? "", QuorumTokenFile.Bytes(one, "signature", path))),
+        ];
+    }
 
     public byte[] Format() =>
         QuorumTokenFile.Format(

@@ -1,5 +1,6 @@
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Pkcs11;
@@ -27,6 +28,7 @@ public sealed class HsmAddition(Layout layout, IHsmCommands commands, IProgress<
         using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
         var clusters = new ClusterControl(layout);
         var cluster = clusters.Find(clusterId);
+        await new AdminPasswordCheck(layout, progress).BeforeChangeAsync(cluster, credentials, cancel);
         if (wanted.RootOfTrust == RootsOfTrust.InFile && clusters.RootOfTrust(cluster) != RootsOfTrust.InFile)
         {
             progress.Warning(

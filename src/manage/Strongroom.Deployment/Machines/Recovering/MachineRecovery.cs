@@ -5,6 +5,7 @@ using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Backups.Restore;
 using Strongroom.Deployment.Clients;
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Hsms.Adding;
 using Strongroom.Deployment.Machines.Forks;
@@ -79,8 +80,6 @@ public sealed class MachineRecovery(
         progress.Command(OwnCommand.In(layout, "machine invite"));
     }
 
-    private static string ExportFolder(MachineList list) => Path.Combine(list.Files.Folder, "recovered");
-
     // strongroom.json has this state, because the supervisor must not start the HSM while its store is copied.
     private bool HasBegun() => Machines.Member.IsRecovering || IsFinished();
 
@@ -121,7 +120,7 @@ public sealed class MachineRecovery(
             }
         }
 
-        if (!File.Exists(list.Data.Database))
+        if (!RecoveryFiles.HasMemberDatabase(list))
         {
             throw new RefusalException($"This machine has no copy of the store: {list.Data.Database} is missing.", "Use another machine, or restore a backup.");
         }
@@ -142,10 +141,13 @@ public sealed class MachineRecovery(
     {
         var copy = ForkReport.FindOpen(list) is { HasHistory: true }
             ? new ForkSides(layout, list, time).Own
-            : await new MemberExport(layout, list, time).RunAsync(list.Data.Database, ExportFolder(list), cancel);
-        return File.Exists(copy.Cluster)
-            ? copy
-            : throw new RefusalException($"This machine's copy of the store has no records of {list.Cluster.Cluster}.", "Restore a backup into another --dir.");
+            : await new MemberExport(layout, list, time).RunAsync(list.Data.Database, RecoveryFiles.ExportFolder(list), cancel);
+        if (!RecoveryFiles.HasClusterRecords(copy))
+        {
+            throw new RefusalException($"This machine's copy of the store has no records of {list.Cluster.Cluster}.", "Restore a backup into another --dir.");
+        }
+
+        return copy;
     }
 
     private async Task CheckLossAsync(CancellationToken cancel)
@@ -157,11 +159,24 @@ public sealed class MachineRecovery(
         }
         finally
         {
-            MemberExport.Delete(ExportFolder(Machines));
+            MemberExport.Delete(RecoveryFiles.ExportFolder(Machines));
         }
     }
 
-    private Task CheckAdminsAsync(CancellationToken cancel) => Task.FromResult(askAdmins());
+    // etcd has no majority, so the HSM reads the admins from a copy of the store.
+    private async Task CheckAdminsAsync(CancellationToken cancel)
+    {
+        var credentials = askAdmins();
+        try
+        {
+            var copy = await ExportAsync(Machines, cancel);
+            await new AdminPasswordCheck(layout, progress).BeforeAcceptanceAsync(_clusters.Hsms(Machines.Cluster)[0], credentials, copy.Cluster, cancel);
+        }
+        finally
+        {
+            MemberExport.Delete(RecoveryFiles.ExportFolder(Machines));
+        }
+    }
 
     private async Task PauseAsync(CancellationToken cancel) =>
         await _etcd.PauseAsync(Machines.Cluster, Machines.Member with { Transfer = Command, IsRecovering = true }, cancel);
@@ -175,7 +190,7 @@ public sealed class MachineRecovery(
         var copy = await ExportAsync(list, cancel);
         MarkHsm(cluster);
         await _etcd.FillAsync(cluster, location => copy.CopyToAsync(StorePair.InEtcd(layout, cluster, location), cancel), cancel);
-        MemberExport.Delete(ExportFolder(list));
+        MemberExport.Delete(RecoveryFiles.ExportFolder(list));
         if (ForkReport.FindOpen(list) is not null)
         {
             list.Data.SetAside(time.GetUtcNow());
@@ -186,7 +201,7 @@ public sealed class MachineRecovery(
     private void MarkHsm(DeployedCluster cluster)
     {
         var hsms = _clusters.Hsms(cluster);
-        PrivateFile.Write(Path.Combine(layout.Hsm(hsms[0].Id), HsmPlace.RecoveryFileName), "");
+        RecoveryFiles.MarkHsm(layout, hsms[0]);
         DeploymentFile.Change(layout, deployment => deployment with { Hsms = [.. deployment.Hsms.Except(hsms[1..])] });
         foreach (var other in hsms[1..])
         {

@@ -25,11 +25,14 @@ internal sealed class RecoveryLoss(Layout layout, MachineList list, IProgress<Pr
                 )
                 : await FindBackupAsync(copy, backup => !hasNewerSide || MayBeOfOwnSide(backup, facts), cancel);
 
-        if (obstacle is var (text, remedy))
+        if (obstacle is { } found)
         {
-            progress.Warning(
-                ignoresBackups ? text : throw new RefusalException($"{text} Nothing was changed.", $"{remedy} To continue anyway, add --ignore-newer-backup.")
-            );
+            if (!ignoresBackups)
+            {
+                throw new RefusalException($"{found.Text} Nothing was changed.", $"{found.Remedy} To continue anyway, add --ignore-newer-backup.");
+            }
+
+            progress.Warning(found.Text);
         }
 
         if (fork is { HasHistory: true })
@@ -80,13 +83,16 @@ internal sealed class RecoveryLoss(Layout layout, MachineList list, IProgress<Pr
                 && LastContact.IsNewer(at, copy)
                 && counts(backup)
             );
-            return newer is not null
-                    ? (
-                        $"{newer.Id} from {newer.Entry!.Created:u} has commits that are not in this machine's copy, and may have keys that {list.Member.Name} lacks.",
-                        $"Restore that backup on a new machine, with `strongroom restore --from {ShellWord.Quote(store.Store)}`."
-                    )
-                : Array.Find(listed, backup => backup.IsUnread) is { } unread
-                    ? ($"{unread.Id} may be newer than this machine's copy, but {unread.Fault}", Repair)
+            if (newer is not null)
+            {
+                return (
+                    $"{newer.Id} from {newer.Entry!.Created:u} has commits that are not in this machine's copy, and may have keys that {list.Member.Name} lacks.",
+                    $"Restore that backup on a new machine, with `strongroom restore --from {ShellWord.Quote(store.Store)}`."
+                );
+            }
+
+            return Array.Find(listed, backup => backup.IsUnread) is { } unread
+                ? ($"{unread.Id} may be newer than this machine's copy, but {unread.Fault}", Repair)
                 : null;
         }
         catch (RefusalException unread)

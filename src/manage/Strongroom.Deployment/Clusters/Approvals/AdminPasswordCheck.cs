@@ -1,0 +1,55 @@
+using Strongroom.Client;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Pkcs11;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Clusters.Approvals;
+
+/// <summary>
+/// Refuses wrong passwords before a procedure changes anything. The HSM checks them again when it acts. So if it can't check them now, the procedure
+/// continues after a note.
+/// </summary>
+public sealed class AdminPasswordCheck(Layout layout, IProgress<ProgressReport> progress)
+{
+    private readonly ClusterControl _clusters = new(layout);
+
+    /// <summary>For a cluster that serves. Any number of admins passes, because a request can supply the other approvals.</summary>
+    public async Task BeforeChangeAsync(DeployedCluster cluster, WireAdminWord[] credentials, CancellationToken cancel)
+    {
+        var named = Array.FindAll(credentials, credential => credential.User is not "");
+        if (named is [] || _clusters.Hsms(cluster) is [])
+        {
+            return;
+        }
+
+        await AskAsync(await _clusters.ServingHsmAsync(cluster, except: null, cancel), named, copy: "", needsQuorum: false, cancel);
+    }
+
+    /// <summary>For a store that the admins will accept. Also refuses too few admins.</summary>
+    /// <param name="copy">A SQLite copy of that store. Empty if the HSM already waits for the acceptance.</param>
+    public Task BeforeAcceptanceAsync(HsmRecord hsm, WireAdminWord[] credentials, string copy, CancellationToken cancel) =>
+        AskAsync(hsm, credentials, copy, needsQuorum: true, cancel);
+
+    private async Task AskAsync(HsmRecord hsm, WireAdminWord[] credentials, string copy, bool needsQuorum, CancellationToken cancel)
+    {
+        try
+        {
+            await using var control = new ControlClient(_clusters.ControlSocket(hsm));
+            await control.CheckAdminsAsync(credentials, copy, cancel);
+        }
+        catch (HsmRefusedException refused) when (!IsAboutAdmins(refused))
+        {
+            Postpone(refused.Rv == Ckr.FunctionNotSupported ? "it runs an older release" : refused.Cause);
+        }
+        catch (HsmUnreachableException)
+        {
+            Postpone("it does not answer");
+        }
+
+        bool IsAboutAdmins(HsmRefusedException refused) =>
+            refused.Rv is Ckr.PinIncorrect or Ckr.PinLocked || (needsQuorum && refused.Reason == RefusalReason.TooFewAdmins);
+
+        void Postpone(string cause) =>
+            progress.Note($"{hsm.Hsm} can't check the passwords yet: {cause.TrimEnd('.')}. If a later step refuses them, repeat the command.");
+    }
+}

@@ -1,0 +1,228 @@
+using Strongroom.AdminCli.Clusters;
+using Strongroom.Client;
+using Strongroom.Deployment.Clusters.Approvals;
+using Strongroom.Deployment.Clusters.Users;
+using Strongroom.Pkcs11;
+using Strongroom.Wire;
+
+namespace Strongroom.AdminCli.Approvals;
+
+/// <summary>
+/// The one place where commands obtain the admins' approvals. The command line chooses the kind: passwords (several <c>--as</c>), a token file
+/// (<c>--approval</c>), or a request in the cluster (the default). Disposing it clears the passwords.
+/// </summary>
+internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
+{
+    private const string DefaultFile = "approval.token";
+
+    private static readonly Option<string?> TokenFile = new("--approval")
+    {
+        Description = "instead of a request in the cluster: the token file to write for the approving admins. The command continues when they have signed it",
+        HelpName = "FILE",
+    };
+
+    private readonly List<WireAdminWord> _credentials = [];
+
+    /// <summary>For commands whose cluster does not serve, so that only passwords work.</summary>
+    public static Option[] PasswordOptions => AdminCredentialsInput.Options;
+
+    /// <summary>For commands that call <see cref="RunAsync"/> or <see cref="RunProcedureAsync"/>.</summary>
+    public static Option[] Options => [.. PasswordOptions, TokenFile];
+
+    /// <summary>For commands that call <see cref="LoginAsync"/> and <see cref="RunInLoginAsync"/>.</summary>
+    public static Option[] LoginOptions => [CommandLineOptions.Directory, ClusterCommand.Cluster, .. Options, SecondFactorLogin.Token];
+
+    /// <summary>The cluster's id. Null stands for the deployment's only cluster.</summary>
+    public string? ClusterId { get; set; } = parsed.GetValue(ClusterCommand.Cluster);
+
+    /// <summary>Whether the command line asks for passwords or for a token file.</summary>
+    public bool AreChosen => AdminCredentialsInput.AreGiven(parsed) || TokenPath is not null;
+
+    private string? TokenPath => parsed.GetValue(TokenFile);
+
+    private string[] Names => AdminCredentialsInput.NamesOf(parsed);
+
+    private DeployedCluster Cluster => new ClusterControl(parsed.Layout()).Find(ClusterId);
+
+    private PendingRequests Requests => new(parsed.Layout(), Cluster);
+
+    /// <summary>Returns the admins' credentials. Only the first call asks for them.</summary>
+    /// <param name="purpose">The end of the prompt, such as "to accept this".</param>
+    public WireAdminWord[] AskAdmins(string purpose)
+    {
+        if (_credentials is [])
+        {
+            AdminCredentialsInput.Read(parsed, _credentials, (name, file) => SecretInput.Read(file, $"Password of {name}, {purpose}"));
+        }
+
+        return [.. _credentials];
+    }
+
+    /// <summary>Like <see cref="AskAdmins"/>, for acts that need no admin if the setting auto-join is on.</summary>
+    public WireAdminWord[] AskAdminsIfChosen(string purpose) => AreChosen ? AskAdmins(purpose) : [];
+
+    /// <summary>Runs a repeatable act that sends the admins' credentials. If they are too few, the HSM opens a request, which a token file can approve.</summary>
+    public Task RunAsync(Func<Task> act, CancellationToken cancel) =>
+        TokenPath is { } file ? RepeatAsync(act, request => ApproveByFileAsync(request, file, answer: "", cancel), cancel) : act();
+
+    /// <summary>Runs a repeatable procedure that opens its own requests.</summary>
+    /// <param name="procedure">Its argument says whether it may wait for admins who use <c>strongroom approve</c>.</param>
+    /// <param name="answer">The certificates that its request asks for; or empty.</param>
+    public Task RunProcedureAsync(string purpose, Func<bool, Task> procedure, string answer, CancellationToken cancel)
+    {
+        if (!AreChosen)
+        {
+            return procedure(true);
+        }
+
+        if (TokenPath is not { } file)
+        {
+            return RepeatAsync(() => procedure(false), request => Requests.ApproveAsync(request, AskAdmins(purpose), answer, cancel), cancel);
+        }
+
+        if (AdminCredentialsInput.AreGiven(parsed))
+        {
+            throw new RefusalException("This command takes either passwords or a token file.", "Leave out --approval, or --as and its password files.");
+        }
+
+        return RepeatAsync(() => procedure(false), request => ApproveByFileAsync(request, file, answer, cancel), cancel);
+    }
+
+    /// <summary>Logs in as the first user of <c>--as</c>. Also reads and checks the passwords of the others.</summary>
+    public async Task<HsmClient> LoginAsync(Role role, CancellationToken cancel)
+    {
+        var (cluster, name) = (Cluster, Names[0]);
+        if (Names.Length > 1 && (role != Role.Admin || TokenPath is not null))
+        {
+            throw new RefusalException("Several --as are only for admins who approve with their passwords.", "Name only the acting user with --as.");
+        }
+
+        AdminCredentialsInput.Wipe(_credentials);
+        _credentials.Clear();
+        byte[][]? ownForms = null;
+        AdminCredentialsInput.Read(parsed, _credentials, ReadPassword);
+        await new AdminPasswordCheck(parsed.Layout(), Screen.Progress).BeforeChangeAsync(cluster, [.. _credentials.Skip(1)], cancel);
+        return await UserLogin.LoginAsync(
+            new ClusterControl(parsed.Layout()),
+            cluster,
+            role,
+            name,
+            ownForms!,
+            challenge => SecondFactorLogin.SignAsync(parsed, name, challenge, cancel),
+            cancel
+        );
+
+        byte[] ReadPassword(string user, string? file)
+        {
+            if (ownForms is not null)
+            {
+                return SecretInput.Read(file, $"Password of {user}, to approve this");
+            }
+
+            ownForms = SecretInput.ReadExisting(file, $"Password of {user}");
+            return [.. ownForms[0]];
+        }
+    }
+
+    /// <summary>Runs an operation after <see cref="LoginAsync"/>, with the approvals that the cluster's quorum requires.</summary>
+    /// <param name="login">The operation's quorum service, in the login that runs it.</param>
+    public async Task RunInLoginAsync(AdminApprovals login, ApprovedChange change, Func<Task> operation, CancellationToken cancel)
+    {
+        var needed = await login.CountAsync(cancel);
+        if (TokenPath is { } file && needed > 1)
+        {
+            // This file has CloudHSM's format. Its signatures are valid only in this login.
+            await login.RequestAsync(file, change, cancel);
+            await AwaitSignaturesAsync(needed, file, () => login.ShowAsync(file, cancel));
+        }
+
+        try
+        {
+            await operation();
+        }
+        catch (HsmRefusedException refused) when (refused.Rv == Ckr.FunctionRejected && TokenPath is null && needed > 1)
+        {
+            if (Names.Length == 1)
+            {
+                throw await LeaveRequestAsync(needed, login.Service, change, cancel);
+            }
+
+            await Requests.ApproveAsync(await OpenAsync(login.Service, change, cancel), [.. _credentials], answer: "", cancel);
+            await operation();
+        }
+    }
+
+    public void Dispose() => AdminCredentialsInput.Wipe(_credentials);
+
+    private static Task AwaitSignaturesAsync(int needed, string file, Func<Task> take) =>
+        SignedFile.AwaitAsync(
+            needed > 1 ? $"{needed} admins must approve this" : "An admin must approve this",
+            file,
+            "NAME",
+            "the approvals were complete",
+            take
+        );
+
+    // An act can need several requests, one after the other. Each is approved only once, so the loop ends.
+    private async Task RepeatAsync(Func<Task> act, Func<WirePendingRequest, Task> approve, CancellationToken cancel)
+    {
+        HashSet<string> approved = [];
+        while (true)
+        {
+            try
+            {
+                await act();
+                return;
+            }
+            catch (Exception refused) when (PendingRequests.FindAwaitedCode(refused) is { } code && !approved.Contains(code))
+            {
+                await approve(await Requests.ReadAwaitedAsync(refused, cancel));
+                approved.Add(code);
+            }
+        }
+    }
+
+    private async Task ApproveByFileAsync(WirePendingRequest request, string path, string answer, CancellationToken cancel)
+    {
+        var file = RequestFile.Of(Cluster.Cluster, request);
+        await File.WriteAllBytesAsync(path, file.Format(), cancel);
+        Screen.Note($"{path} is for request {request.Number}, with the code {ApprovalActs.Code(request.Acts)}.");
+        await AwaitSignaturesAsync((int)request.Missing, path, async () =>
+        {
+            var signed = await Requests.AddSignaturesAsync(request, file.SignaturesIn(QuorumTokenFile.Read(path), path), answer, cancel);
+            if (PendingRequests.WaitOf(signed) is { } text)
+            {
+                throw new InvalidDataException($"The {text}.");
+            }
+        });
+    }
+
+    // Opens a request for `strongroom approve`, and returns the refusal that names it.
+    private async Task<RefusalException> LeaveRequestAsync(int needed, QuorumService service, ApprovedChange change, CancellationToken cancel)
+    {
+        var byFile = CalledCommand.Again(parsed, TokenFile.Name, DefaultFile);
+        try
+        {
+            if (PendingRequests.WaitOf(await OpenAsync(service, change, cancel)) is { } text)
+            {
+                return new RefusalException(
+                    $"{needed} admins must approve this: {text}.",
+                    $"{PendingRequests.HowToApprove}\nThen repeat this command. To get a file for them to sign instead, run:\n{byFile}"
+                );
+            }
+        }
+        catch (Exception unable) when (unable is HsmRefusedException or HsmUnreachableException or RefusalException)
+        {
+            // No HSM of this machine can open a request, but a token file still works.
+        }
+
+        return new RefusalException($"{needed} admins must approve this. To get a file for them to sign, run:", byFile);
+    }
+
+    private Task<WirePendingRequest> OpenAsync(QuorumService service, ApprovedChange change, CancellationToken cancel)
+    {
+        var target = change.Role is null ? change.Target : change.Target.ToLowerInvariant();
+        var act = ApprovalActs.Operation(Names[0].ToLowerInvariant(), change.Operation.ToString(), (int)(change.Role ?? 0), target);
+        return Requests.OpenAsync(act, "", service, cancel);
+    }
+}
