@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using Strongroom.Files;
 
 namespace Strongroom.Volumes;
 
@@ -24,36 +25,12 @@ internal static class HostProgram
     /// <exception cref="VolumeException">The program is not installed, or it failed.</exception>
     public static async Task<string> RunAsync(string program, string[] arguments, ReadOnlyMemory<byte> input = default)
     {
-        using var process = Start(program, arguments);
-        var (output, errors) = (process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
-        try
-        {
-            await process.StandardInput.BaseStream.WriteAsync(input);
-            process.StandardInput.Close();
-        }
-        catch (IOException)
-        {
-            // The program has already ended. Its error output says why.
-        }
-
-        await process.WaitForExitAsync();
-        return process.ExitCode == 0 ? await output : throw new VolumeException($"{program} {string.Join(' ', arguments)} failed: {(await errors).Trim()}");
-    }
-
-    private static Process Start(string program, string[] arguments)
-    {
         // Some users do not have these folders in PATH.
         var path = Array.Find([$"/usr/sbin/{program}", $"/sbin/{program}", $"/usr/bin/{program}", $"/bin/{program}"], File.Exists);
         try
         {
-            return Process.Start(
-                new ProcessStartInfo(path ?? program, arguments)
-                {
-                    RedirectStandardInput = true,
-                    RedirectStandardOutput = true,
-                    RedirectStandardError = true,
-                }
-            )!;
+            var (exitCode, output, errors) = await ChildProcess.CaptureAsync(new ProcessStartInfo(path ?? program, arguments), input, CancellationToken.None);
+            return exitCode == 0 ? output : throw new VolumeException($"{program} {string.Join(' ', arguments)} failed: {errors.Trim()}");
         }
         catch (Win32Exception)
         {

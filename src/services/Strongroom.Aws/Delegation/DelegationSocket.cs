@@ -35,12 +35,11 @@ public static class DelegationSocket
     /// <param name="act">Runs if the server permits the act. Must not throw. Null if the call is not an act.</param>
     public static async Task<DelegatedAnswer> AskAsync(string path, DelegatedCall call, Func<Task<ActOutcome>>? act, CancellationToken cancel)
     {
-        using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         deadline.CancelAfter(AnswerWithin);
         try
         {
-            await socket.ConnectAsync(new UnixDomainSocketEndPoint(path), deadline.Token);
+            using var socket = await UnixSocketClient.ConnectAsync(path, deadline.Token);
             using var stream = new NetworkStream(socket);
             await WriteLineAsync(stream, JsonSerializer.SerializeToUtf8Bytes(call, DelegationJson.Default.DelegatedCall), deadline.Token);
             if (act is not null)

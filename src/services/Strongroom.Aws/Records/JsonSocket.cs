@@ -54,23 +54,5 @@ public sealed class JsonSocket<TRequest, TAnswer>(JsonTypeInfo<TRequest> request
     }
 
     /// <summary>Returns null if no process accepts connections at the path.</summary>
-    public Socket? Connect(string path)
-    {
-        if (!File.Exists(path))
-        {
-            return null;
-        }
-
-        var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-        try
-        {
-            socket.Connect(new UnixDomainSocketEndPoint(path));
-            return socket;
-        }
-        catch (SocketException)
-        {
-            socket.Dispose();
-            return null;
-        }
-    }
+    public Socket? Connect(string path) => File.Exists(path) ? UnixSocketClient.TryConnect(path) : null;
 }

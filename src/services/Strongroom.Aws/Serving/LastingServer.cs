@@ -17,41 +17,37 @@ public static class LastingServer
     /// <param name="what">Name of the server, for the log.</param>
     /// <param name="serve">Serves until the settings change, then returns true. Returns false if there is nothing to serve.</param>
     /// <param name="state">Receives the server's state, for other threads. May be null.</param>
-    public static async Task RunAsync(string what, Func<CancellationToken, Task<bool>> serve, ILogger log, CancellationToken stop, ServingState? state = null)
+    public static Task RunAsync(string what, Func<CancellationToken, Task<bool>> serve, ILogger log, CancellationToken stop, ServingState? state = null)
     {
-        for (var retry = FirstPause; !stop.IsCancellationRequested; )
+        var retry = FirstPause;
+        return Background.RepeatAtOwnPaceAsync(TimeProvider.System, ServeOnceAsync, stop);
+
+        async Task<TimeSpan> ServeOnceAsync(CancellationToken cancel)
         {
-            TimeSpan pause;
             try
             {
-                pause = TimeSpan.Zero;
-                if (!await serve(stop))
+                var hasServed = await serve(cancel);
+                retry = FirstPause;
+                if (hasServed)
                 {
-                    pause = Interval;
-                    state?.HasNothingToServe();
+                    return TimeSpan.Zero;
                 }
 
-                retry = FirstPause;
+                state?.HasNothingToServe();
+                return Interval;
             }
-            catch (OperationCanceledException) when (stop.IsCancellationRequested)
-            {
-                return;
-            }
-#pragma warning disable CA1031 // Whatever prevents the server from running is logged, and the process continues.
-            catch (Exception failed)
-#pragma warning restore CA1031
+            catch (Exception failed) when (failed is not OperationCanceledException || !cancel.IsCancellationRequested)
             {
                 state?.Fails(failed.Message);
-                pause = retry.Length;
+                var pause = retry.Length;
                 if (retry.IsLongest)
                 {
                     log.CannotServe(what, failed.Message, pause.TotalSeconds);
                 }
 
                 retry = retry.Next;
+                return pause;
             }
-
-            await Background.PauseAsync(pause, TimeProvider.System, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

@@ -11,13 +11,24 @@ public static class TypedTime
     /// <summary>Returns the time. Returns null if the text is not a time. A time without a zone is UTC.</summary>
     public static DateTimeOffset? Parse(string text, DateTimeOffset now)
     {
-        ArgumentNullException.ThrowIfNull(text);
-        if (text.Length > 1 && Seconds(text[^1]) is { } unit && int.TryParse(text.AsSpan(..^1), NumberStyles.None, CultureInfo.InvariantCulture, out var count))
+        if (ParseSeconds(text) is { } seconds)
         {
-            return count * unit < now.ToUnixTimeSeconds() ? now.AddSeconds(-count * unit) : DateTimeOffset.UnixEpoch;
+            return seconds < now.ToUnixTimeSeconds() ? now.AddSeconds(-seconds) : DateTimeOffset.UnixEpoch;
         }
 
         return DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time) ? time : null;
+    }
+
+    /// <summary>Returns the seconds of a duration such as 90s, 15m, 24h or 7d, or null for any other text. They may exceed a <see cref="TimeSpan"/>.</summary>
+    public static long? ParseSeconds(string text)
+    {
+        ArgumentNullException.ThrowIfNull(text);
+        if (text.Length < 2 || !int.TryParse(text.AsSpan(..^1), NumberStyles.None, CultureInfo.InvariantCulture, out var count))
+        {
+            return null;
+        }
+
+        return count * Seconds(text[^1]);
     }
 
     private static long? Seconds(char unit) =>

@@ -1,7 +1,7 @@
 namespace Strongroom.Files;
 
 /// <summary>
-/// Runs work that a process repeats for as long as it lives. Loops that an event wakes, or that must keep a fixed rate, have their own code.
+/// Runs work that a process repeats for as long as it lives. Loops that must keep a fixed rate have their own code.
 /// </summary>
 public static class Background
 {
@@ -57,6 +57,39 @@ public static class Background
             }
 
             await PauseAsync(interval, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    /// <summary>Repeats a step that returns the length of the next pause, until it is stopped or throws.</summary>
+    public static async Task RepeatAtOwnPaceAsync(TimeProvider time, Func<CancellationToken, Task<TimeSpan>> step, CancellationToken stop)
+    {
+        try
+        {
+            while (!stop.IsCancellationRequested)
+            {
+                var pause = await step(stop).ConfigureAwait(false);
+                await PauseAsync(pause, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        {
+            // Being stopped is not an error.
+        }
+    }
+
+    /// <summary>Runs a step at once, and repeats it after each pause, until it is stopped or throws. Releasing the semaphore ends a pause early.</summary>
+    public static async Task RepeatOrWakeAsync(TimeSpan interval, TimeProvider time, SemaphoreSlim wake, Action step, CancellationToken stop)
+    {
+        while (!stop.IsCancellationRequested)
+        {
+            step();
+            using var either = CancellationTokenSource.CreateLinkedTokenSource(stop);
+            var woken = wake.WaitAsync(either.Token);
+            await Task.WhenAny(woken, Task.Delay(interval, time, either.Token)).ConfigureAwait(false);
+            await either.CancelAsync().ConfigureAwait(false);
+
+            // Until the cancelled wait has ended, it could still take a release that is meant for the next pause.
+            await woken.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

@@ -17,11 +17,18 @@ public readonly struct PollTimer(TimeSpan limit, TimeProvider? time = null)
     /// <summary>Whether the time limit has passed.</summary>
     public bool IsOver => Waited > limit;
 
+    /// <summary>A fixed pause, for attempts that are costly. Null for growing pauses.</summary>
+    public TimeSpan? Interval { get; init; }
+
+    private TimeSpan NextPause => Interval ?? TimeSpan.FromMilliseconds(Math.Clamp(Waited.TotalMilliseconds / 10, MinPauseMilliseconds, MaxPauseMilliseconds));
+
     private TimeProvider Time => _time ?? TimeProvider.System;
 
     private TimeSpan Waited => Time.GetElapsedTime(_began);
 
     /// <summary>Waits before the next attempt.</summary>
-    public Task PauseAsync(CancellationToken cancel) =>
-        Task.Delay(TimeSpan.FromMilliseconds(Math.Clamp(Waited.TotalMilliseconds / 10, MinPauseMilliseconds, MaxPauseMilliseconds)), Time, cancel);
+    public Task PauseAsync(CancellationToken cancel) => Task.Delay(NextPause, Time, cancel);
+
+    /// <summary>Blocks the thread before the next attempt. This pause always uses the system's clock.</summary>
+    public void Block() => Thread.Sleep(NextPause);
 }
