@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using Strongroom.Crypto;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Servers.Kms;
+using Strongroom.Files;
 using Strongroom.Tls;
 
 namespace Strongroom.ServiceHost;
@@ -48,9 +49,10 @@ public sealed record ServersFips(bool IsFipsMode, FipsFiles? Module)
 
     private static async Task WatchAsync(Layout layout, Action restart, CancellationToken stop)
     {
-        for (var pause = Interval; ; )
+        var poll = new PollTimer(TimeSpan.MaxValue) { Interval = Interval };
+        while (true)
         {
-            await Task.Delay(pause, stop);
+            await poll.PauseAsync(stop);
 
             // In FIPS mode, running servers never give up their module, because the cluster may require one.
             // The first cluster of the CloudHSM API must not interrupt the calls that create it.
@@ -70,7 +72,7 @@ public sealed record ServersFips(bool IsFipsMode, FipsFiles? Module)
                 return;
             }
 
-            pause = 5 * Interval; // `doctor` reports the fault.
+            poll = poll with { Interval = 5 * Interval }; // `doctor` reports the fault.
         }
     }
 

@@ -89,7 +89,11 @@ public sealed class ConsoleFiles(Layout layout)
     /// <summary>Identifies settings. A running console writes this to <see cref="ServedFile"/>, so that commands can wait until it uses new settings.</summary>
     internal static string MarkOf(ConsoleSettings settings) => Logins.Secrets.Hash(TextOf(settings));
 
-    internal string ServedFile => Path.Combine(Folder, "served");
+    internal Task MarkServedAsync(ConsoleSettings settings, CancellationToken cancel) => File.WriteAllTextAsync(ServedFile, MarkOf(settings), cancel);
+
+    // This is the console's state, like a pid file. The console has no socket on which a command could ask: it is only a client of the servers' socket.
+    // Its port is not suitable either, because everyone can reach it, and the mark is a hash of settings that can contain a secret.
+    private string ServedFile => Path.Combine(Folder, "served");
 
     /// <summary>Whether the console has started with these settings. It may have ended since then.</summary>
     public bool WasServed(ConsoleSettings settings) => File.Exists(ServedFile) && File.ReadAllText(ServedFile) == MarkOf(settings);

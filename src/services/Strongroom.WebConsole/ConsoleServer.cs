@@ -5,6 +5,7 @@ using Strongroom.Aws.Tls;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Servers.ControlPlane;
 using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Files;
 using Strongroom.WebConsole.Logins;
 
 namespace Strongroom.WebConsole;
@@ -45,11 +46,11 @@ public sealed class ConsoleServer(Layout layout, ILoggerFactory loggers, TimePro
         try
         {
             await using var server = LazyWebServer.Start(IPEndPoint.Parse(settings.Listen), tls, new Gate(site).AnswerAsync, loggers, load: _load);
-            await File.WriteAllTextAsync(_files.ServedFile, ConsoleFiles.MarkOf(settings), stop);
+            await _files.MarkServedAsync(settings, stop);
             _log.ConsoleServes(settings.PublicAddress);
             for (var round = 0L; !HasChanged(mark); round++)
             {
-                await Task.Delay(Interval, time, stop);
+                await Background.PauseAsync(Interval, time, stop);
                 await site.Sessions.EndExpiredAsync();
                 await Withdrawals.SweepAsync(site);
                 site.Waiting.ForgetExpired();

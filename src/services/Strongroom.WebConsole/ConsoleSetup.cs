@@ -94,11 +94,7 @@ public sealed class ConsoleSetup(Layout layout, IProgress<ProgressReport> progre
         var files = new ConsoleFiles(layout);
         for (var poll = new PollTimer(StartsWithin, time); !poll.IsOver; await poll.PauseAsync(cancel))
         {
-            if (
-                files.WasServed(settings)
-                && await AcceptsAsync(new UnixDomainSocketEndPoint(files.Socket), cancel)
-                && await AcceptsAsync(IPEndPoint.Parse(settings.Listen), cancel)
-            )
+            if (files.WasServed(settings) && await TakesCallsAsync(files.Socket, cancel) && await AcceptsAsync(IPEndPoint.Parse(settings.Listen), cancel))
             {
                 return;
             }
@@ -108,6 +104,19 @@ public sealed class ConsoleSetup(Layout layout, IProgress<ProgressReport> progre
             $"The console does not answer at {settings.Listen}. Its log may show why:",
             OwnCommand.In(layout, "logs", "--hsm", ConsoleProgram.Name)
         );
+    }
+
+    private static async Task<bool> TakesCallsAsync(string socket, CancellationToken cancel)
+    {
+        try
+        {
+            using var connection = await UnixSocketClient.ConnectAsync(socket, cancel);
+            return true;
+        }
+        catch (SocketException)
+        {
+            return false;
+        }
     }
 
     private static async Task<bool> AcceptsAsync(EndPoint address, CancellationToken cancel)

@@ -18,10 +18,8 @@ internal static class ExternalKeyTrial
 
         // The program has its own time limit.
         var start = HsmProgram.StartInfo(["try-external-key", "--state", layout.Hsm(hsm.Id), .. isUnattended ? ["--unattended"] : Array.Empty<string>()]);
-        start.RedirectStandardError = true;
-        using var process = Process.Start(start) ?? throw new RefusalException($"{start.FileName} could not be started.");
-        var errors = await HsmProgram.WaitOrEndAsync(process, cancel);
-        return process.ExitCode == 0 ? null : errors.Replace("strongroom-hsm: ", "", StringComparison.Ordinal).Trim();
+        var (exitCode, errors) = await ChildProcess.CaptureErrorsAsync(start, cancel);
+        return exitCode == 0 ? null : errors.Replace("strongroom-hsm: ", "", StringComparison.Ordinal).Trim();
     }
 
     public static string HowToRepair(Layout layout, HsmStatus hsm) =>

@@ -13,8 +13,6 @@ namespace Strongroom.Deployment.Hsms;
 /// <param name="Certificate">The number of its CMVP certificate, as the operator states it.</param>
 public sealed record FipsFiles(string Module, string Config, int? Certificate = null)
 {
-    private static readonly TimeSpan TrialWithin = TimeSpan.FromSeconds(60);
-
     /// <summary>The options of <c>strongroom-hsm create</c>.</summary>
     public string[] Options =>
         [
@@ -52,6 +50,9 @@ public sealed record FipsFiles(string Module, string Config, int? Certificate = 
         }
     }
 
+    /// <summary>Makes this the provider that <see cref="OfMachine"/> returns.</summary>
+    internal void SaveForMachine(Layout layout) => PrivateFile.Write(MachineFile(layout), ToJson() + "\n");
+
     internal static string MachineFile(Layout layout) => Path.Combine(layout.Root, "fips.json");
 
     public static FipsFiles? Parse(JsonNode? json) =>
@@ -81,12 +82,15 @@ public sealed record FipsFiles(string Module, string Config, int? Certificate = 
             .Where(option => option.Name.StartsWith("--fips-", StringComparison.Ordinal))
             .Except(present.Zip(present.Skip(1)))
             .Any();
-        return !differs
-            ? hsm
-            : throw new RefusalException(
-                $"{hsm.Hsm} already exists without this FIPS provider. {(remedy is null ? "Name the provider, restart the HSM" : "Delete it")}, and repeat the command.",
-                remedy ?? HowToName(layout)
-            );
+        if (!differs)
+        {
+            return hsm;
+        }
+
+        throw new RefusalException(
+            $"{hsm.Hsm} already exists without this FIPS provider. {(remedy is null ? "Name the provider, restart the HSM" : "Delete it")}, and repeat the command.",
+            remedy ?? HowToName(layout)
+        );
     }
 
     public static string HowToName(Layout layout) => OwnCommand.In(layout, "fips use", "--fips-module", "FILE", "--fips-config", "FILE");
@@ -108,31 +112,5 @@ public sealed record FipsFiles(string Module, string Config, int? Certificate = 
         }
 
         return null;
-    }
-
-    /// <summary>Loads the module in a new process, as the start of an HSM does. Returns why that fails, or null.</summary>
-    public async Task<string?> FindFaultAsync(Layout layout, CancellationToken cancel)
-    {
-        if (ServiceUnit.Installed(layout) is not null && (FindHidden(Module) ?? FindHidden(Config)) is { } hidden)
-        {
-            return hidden;
-        }
-
-        var start = HsmProgram.StartInfo(["try-fips", "--fips-module", Module, "--fips-config", Config]);
-        (start.RedirectStandardOutput, start.RedirectStandardError) = (true, true);
-        using var process = Process.Start(start) ?? throw new RefusalException($"{start.FileName} could not be started.");
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        limit.CancelAfter(TrialWithin);
-        try
-        {
-            var errors = (await HsmProgram.WaitOrEndAsync(process, limit.Token)).Replace("strongroom-hsm: ", "", StringComparison.Ordinal).Trim();
-            return process.ExitCode == 0 ? null
-                : process.ExitCode == 2 ? errors.TrimEnd('.')
-                : $"the FIPS module {Module} ends the process with the status {process.ExitCode}";
-        }
-        catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
-        {
-            return $"the FIPS module {Module} does not load within {TrialWithin.TotalSeconds:0} s";
-        }
     }
 }

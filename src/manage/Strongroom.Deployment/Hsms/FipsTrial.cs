@@ -1,10 +1,14 @@
+using Strongroom.Deployment.Processes;
+
 namespace Strongroom.Deployment.Hsms;
 
 /// <summary>Tries the FIPS modules of HSMs. A running HSM has loaded its module, so a changed file would otherwise show only at the next start.</summary>
-internal static class FipsTrial
+public static class FipsTrial
 {
     /// <summary>Only HSMs in FIPS mode report this counter.</summary>
     public const string Required = "strongroom_fips_provider_required";
+
+    private static readonly TimeSpan TrialWithin = TimeSpan.FromSeconds(60);
 
     public static bool RequiresProvider(IReadOnlyDictionary<string, ulong> counters) => counters.GetValueOrDefault(Required) == 1;
 
@@ -20,4 +24,31 @@ internal static class FipsTrial
     }
 
     public static string HowToRepair(Layout layout) => $"Repair the module, or name another one:\n    {FipsFiles.HowToName(layout)}";
+
+    /// <summary>Loads the module in a new process, as the start of an HSM does. Returns why that fails, or null.</summary>
+    public static async Task<string?> FindFaultAsync(this FipsFiles fips, Layout layout, CancellationToken cancel)
+    {
+        if (ServiceUnit.Installed(layout) is not null && (FipsFiles.FindHidden(fips.Module) ?? FipsFiles.FindHidden(fips.Config)) is { } hidden)
+        {
+            return hidden;
+        }
+
+        var start = HsmProgram.StartInfo(["try-fips", "--fips-module", fips.Module, "--fips-config", fips.Config]);
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        limit.CancelAfter(TrialWithin);
+        try
+        {
+            var (exitCode, _, errors) = await ChildProcess.CaptureAsync(start, input: default, limit.Token);
+            return exitCode switch
+            {
+                0 => null,
+                2 => errors.Replace("strongroom-hsm: ", "", StringComparison.Ordinal).Trim().TrimEnd('.'),
+                _ => $"the FIPS module {fips.Module} ends the process with the status {exitCode}",
+            };
+        }
+        catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
+        {
+            return $"the FIPS module {fips.Module} does not load within {TrialWithin.TotalSeconds:0} s";
+        }
+    }
 }

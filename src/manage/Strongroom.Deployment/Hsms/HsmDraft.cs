@@ -7,32 +7,30 @@ namespace Strongroom.Deployment.Hsms;
 /// </summary>
 internal sealed class HsmDraft
 {
-    private const string Mark = "unfinished";
-    private readonly string _place;
+    private readonly HsmStateFolders _folders;
+    private readonly HsmId _hsm;
 
     /// <param name="layout">The deployment's paths. The caller must have the deployment's turn.</param>
     /// <param name="hsm">The HSM's id.</param>
     public HsmDraft(Layout layout, HsmId hsm)
     {
         DeleteLeft(layout);
-        (_place, Path) = (layout.Hsm(hsm), $"{layout.Hsm(hsm)}.{ResourceName.Draw()}");
-        Directory.CreateDirectory(Path, PrivateFile.OwnerOnlyDirectory);
-        PrivateFile.Write(MarkIn(Path), "");
+        (_folders, _hsm) = (new(layout), hsm);
+        Path = _folders.CreateDraft(hsm);
     }
 
     /// <summary>The current path of the folder. The HSM's program creates the HSM here.</summary>
     public string Path { get; private set; }
 
     /// <summary>Moves the folder to its final place.</summary>
-    public void Place()
+    public void Place(ClusterId cluster)
     {
-        Directory.Move(Path, _place);
-        Path = _place;
-        DiskSync.DirectoryOf(_place);
+        Path = _folders.PlaceDraft(Path, _hsm);
+        _folders.PrepareStart(_hsm, cluster);
     }
 
     /// <summary>Removes the mark. Call this when strongroom.json lists the HSM.</summary>
-    public void Finish() => File.Delete(MarkIn(Path));
+    public void Finish() => HsmStateFolders.MarkFinished(Path);
 
     /// <summary>Deletes the folder. If a process still runs and writes files there meanwhile, the next draft deletes them.</summary>
     public void Delete()
@@ -40,7 +38,7 @@ internal sealed class HsmDraft
         try
         {
             RootsOfTrust.ReleaseTpm(Path);
-            Directory.Delete(Path, recursive: true);
+            HsmStateFolders.DeleteDraft(Path);
         }
         catch (IOException)
         {
@@ -52,22 +50,17 @@ internal sealed class HsmDraft
     public static void DeleteLeft(Layout layout)
     {
         var named = DeploymentFile.Read(layout).Hsms.Select(hsm => layout.Hsm(hsm.Id)).ToHashSet();
-        foreach (var folder in Directory.GetDirectories(layout.Hsms))
+        foreach (var folder in new HsmStateFolders(layout).List())
         {
             if (named.Contains(folder))
             {
-                File.Delete(MarkIn(folder));
+                HsmStateFolders.MarkFinished(folder);
             }
-            else if (File.Exists(MarkIn(folder)) || IsDraft(System.IO.Path.GetFileName(folder)))
+            else if (HsmStateFolders.IsDraft(folder))
             {
                 RootsOfTrust.ReleaseTpm(folder);
-                Directory.Delete(folder, recursive: true);
+                HsmStateFolders.DeleteDraft(folder);
             }
         }
     }
-
-    // A draft without a mark is recognized by its name.
-    private static bool IsDraft(string name) => name.Split('.') is [var hsm, var draw] && ResourceName.IsOf(hsm, "hsm-") && ResourceName.IsOf(draw, "");
-
-    private static string MarkIn(string folder) => System.IO.Path.Combine(folder, Mark);
 }

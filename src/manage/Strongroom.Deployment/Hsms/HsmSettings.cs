@@ -45,10 +45,13 @@ internal static class HsmSettings
         {
             var text = SavedText.ToUtf8(File.ReadAllBytes(file));
             var (start, end) = Find(text, field);
-            var value =
-                start < end ? json
-                : mayAdd ? $"\n  \"{field}\": {json},"
-                : throw new JsonException($"it has no {field}");
+            var isPresent = start < end;
+            if (!isPresent && !mayAdd)
+            {
+                throw new JsonException($"it has no {field}");
+            }
+
+            var value = isPresent ? json : $"\n  \"{field}\": {json},";
             PrivateFile.Write(file, $"{Encoding.UTF8.GetString(text.AsSpan(0, start))}{value}{Encoding.UTF8.GetString(text.AsSpan(end))}");
         }
         catch (Exception broken) when (broken is IOException or JsonException)

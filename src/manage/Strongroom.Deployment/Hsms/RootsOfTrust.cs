@@ -102,7 +102,7 @@ public static class RootsOfTrust
     }
 
     /// <summary>Returns the copy of an HSM's root.key that opens the backups of the CloudHSM API, or null if there is none.</summary>
-    public static string? FindRootKeyCopy(Layout layout, string hsm) => layout.RootKeyCopy(hsm) is var copy && File.Exists(copy) ? copy : null;
+    public static string? FindRootKeyCopy(Layout layout, string hsm) => File.Exists(layout.RootKeyCopy(hsm)) ? layout.RootKeyCopy(hsm) : null;
 
     /// <summary>The number grows with each change of the root of trust that also replaces the cluster key.</summary>
     internal static int CountWrappingKeys(string stateDirectory) => Directory.GetFiles(stateDirectory, "wrapping-key*.sealed").Length;
@@ -132,7 +132,7 @@ public static class RootsOfTrust
         Read(stateDirectory, file => file["tpm"]?["device"]) is not null
         || File.Exists(Path.Combine(stateDirectory, "left-in-tpm.json"))
         || HasTpmLeftovers(stateDirectory)
-            ? Process.Start(HsmProgram.StartInfo(["zeroize", "--state", stateDirectory, "--hsm", Path.GetFileName(stateDirectory)]))
+            ? ChildProcess.Start(HsmProgram.StartInfo(["zeroize", "--state", stateDirectory, "--hsm", Path.GetFileName(stateDirectory)]))
             : null;
 
     private static string? Read(string stateDirectory, Func<JsonNode, JsonNode?> field) => ReadAs(stateDirectory, file => field(file)?.GetValue<string>());

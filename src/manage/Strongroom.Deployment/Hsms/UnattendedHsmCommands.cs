@@ -11,12 +11,12 @@ public sealed class UnattendedHsmCommands : IHsmCommands
     public async Task<bool> RunAsync(IReadOnlyList<string> arguments, bool takesPassphrase, CancellationToken cancel)
     {
         var start = HsmProgram.StartInfo(takesPassphrase ? [.. arguments, "--passphrase-stdin"] : arguments);
-        (start.RedirectStandardInput, start.RedirectStandardOutput, start.RedirectStandardError) = (true, true, true);
-        using var process = Process.Start(start) ?? throw new RefusalException($"{start.FileName} could not be started.");
-        process.StandardInput.Close();
-        var output = process.StandardOutput.ReadToEndAsync(cancel);
-        var errors = await HsmProgram.WaitOrEndAsync(process, cancel);
-        await output;
-        return process.ExitCode == 0 ? true : throw new RefusalException($"No HSM was made: {errors.Trim()}");
+        var (exitCode, _, errors) = await ChildProcess.CaptureAsync(start, input: default, cancel);
+        if (exitCode != 0)
+        {
+            throw new RefusalException($"No HSM was made: {errors.Trim()}");
+        }
+
+        return true;
     }
 }

@@ -6,7 +6,7 @@ public static class ConsoleProgram
     public const string Name = "console";
 
     /// <summary>The supervisor runs the console while this file exists.</summary>
-    public static string SettingsFile(Layout layout) => Path.Combine(layout.Root, Name, "console.json");
+    public static string SettingsFile(Layout layout) => new LaunchFiles(layout).ConsoleSettings;
 
     public static string LogFile(Layout layout) => Path.Combine(layout.Root, "console.log");
 
@@ -19,7 +19,7 @@ public static class ConsoleProgram
             LogFile = LogFile(layout),
         };
 
-    internal static ChildProgram[] IfWanted(Layout layout) => File.Exists(SettingsFile(layout)) ? [Program(layout)] : [];
+    internal static ChildProgram[] IfWanted(Layout layout) => new LaunchFiles(layout).IsConsoleOn ? [Program(layout)] : [];
 
     private static string[] Arguments(Layout layout) => [Name, "run", "--dir", layout.Root];
 }

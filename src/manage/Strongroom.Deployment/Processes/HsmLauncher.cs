@@ -10,7 +10,7 @@ namespace Strongroom.Deployment.Processes;
 internal static class HsmLauncher
 {
     /// <summary>The folders in which programs are searched.</summary>
-    public const string ProgramPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+    public const string ProgramPath = SystemPrograms.SearchPath;
 
     public static ChildProgram Program(Layout layout, HsmId hsm, bool endsWithParent = false) =>
         new(
@@ -43,21 +43,11 @@ internal static class HsmLauncher
             ["DOTNET_gcServer"] = "0",
             ["DOTNET_TieredPGO"] = "1",
         };
-        if (ForeignRuntime() is { } runtime)
+        if (SystemPrograms.FindForeignRuntime() is { } runtime)
         {
             clean["DOTNET_ROOT"] = runtime;
         }
 
         return clean;
-    }
-
-    // The .NET host searches only the registered folders. If the runtime is in another folder, for example in a home directory, DOTNET_ROOT must name it.
-    private static string? ForeignRuntime()
-    {
-        var root = Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "..", "..", ".."));
-        string[] registered = File.Exists("/etc/dotnet/install_location")
-            ? [File.ReadAllText("/etc/dotnet/install_location").Trim(), "/usr/share/dotnet"]
-            : ["/usr/share/dotnet", "/usr/lib/dotnet"];
-        return registered.Any(place => Path.TrimEndingDirectorySeparator(place) == root) ? null : root;
     }
 }

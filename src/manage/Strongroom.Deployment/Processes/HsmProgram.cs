@@ -23,22 +23,4 @@ public static class HsmProgram
 
         return start;
     }
-
-    /// <summary>Waits for a command whose standard error is redirected. A cancellation ends the command, so that it does not outlive a stopped service.</summary>
-    /// <returns>The command's standard error.</returns>
-    public static async Task<string> WaitOrEndAsync(Process process, CancellationToken cancel)
-    {
-        try
-        {
-            var errors = await process.StandardError.ReadToEndAsync(cancel);
-            await process.WaitForExitAsync(cancel);
-            return errors;
-        }
-        catch (OperationCanceledException)
-        {
-            process.Kill();
-            await process.WaitForExitAsync(CancellationToken.None);
-            throw;
-        }
-    }
 }

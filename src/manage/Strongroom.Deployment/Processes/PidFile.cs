@@ -18,19 +18,21 @@ internal sealed class PidFile : IDisposable
     private PidFile(FileStream held, Layout layout) => (_held, _layout) = (held, layout);
 
     /// <summary>Takes the lock and writes the id of this process. Null if another supervisor has the lock.</summary>
-    public static PidFile? TryTake(Layout layout, TimeProvider time)
+    /// <param name="isServed">Whether another supervisor listens on its socket. If not, it may be ending, so this method waits longer.</param>
+    public static PidFile? TryTake(Layout layout, TimeProvider time, Func<bool>? isServed = null)
     {
         // A process that only asks for the supervisor's id takes the lock for a moment too. So one failed attempt does not mean that a supervisor runs.
-        var began = time.GetTimestamp();
+        var probe = new PollTimer(ProbeWithin, time);
+        var poll = new PollTimer(DyingWithin, time) { Interval = TimeSpan.FromMilliseconds(20) };
         FileStream? held;
-        while ((held = TryLock(layout, FileShare.None)) is null && time.GetElapsedTime(began) < (IsServed(layout) ? ProbeWithin : DyingWithin))
+        while ((held = TryLock(layout, FileShare.None)) is null)
         {
-            Thread.Sleep(20);
-        }
+            if (poll.IsOver || (probe.IsOver && isServed?.Invoke() == true))
+            {
+                return null;
+            }
 
-        if (held is null)
-        {
-            return null;
+            poll.Block();
         }
 
         PrivateFile.Write(layout.PidFile, $"{Environment.ProcessId}\n", PrivateFile.Everyone);
@@ -81,12 +83,6 @@ internal sealed class PidFile : IDisposable
     }
 
     private static string LockFile(Layout layout) => Path.ChangeExtension(layout.PidFile, ".lock");
-
-    private static bool IsServed(Layout layout)
-    {
-        using var supervisor = ProcessHandle.Listening(layout.SupervisorSocket);
-        return supervisor is not null;
-    }
 
     // In .NET, FileShare.None takes an exclusive lock, and FileShare.Read takes a shared one.
     private static FileStream? TryLock(Layout layout, FileShare share)

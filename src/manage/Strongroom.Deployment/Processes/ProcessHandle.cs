@@ -13,6 +13,7 @@ internal sealed partial class ProcessHandle : SafeHandleMinusOneIsInvalid
 {
     private const int Terminate = 15;
     private const int Kill = 9;
+    private const int Continue = 18;
     private const int NoSuchFile = 2;
     private const int NoSuchProcess = 3;
     private const int InvalidArgument = 22;
@@ -39,14 +40,14 @@ internal sealed partial class ProcessHandle : SafeHandleMinusOneIsInvalid
     public int Id { get; }
 
     /// <summary>The program and its arguments.</summary>
-    public string[] CommandLine => Read(Id, "cmdline").Split('\0');
+    public string[] CommandLine => ProcFiles.ReadCommandLine(Id).Split('\0');
 
     public bool HasEnded
     {
         get
         {
             var asked = new Poll { Descriptor = (int)handle, Events = Readable };
-            return IsInvalid ? ReadStart(Id) != _started : poll(ref asked, 1, 0) > 0;
+            return IsInvalid ? ProcFiles.ReadStart(Id) != _started : poll(ref asked, 1, 0) > 0;
         }
     }
 
@@ -54,20 +55,32 @@ internal sealed partial class ProcessHandle : SafeHandleMinusOneIsInvalid
     public static ProcessHandle? Open(int pid)
     {
         var descriptor = pid > 0 ? syscall(PidfdOpen, pid, 0, 0, 0) : -1;
-        return descriptor >= 0 ? new(pid, descriptor)
-            : Marshal.GetLastPInvokeError() is NoSuchFile or InvalidArgument ? null // the id of a thread
-            : ReadStart(pid) is { } started ? new ProcessHandle(pid, -1, started)
-            : null;
+        if (descriptor >= 0)
+        {
+            return new(pid, descriptor);
+        }
+
+        var isThread = Marshal.GetLastPInvokeError() is NoSuchFile or InvalidArgument;
+        if (isThread)
+        {
+            return null;
+        }
+
+        return ProcFiles.ReadStart(pid) is { } started ? new ProcessHandle(pid, -1, started) : null;
     }
 
     /// <summary>The process that listens on a Unix socket; null if none does.</summary>
     public static ProcessHandle? Listening(string socket)
     {
-        using var connection = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        using var connection = UnixSocketClient.TryConnect(socket);
+        if (connection is null)
+        {
+            return null;
+        }
+
         Span<byte> credentials = stackalloc byte[12]; // struct ucred: pid, uid, gid
         try
         {
-            connection.Connect(new UnixDomainSocketEndPoint(socket));
             connection.GetRawSocketOption(SocketLevel, PeerCredentials, credentials);
             var process = Open(MemoryMarshal.Read<int>(credentials));
 
@@ -95,17 +108,12 @@ internal sealed partial class ProcessHandle : SafeHandleMinusOneIsInvalid
     public static ProcessHandle? Running(string program, IEnumerable<string> arguments)
     {
         var wanted = '\0' + string.Concat(arguments.Select(argument => argument + '\0'));
-        foreach (var folder in Directory.EnumerateDirectories("/proc"))
+        foreach (var pid in ProcFiles.ListProcesses())
         {
-            if (
-                int.TryParse(Path.GetFileName(folder), NumberStyles.None, CultureInfo.InvariantCulture, out var pid)
-                && pid != Environment.ProcessId
-                && Is()
-                && Open(pid) is { } process
-            )
+            if (pid != Environment.ProcessId && IsWanted() && Open(pid) is { } process)
             {
                 // Read the command line again. Now that the process is open, another process can't get its id any more.
-                if (Is())
+                if (IsWanted())
                 {
                     return process;
                 }
@@ -114,10 +122,12 @@ internal sealed partial class ProcessHandle : SafeHandleMinusOneIsInvalid
             }
 
             // An emulator, as on Apple's processors, can put itself before the program.
-            bool Is() =>
-                Read(pid, "cmdline") is var line
-                && line.Contains(wanted, StringComparison.Ordinal)
-                && line.Split('\0').Select(word => Path.GetFileName(word)).FirstOrDefault(name => !IsEmulator(name)) == program;
+            bool IsWanted()
+            {
+                var line = ProcFiles.ReadCommandLine(pid);
+                return line.Contains(wanted, StringComparison.Ordinal)
+                    && line.Split('\0').Select(word => Path.GetFileName(word)).FirstOrDefault(name => !IsEmulator(name)) == program;
+            }
         }
 
         return null;
@@ -129,10 +139,14 @@ internal sealed partial class ProcessHandle : SafeHandleMinusOneIsInvalid
     /// <summary>Sends SIGKILL.</summary>
     public void End() => Send(Kill);
 
+    /// <summary>Sends SIGCONT. A process that was stopped with SIGSTOP can't handle SIGTERM before that.</summary>
+    public void Resume() => Send(Continue);
+
     /// <summary>Waits until the process has ended.</summary>
     /// <returns>False if <paramref name="cancel"/> was cancelled before the process ended.</returns>
     public async Task<bool> WaitAsync(TimeProvider time, CancellationToken cancel)
     {
+        var poll = new PollTimer(TimeSpan.MaxValue, time) { Interval = Interval };
         while (!HasEnded)
         {
             if (cancel.IsCancellationRequested)
@@ -140,7 +154,7 @@ internal sealed partial class ProcessHandle : SafeHandleMinusOneIsInvalid
                 return false;
             }
 
-            await Task.Delay(Interval, time, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await poll.PauseAsync(cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         return true;
@@ -153,33 +167,19 @@ internal sealed partial class ProcessHandle : SafeHandleMinusOneIsInvalid
 
     private void Send(int signal)
     {
-        var result =
-            !IsInvalid ? syscall(PidfdSendSignal, handle, signal, 0, 0)
-            : HasEnded ? 0
-            : kill(Id, signal);
-        if (result != 0 && Marshal.GetLastPInvokeError() is var error and not NoSuchProcess)
+        // Without a handle, the id of an ended process may already belong to another one.
+        if (IsInvalid && HasEnded)
+        {
+            return;
+        }
+
+        var result = IsInvalid ? kill(Id, signal) : syscall(PidfdSendSignal, handle, signal, 0, 0);
+        var error = Marshal.GetLastPInvokeError();
+        if (result != 0 && error != NoSuchProcess)
         {
             throw new UnauthorizedAccessException(
                 $"Cannot signal process {Id}: {Marshal.GetPInvokeErrorMessage(error)}. Run the command as the deployment's user, or as root."
             );
-        }
-    }
-
-    // Null if the process has ended. The fields of proc_pid_stat(5) follow the program's name, which can contain any character.
-    private static string? ReadStart(int pid) =>
-        Read(pid, "stat") is var text && text[(text.LastIndexOf(')') + 1)..].Split(' ') is { Length: > 20 } fields && fields[1] is not ("Z" or "X")
-            ? fields[20]
-            : null;
-
-    private static string Read(int pid, string file)
-    {
-        try
-        {
-            return File.ReadAllText($"/proc/{pid}/{file}");
-        }
-        catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
-        {
-            return "";
         }
     }
 

@@ -14,28 +14,19 @@ public static partial class ServiceUnit
     private const int Write = 2;
     private const int Enter = 1;
 
-    private static readonly string[] UnitFolders = ["/etc/systemd/system", "/lib/systemd/system", "/usr/lib/systemd/system"];
-
     /// <summary>The service that can run DIR, even if it is not enabled; null if there is none, or if systemd does not run.</summary>
     public static string? Installed(Layout layout)
     {
         ArgumentNullException.ThrowIfNull(layout);
         var unit = (layout.Root == Home ? "strongroom" : "strongroom@") + Ending;
-        return Directory.Exists("/run/systemd/system") && UnitFolders.Any(folder => File.Exists(Path.Combine(folder, unit))) ? NameFor(layout.Root) : null;
+        return SystemdFiles.IsInstalled(unit) ? NameFor(layout.Root) : null;
     }
 
     /// <summary>The service that starts DIR when the machine starts; null if there is none.</summary>
     public static string? Enabled(Layout layout)
     {
         ArgumentNullException.ThrowIfNull(layout);
-        const string Links = "/etc/systemd/system";
-        return
-            NameFor(layout.Root) is { } name
-            && Directory.Exists("/run/systemd/system")
-            && Directory.Exists(Links)
-            && Directory.EnumerateDirectories(Links, "*.wants").Any(wants => File.Exists(Path.Combine(wants, name + Ending)))
-            ? name
-            : null;
+        return NameFor(layout.Root) is { } name && SystemdFiles.IsEnabled(name + Ending) ? name : null;
     }
 
     /// <summary>The service whose supervisor runs DIR now; null if a command started the supervisor, or if none runs.</summary>
@@ -57,19 +48,13 @@ public static partial class ServiceUnit
     /// <summary>The service whose main process has this id. Null if the process is not the main process of a service.</summary>
     public static string? Of(int pid)
     {
-        try
-        {
-            // See systemd.exec(5). Other processes may inherit this variable, but they have another id.
-            return File.ReadAllText($"/proc/{pid}/environ").Split('\0').Contains($"SYSTEMD_EXEC_PID={pid}") ? UnitOf($"{pid}") : null;
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            return null;
-        }
+        // See systemd.exec(5). Other processes may inherit this variable, but they have another id.
+        var isMainProcess = ProcFiles.ReadEnvironment(pid).Contains($"SYSTEMD_EXEC_PID={pid}");
+        return isMainProcess ? UnitOf(ProcFiles.ReadControlGroups(pid)) : null;
     }
 
     /// <summary>Whether the command that runs now belongs to a service, for example as its <c>ExecStop</c>.</summary>
-    public static bool IsOurs(string service) => UnitOf("self") == service;
+    public static bool IsOurs(string service) => UnitOf(ProcFiles.ReadOwnControlGroups()) == service;
 
     /// <summary>Whether the supervisor of DIR can read and write in a folder. Services often can't, because of settings such as ProtectSystem.</summary>
     /// <returns>Also true if no supervisor runs.</returns>
@@ -96,11 +81,21 @@ public static partial class ServiceUnit
         }
     }
 
-    internal static string? NameFor(string directory) =>
-        directory == Home ? "strongroom"
-        : directory.StartsWith(Home + "-", StringComparison.Ordinal) && directory[(Home.Length + 1)..] is { Length: > 0 } name && !name.Contains('/')
-            ? "strongroom@" + name
-        : null;
+    internal static string? NameFor(string directory)
+    {
+        if (directory == Home)
+        {
+            return "strongroom";
+        }
+
+        if (!directory.StartsWith(Home + "-", StringComparison.Ordinal))
+        {
+            return null;
+        }
+
+        var name = directory[(Home.Length + 1)..];
+        return name.Length > 0 && !name.Contains('/') ? "strongroom@" + name : null;
+    }
 
     /// <summary>Returns the folder above a file that the units hide, or null.</summary>
     public static string? FindHiddenFolder(string file) =>
@@ -116,11 +111,8 @@ public static partial class ServiceUnit
     }
 
     // The last part of a control group's path is the unit's name.
-    private static string? UnitOf(string process) =>
-        File.ReadLines($"/proc/{process}/cgroup")
-            .Select(Path.GetFileName)
-            .FirstOrDefault(name => name!.EndsWith(Ending, StringComparison.Ordinal))
-            ?[..^Ending.Length];
+    private static string? UnitOf(IEnumerable<string> controlGroups) =>
+        controlGroups.Select(Path.GetFileName).FirstOrDefault(name => name!.EndsWith(Ending, StringComparison.Ordinal))?[..^Ending.Length];
 
     [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int access(string path, int mode);

@@ -23,14 +23,11 @@ public sealed class SupervisorSocket(string path, Func<SupervisorVerb, Cancellat
     /// <summary>Sends a request to the process that listens on a socket. Null if none answers.</summary>
     public static async Task<ChildReport[]?> AskAsync(string path, SupervisorVerb verb, CancellationToken cancel)
     {
-        using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         using var deadline = new AnswerDeadline(AnswerWithin, cancel);
         try
         {
-            await socket.ConnectAsync(new UnixDomainSocketEndPoint(path), deadline.Token);
-            await socket.SendAsync(new[] { (byte)verb }, deadline.Token);
-            using var stream = new NetworkStream(socket);
-            return await JsonSerializer.DeserializeAsync(stream, ChildJson.Default.ChildReportArray, deadline.Token);
+            var json = await UnixSocketClient.AskAsync(path, [(byte)verb], deadline.Token);
+            return JsonSerializer.Deserialize(json, ChildJson.Default.ChildReportArray);
         }
         catch (Exception error)
             when (error is SocketException or IOException or JsonException || (error is OperationCanceledException && !cancel.IsCancellationRequested))

@@ -10,8 +10,7 @@ namespace Strongroom.Deployment.Processes;
 public sealed class Systemd(Func<string, string?> variable)
 {
     /// <summary>The file with a secret that the service's unit loads with LoadCredential. Null if the unit does not load it.</summary>
-    public string? Credential(string name) =>
-        variable("CREDENTIALS_DIRECTORY") is { Length: > 0 } folder && Path.Combine(folder, name) is var file && File.Exists(file) ? file : null;
+    public string? Credential(string name) => variable("CREDENTIALS_DIRECTORY") is { Length: > 0 } folder ? SystemdFiles.FindCredential(folder, name) : null;
 
     /// <summary>Whether systemd wants to receive the service's state.</summary>
     public bool Listens => variable("NOTIFY_SOCKET") is { Length: > 0 };

@@ -36,16 +36,8 @@ internal static unsafe partial class UnixUser
     /// <summary>The user of the process that listens on a Unix socket. Null if none does.</summary>
     public static uint? Listening(string socket)
     {
-        using var connection = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-        try
-        {
-            connection.Connect(new UnixDomainSocketEndPoint(socket));
-            return OfPeer(connection);
-        }
-        catch (SocketException)
-        {
-            return null;
-        }
+        using var connection = UnixSocketClient.TryConnect(socket);
+        return connection is null ? null : OfPeer(connection);
     }
 
     [LibraryImport("libc")]

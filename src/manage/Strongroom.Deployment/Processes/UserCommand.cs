@@ -5,8 +5,6 @@ namespace Strongroom.Deployment.Processes;
 /// <summary>Runs a user's command with the variables of DIR/env and the standard streams of this process.</summary>
 public static class UserCommand
 {
-    private const string Setpriv = "/usr/bin/setpriv";
-
     /// <param name="stop">Sends SIGTERM. The command still decides when it ends.</param>
     /// <returns>The exit code as a shell reports it.</returns>
     public static Task<int> RunAsync(Layout layout, IEnumerable<string> words, CancellationToken stop) =>
@@ -17,7 +15,7 @@ public static class UserCommand
     {
         string[] line =
         [
-            .. File.Exists(Setpriv) ? [Setpriv, "--pdeathsig", "TERM"] : Array.Empty<string>(),
+            .. SystemPrograms.FindSetpriv() is { } setpriv ? [setpriv, "--pdeathsig", "TERM"] : Array.Empty<string>(),
             "/bin/bash",
             "-c",
             ". \"$1\" && shift && exec \"$@\"",
@@ -25,7 +23,7 @@ public static class UserCommand
             layout.EnvironmentFile,
             .. words,
         ];
-        using var process = Process.Start(line[0], line[1..]);
+        using var process = ChildProcess.Start(new ProcessStartInfo(line[0], line[1..]));
         using var handle = ProcessHandle.Open(process.Id);
         using var stopping = stop.Register(() => handle?.AskToEnd());
         process.WaitForExit();

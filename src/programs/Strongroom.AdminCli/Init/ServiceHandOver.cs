@@ -87,10 +87,7 @@ internal sealed class ServiceHandOver(Layout layout, string service)
     // The service replaces the servers that a command has started. If the new ones don't come up, the status says why.
     private async Task AwaitServersAsync(CancellationToken cancel)
     {
-        string[] wanted =
-            !new EndpointFiles(layout).Exist ? []
-            : IsOfInit && new KmsFiles(layout).Read() is not null ? [ChildReport.EndpointName, ChildReport.KmsName]
-            : [ChildReport.EndpointName];
+        var wanted = ListWantedServers();
         for (var poll = new PollTimer(RestartWithin / 2); !poll.IsOver; await poll.PauseAsync(cancel))
         {
             if (await RunsAsync(layout.SupervisorSocket, ["servers"]) && await RunsAsync(layout.ServersSocket, wanted))
@@ -104,6 +101,17 @@ internal sealed class ServiceHandOver(Layout layout, string service)
             && names.All(name => reports.Any(report => (report.Name, report.State) == (name, ChildState.Running)));
     }
 
+    private string[] ListWantedServers()
+    {
+        if (!new EndpointFiles(layout).Exist)
+        {
+            return [];
+        }
+
+        var hasKms = IsOfInit && new KmsFiles(layout).Read() is not null;
+        return hasKms ? [ChildReport.EndpointName, ChildReport.KmsName] : [ChildReport.EndpointName];
+    }
+
     private async Task SystemctlAsync(string[] arguments, CancellationToken cancel)
     {
         if (await RunAsync("systemctl", arguments, cancel) != 0)
@@ -115,10 +123,6 @@ internal sealed class ServiceHandOver(Layout layout, string service)
         }
     }
 
-    private static async Task<int> RunAsync(string program, string[] arguments, CancellationToken cancel)
-    {
-        using var process = Process.Start(program, arguments);
-        await process.WaitForExitAsync(cancel);
-        return process.ExitCode;
-    }
+    private static Task<int> RunAsync(string program, string[] arguments, CancellationToken cancel) =>
+        ChildProcess.RunAsync(new ProcessStartInfo(program, arguments), cancel);
 }

@@ -42,50 +42,38 @@ internal static class Tool
             .. program is null ? Array.Empty<string>() : [program],
             .. command.Split(' ').Select(word => word.StartsWith("\"$", StringComparison.Ordinal) ? environment[word[2..^1]] : word),
         ];
-        using var process = Start(folder, words, environment);
+        var start = StartInfo(folder, words, environment);
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         deadline.CancelAfter(Within);
         try
         {
-            var output = process.StandardOutput.ReadToEndAsync(deadline.Token);
-            var errors = process.StandardError.ReadToEndAsync(deadline.Token);
-            await process.WaitForExitAsync(deadline.Token);
-            return process.ExitCode == 0
-                ? await output
-                : throw new RefusalException($"'{command}' failed with exit code {process.ExitCode}:\n{await output}{await errors}".TrimEnd());
-        }
-        catch (OperationCanceledException)
-        {
-            process.Kill(entireProcessTree: true);
-            cancel.ThrowIfCancellationRequested();
-            throw new RefusalException($"'{command}' did not end within {Within.TotalSeconds:0} s.");
-        }
-    }
+            var (exitCode, output, errors) = await ChildProcess.CaptureAsync(start, input: default, deadline.Token);
+            if (exitCode != 0)
+            {
+                throw new RefusalException($"'{command}' failed with exit code {exitCode}:\n{output}{errors}".TrimEnd());
+            }
 
-    private static Process Start(string folder, string[] words, IReadOnlyDictionary<string, string> environment)
-    {
-        // The other programs are on PATH. cloudhsm-cli is on PATH only after the user has sourced DIR/env.
-        var start = new ProcessStartInfo(words[0] == "cloudhsm-cli" ? InstalledPrograms.CloudHsmCli : words[0], words[1..])
-        {
-            WorkingDirectory = folder,
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        foreach (var (name, value) in environment)
-        {
-            start.Environment[name] = value.Length > 0 ? value : null; // null removes an inherited variable
-        }
-
-        try
-        {
-            var process = Process.Start(start) ?? throw new RefusalException($"{words[0]} could not be started.");
-            process.StandardInput.Close();
-            return process;
+            return output;
         }
         catch (Win32Exception error)
         {
             throw new RefusalException($"{words[0]} can't be run: {error.Message}", "./strongroom quickstart installs it on systems with apt-get.", error);
         }
+        catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
+        {
+            throw new RefusalException($"'{command}' did not end within {Within.TotalSeconds:0} s.");
+        }
+    }
+
+    private static ProcessStartInfo StartInfo(string folder, string[] words, IReadOnlyDictionary<string, string> environment)
+    {
+        // The other programs are on PATH. cloudhsm-cli is on PATH only after the user has sourced DIR/env.
+        var start = new ProcessStartInfo(words[0] == "cloudhsm-cli" ? InstalledPrograms.CloudHsmCli : words[0], words[1..]) { WorkingDirectory = folder };
+        foreach (var (name, value) in environment)
+        {
+            start.Environment[name] = value.Length > 0 ? value : null; // null removes an inherited variable
+        }
+
+        return start;
     }
 }

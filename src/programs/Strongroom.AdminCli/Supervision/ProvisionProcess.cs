@@ -14,7 +14,7 @@ internal sealed class ProvisionProcess : IDisposable
     {
         var start = HsmProgram.StartInfo(["provision", "--steps", _steps.GetClientHandleAsString()]);
         start.RedirectStandardOutput = true;
-        _process = Process.Start(start) ?? throw new RefusalException($"{start.FileName} could not be started.");
+        _process = ChildProcess.Start(start);
         _steps.DisposeLocalCopyOfClientHandle();
     }
 

@@ -118,15 +118,13 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
     private async Task<bool> UnsealAsync(string hsm, string file, CancellationToken cancel)
     {
         var start = TerminalHsmCommands.FromFile(["unseal", "--state", layout.Hsm(HsmId.Parse(hsm))], file);
-        start.RedirectStandardError = true;
-        using var process = Process.Start(start)!;
-        var said = await HsmProgram.WaitOrEndAsync(process, cancel);
-        if (process.ExitCode != 0)
+        var (exitCode, said) = await ChildProcess.CaptureErrorsAsync(start, cancel);
+        if (exitCode != 0)
         {
             NotUnsealed(log, hsm, said.Trim());
         }
 
-        return process.ExitCode == 0;
+        return exitCode == 0;
     }
 
     [LoggerMessage(1020, LogLevel.Error, "{Hsm} was not unsealed with the passphrase of the service's credential: {Cause}")]

@@ -14,11 +14,23 @@ internal sealed class TerminalHsmCommands(string? passphraseFile = null) : IHsmC
     // Standard input belongs to the whole process, and so does its reader.
     private static ProvisionProcess? _provision;
 
-    public SecretSource Source =>
-        passphraseFile is not null ? SecretSource.File
-        : !Console.IsInputRedirected ? SecretSource.Terminal
-        : new FileInfo("/proc/self/fd/0").LinkTarget == "/dev/null" ? SecretSource.None
-        : SecretSource.Pipe;
+    public SecretSource Source
+    {
+        get
+        {
+            if (passphraseFile is not null)
+            {
+                return SecretSource.File;
+            }
+
+            if (!Console.IsInputRedirected)
+            {
+                return SecretSource.Terminal;
+            }
+
+            return new FileInfo("/proc/self/fd/0").LinkTarget == "/dev/null" ? SecretSource.None : SecretSource.Pipe;
+        }
+    }
 
     public async Task<bool> RunAsync(IReadOnlyList<string> arguments, bool takesPassphrase, CancellationToken cancel) =>
         await RunForCodeAsync(arguments, takesPassphrase, cancel) == 0;
@@ -32,13 +44,13 @@ internal sealed class TerminalHsmCommands(string? passphraseFile = null) : IHsmC
 
     private async Task<int> RunForCodeAsync(IReadOnlyList<string> arguments, bool takesPassphrase, CancellationToken cancel)
     {
-        var start =
-            takesPassphrase && passphraseFile is not null
-                ? FromFile(arguments, passphraseFile)
-                : HsmProgram.StartInfo(takesPassphrase && Console.IsInputRedirected ? [.. arguments, "--passphrase-stdin"] : arguments);
-        using var process = Process.Start(start) ?? throw new RefusalException($"{start.FileName} could not be started.");
-        await process.WaitForExitAsync(cancel);
-        return process.ExitCode;
+        if (takesPassphrase && passphraseFile is not null)
+        {
+            return await ChildProcess.RunAsync(FromFile(arguments, passphraseFile), cancel);
+        }
+
+        var readsPipe = takesPassphrase && Console.IsInputRedirected;
+        return await ChildProcess.RunAsync(HsmProgram.StartInfo(readsPipe ? [.. arguments, "--passphrase-stdin"] : arguments), cancel);
     }
 
     /// <summary>

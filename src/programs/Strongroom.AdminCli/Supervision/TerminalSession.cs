@@ -6,7 +6,14 @@ namespace Strongroom.AdminCli.Supervision;
 internal static partial class TerminalSession
 {
     /// <summary>Whether Ctrl-C in a terminal reaches this process and its children: the fields pgrp and tpgid of proc(5) are equal.</summary>
-    public static bool IsInForeground => File.ReadAllText("/proc/self/stat").Split(") ")[^1].Split(' ') is var fields && fields[2] == fields[5];
+    public static bool IsInForeground
+    {
+        get
+        {
+            var fields = File.ReadAllText("/proc/self/stat").Split(") ")[^1].Split(' ');
+            return fields[2] == fields[5];
+        }
+    }
 
     /// <summary>Starts a new session, so that Ctrl-C in the shell doesn't reach this process.</summary>
     public static void Leave() => _ = NativeSetSession();

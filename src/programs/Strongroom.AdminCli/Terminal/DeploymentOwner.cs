@@ -48,14 +48,14 @@ internal static partial class DeploymentOwner
 
         // Ctrl-C reaches both processes. This process ignores it, because the command decides what to do.
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, context => context.Cancel = true);
-        using var process = Process.Start(start)!;
-        await process.WaitForExitAsync();
-        if (process.ExitCode == 0)
+        var exitCode = await ChildProcess.RunAsync(start, CancellationToken.None);
+        if (exitCode != 0)
         {
-            output?.Keep();
+            return exitCode;
         }
 
-        return process.ExitCode == 0 && handOver is not null ? await handOver.RunAsync(CancellationToken.None) : process.ExitCode;
+        output?.Keep();
+        return handOver is null ? 0 : await handOver.RunAsync(CancellationToken.None);
     }
 
     /// <summary>Explains why root was denied access to a file. Returns null for other failures, and if root did not start this command.</summary>

@@ -13,24 +13,15 @@ internal static class DurationOption
             DefaultValueFactory = _ => usual,
         };
 
-    public static TimeSpan Read(ParseResult parsed, Option<string> option, int maxDays) =>
-        parsed.GetValue(option) is [.. var digits, var unit]
-        && uint.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var count)
-        && count
-            * unit switch
-            {
-                's' => 1L,
-                'm' => 60,
-                'h' => 3600,
-                'd' => 86_400,
-                _ => 0,
-            }
-            is > 0
-                and var seconds
-        && seconds <= maxDays * 86_400L
-            ? TimeSpan.FromSeconds(seconds)
-            : throw new RefusalException(
-                $"{option.Name} must be between 1s and {maxDays}d, not '{parsed.GetValue(option)}'.",
-                "Write a number with s, m, h or d, such as 24h."
-            );
+    public static TimeSpan Read(ParseResult parsed, Option<string> option, int maxDays)
+    {
+        var text = parsed.GetValue(option) ?? "";
+        var seconds = TypedTime.ParseSeconds(text) ?? 0;
+        if (seconds == 0 || seconds > maxDays * TimeSpan.SecondsPerDay)
+        {
+            throw new RefusalException($"{option.Name} must be between 1s and {maxDays}d, not '{text}'.", "Write a number with s, m, h or d, such as 24h.");
+        }
+
+        return TimeSpan.FromSeconds(seconds);
+    }
 }

@@ -52,4 +52,32 @@ public sealed class BackgroundTests
     [InlineData(-1, 17, -1)]
     public void Pause_ends_at_the_nearest_moment_at_which_other_loops_wake(int interval, long now, int pause) =>
         Assert.Equal(TimeSpan.FromMilliseconds(pause), Background.Align(TimeSpan.FromMilliseconds(interval), now));
+
+    [Fact]
+    public async Task Step_chooses_the_next_pause()
+    {
+        using var stop = new CancellationTokenSource();
+        var (clock, steps) = (new TestClock(), 0);
+        var loop = Background.RepeatAtOwnPaceAsync(clock, _ => Task.FromResult(TimeSpan.FromSeconds(++steps)), stop.Token);
+        clock.Advance(await clock.NextWaitAsync());
+        Assert.Equal(TimeSpan.FromSeconds(2), await clock.NextWaitAsync());
+        await stop.CancelAsync();
+        await loop;
+    }
+
+    [Fact]
+    public async Task Step_runs_after_the_pause_or_when_the_loop_is_woken()
+    {
+        using var stop = new CancellationTokenSource();
+        using var wake = new SemaphoreSlim(0);
+        var (clock, steps) = (new TestClock(), 0);
+        var loop = Background.RepeatOrWakeAsync(TimeSpan.FromHours(1), clock, wake, () => steps++, stop.Token);
+        clock.Advance(await clock.NextWaitAsync());
+        await clock.NextWaitAsync();
+        wake.Release();
+        await clock.NextWaitAsync();
+        await stop.CancelAsync();
+        await loop;
+        Assert.Equal(3, steps);
+    }
 }

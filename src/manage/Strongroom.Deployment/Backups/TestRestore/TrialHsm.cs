@@ -19,48 +19,47 @@ internal sealed class TrialHsm : IAsyncDisposable
 {
     private static readonly TimeSpan Within = TimeSpan.FromMinutes(2);
 
-    private readonly Layout _layout;
+    private readonly TrialHsmFolder _folder;
     private readonly TimeProvider _time;
-    private readonly FileStream _turn;
+    private readonly IDisposable _turn;
     private readonly IPAddress _address;
     private Process? _process;
 
     /// <exception cref="RefusalException">Another test is running.</exception>
     public TrialHsm(Layout layout, TimeProvider time)
     {
-        (_layout, _time) = (layout, time);
+        (_folder, _time) = (new(layout), time);
         _address = HsmAddress.Choose(DeploymentFile.Read(layout).Hsms.Select(hsm => hsm.Address).ToHashSet());
-        _turn = TryTakeTurn(layout) ?? throw new RefusalException($"Another backup test is running in {layout.Root}.", "Wait until it has ended.");
+        _turn = _folder.TryLock() ?? throw new RefusalException($"Another backup test is running in {layout.Root}.", "Wait until it has ended.");
     }
 
     public HsmId Id { get; } = HsmId.New();
 
-    public string Folder => _layout.BackupTest.Root;
+    public string Folder => _folder.Root;
 
-    // Shorter than the paths of the deployment's HSMs, so the path of the socket fits.
-    public string State => StateIn(_layout);
+    public string State => _folder.State;
 
     public string Socket => Path.Combine(State, "control.sock");
 
     /// <summary>Whether a killed test has left its folder.</summary>
-    public static bool IsLeftBehind(Layout layout)
-    {
-        using var turn = Directory.Exists(layout.BackupTest.Root) ? TryTakeTurn(layout) : null;
-        return turn is not null && Directory.Exists(layout.BackupTest.Root);
-    }
+    public static bool IsLeftBehind(Layout layout) => new TrialHsmFolder(layout).IsLeftBehind();
 
     /// <summary>Removes the folder, unless a test is running.</summary>
     public static async Task RemoveLeftoversAsync(Layout layout, TimeProvider time)
     {
-        await using var turn = Directory.Exists(layout.BackupTest.Root) ? TryTakeTurn(layout) : null;
-        await (turn is null ? Task.CompletedTask : RemoveAsync(layout, time));
+        var folder = new TrialHsmFolder(layout);
+        using var turn = folder.Exists ? folder.TryLock() : null;
+        if (turn is not null)
+        {
+            await RemoveAsync(folder, time);
+        }
     }
 
     /// <summary>Creates the folder, after removing what a killed test has left.</summary>
     public async Task PrepareAsync()
     {
-        await RemoveAsync(_layout, _time);
-        Directory.CreateDirectory(Folder, PrivateFile.OwnerOnlyDirectory);
+        await RemoveAsync(_folder, _time);
+        _folder.Create();
     }
 
     /// <summary>Creates, starts and unseals the HSM.</summary>
@@ -72,7 +71,9 @@ internal sealed class TrialHsm : IAsyncDisposable
         try
         {
             await CreateAsync(passphrase, fipsLike, cancel);
-            _process = Start(["run", "--state", State, "--exit-with-parent"]);
+            var start = HsmProgram.StartInfo(["run", "--state", State, "--exit-with-parent"]);
+            start.RedirectStandardInput = start.RedirectStandardOutput = start.RedirectStandardError = true;
+            _process = ChildProcess.Start(start);
             await AwaitStartAsync(_process.StandardError.ReadToEndAsync(CancellationToken.None), cancel);
             await using var control = new ControlClient(Socket);
             await control.UnsealAsync(passphrase, cancel);
@@ -88,8 +89,7 @@ internal sealed class TrialHsm : IAsyncDisposable
     {
         await using var control = new ControlClient(Socket);
         var certificates = await control.GetCertificatesAsync(cancel);
-        var authority = Path.Combine(Folder, "customerCA.crt");
-        PrivateFile.Write(authority, certificates.TrustAnchor);
+        var authority = _folder.SaveTrustAnchor(certificates.TrustAnchor);
         using var certificate = X509Certificate2.CreateFromPem(certificates.ClusterCertificate);
         return new HsmClientOptions
         {
@@ -111,10 +111,7 @@ internal sealed class TrialHsm : IAsyncDisposable
             throw new RefusalException("The temporary HSM did not stop cleanly, so its audit log is not a proof.", "Repeat the command.");
         }
 
-        var kept = Path.Combine(_layout.TestedBackups, Id.Value);
-        Directory.Move(Path.Combine(State, "audit"), kept);
-        DiskSync.DirectoryOf(kept);
-        return kept;
+        return _folder.KeepAuditLog(Id);
     }
 
     public async ValueTask DisposeAsync()
@@ -123,35 +120,13 @@ internal sealed class TrialHsm : IAsyncDisposable
         {
             _process?.Kill();
             await (_process?.WaitForExitAsync() ?? Task.CompletedTask);
-            await RemoveAsync(_layout, _time);
+            await RemoveAsync(_folder, _time);
         }
         finally
         {
             _process?.Dispose();
-            await _turn.DisposeAsync();
+            _turn.Dispose();
         }
-    }
-
-    private static string StateIn(Layout layout) => Path.Combine(layout.BackupTest.Root, "hsm");
-
-    private static FileStream? TryTakeTurn(Layout layout)
-    {
-        var file = layout.BackupTest.Root + ".lock";
-        try
-        {
-            return new FileStream(file, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
-        }
-        catch (IOException) when (File.Exists(file))
-        {
-            return null;
-        }
-    }
-
-    private static Process Start(string[] arguments)
-    {
-        var start = HsmProgram.StartInfo(arguments);
-        start.RedirectStandardInput = start.RedirectStandardOutput = start.RedirectStandardError = true;
-        return Process.Start(start)!;
     }
 
     private static RefusalException NotStarted(string cause) =>
@@ -161,12 +136,9 @@ internal sealed class TrialHsm : IAsyncDisposable
     {
         string[] place = ["--state", State, "--hsm", Id.Value, "--address", _address.ToString(), "--store", Path.Combine(Folder, "store.db")];
         string[] fips = fipsLike is null ? [] : ["--fips-like", fipsLike];
-        using var create = Start(["create", .. place, .. fips, "--root-of-trust", RootsOfTrust.Passphrase, "--passphrase-stdin"]);
-        await create.StandardInput.BaseStream.WriteAsync(passphrase, cancel);
-        create.StandardInput.Close();
-        var errors = await create.StandardError.ReadToEndAsync(cancel);
-        await create.WaitForExitAsync(cancel);
-        if (create.ExitCode != 0)
+        var start = HsmProgram.StartInfo(["create", .. place, .. fips, "--root-of-trust", RootsOfTrust.Passphrase, "--passphrase-stdin"]);
+        var (exitCode, _, errors) = await ChildProcess.CaptureAsync(start, passphrase, cancel);
+        if (exitCode != 0)
         {
             throw NotStarted(errors);
         }
@@ -194,19 +166,15 @@ internal sealed class TrialHsm : IAsyncDisposable
     }
 
     // This also ends a command of the HSM's program that still waits for the backup's passphrase.
-    private static async Task RemoveAsync(Layout layout, TimeProvider time)
+    private static async Task RemoveAsync(TrialHsmFolder folder, TimeProvider time)
     {
-        while (ProcessHandle.Running(Path.GetFileName(InstalledPrograms.Hsm), ["--state", StateIn(layout)]) is { } found)
+        while (ProcessHandle.Running(Path.GetFileName(InstalledPrograms.Hsm), ["--state", folder.State]) is { } found)
         {
             using var left = found;
             left.End();
             await left.WaitAsync(time, CancellationToken.None);
         }
 
-        if (Directory.Exists(layout.BackupTest.Root))
-        {
-            PrivateFile.Shred(Path.Combine(layout.BackupTest.Root, NewestBackup.RootKeyName));
-            Directory.Delete(layout.BackupTest.Root, recursive: true);
-        }
+        folder.Delete();
     }
 }

@@ -32,16 +32,21 @@ public sealed class HostAdmission(Layout layout, IProgress<ProgressReport> progr
         WireAdminWord[] credentials,
         string file,
         CancellationToken cancel
+    ) => SentFile.Write(file, await AnswerAsync(application, ceremony, passphrase, credentials, cancel), SentJson.Default.SentAdmission);
+
+    /// <summary>Like <see cref="AdmitAsync"/>, but returns the admission instead of writing it.</summary>
+    internal async Task<SentAdmission> AnswerAsync(
+        SentApplication application,
+        string ceremony,
+        ReadOnlyMemory<byte> passphrase,
+        WireAdminWord[] credentials,
+        CancellationToken cancel
     )
     {
         var admission = new HsmAdmission(layout, new ClusterControl(layout).Find(application.Cluster));
         admission.Check(application);
         var issued = HsmCertificates.Issue(new CeremonyRoots(ceremony), application.IdentityRequest, passphrase.Span, time.GetUtcNow());
-        return SentFile.Write(
-            file,
-            await admission.AdmitAsync(application with { KmsServer = null }, issued, credentials, cancel),
-            SentJson.Default.SentAdmission
-        );
+        return await admission.AdmitAsync(application with { KmsServer = null }, issued, credentials, cancel);
     }
 
     /// <summary>Admits an HSM and its KMS server, such as those of a pod. Admins approve one request for both, and one of them certifies the HSM.</summary>

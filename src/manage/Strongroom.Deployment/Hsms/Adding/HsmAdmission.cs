@@ -83,7 +83,8 @@ public sealed class HsmAdmission(Layout layout, DeployedCluster cluster)
     // This is checked here, because the new machine can't know how the cluster's other HSMs are unsealed.
     internal static void RefuseWeakerRoot(SentApplication application, string usual)
     {
-        if (application.UnchosenRootOfTrust is HsmStatus.KeyInFile and { } root && usual != root)
+        var root = application.UnchosenRootOfTrust;
+        if (root == HsmStatus.KeyInFile && usual != root)
         {
             throw new RefusalException(
                 $"{application.Hsm} has the root of trust {root}, and the HSMs of {application.Cluster} have {usual}: anyone who copies its directory would have the cluster's keys. On its machine, delete it with `strongroom cluster delete --cluster {application.Cluster}` and repeat `strongroom host enroll` with --root-of-trust {usual}. To keep it as it is, repeat `strongroom host enroll` with --root-of-trust {root}."

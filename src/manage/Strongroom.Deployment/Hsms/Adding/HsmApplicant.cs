@@ -69,7 +69,8 @@ public sealed class HsmApplicant(Layout layout, TimeProvider time)
     /// <param name="model">The endpoint of another machine.</param>
     internal void CreateServers(HsmRecord hsm, EndpointRecord model, IPAddress address)
     {
-        if (new KmsFiles(layout) is var kms && kms.Read() is null)
+        var kms = new KmsFiles(layout);
+        if (kms.Read() is null)
         {
             var setup = new EndpointSetup(layout, time);
             setup.Run(address, model.Port, model.Region);

@@ -60,10 +60,7 @@ internal sealed class HsmCreation(Layout layout, IHsmCommands commands)
                 .. Like(cluster, record, wanted) is { } like ? ["--like", like] : Array.Empty<string>(),
                 "--zone",
                 record.Zone,
-                // etcd trusts a machine that joins only after admins have approved it.
-                .. cluster is { Mode: DeployedCluster.UnknownMode, Member: null } ? ["--store-exists"]
-                : cluster.Member is { Peers: null } ? ["--store-later"]
-                : Array.Empty<string>(),
+                .. StoreOptions(cluster),
             ];
             var checksShares = !RootsOfTrust.NeedsPerson(record.RootOfTrust) && wanted.Options.Contains("--share-set");
             commands.ForgetSecrets();
@@ -72,8 +69,7 @@ internal sealed class HsmCreation(Layout layout, IHsmCommands commands)
                 throw new RefusalException("No HSM was made; the lines above say why.", "Nothing was changed. Repeat the command.");
             }
 
-            draft.Place();
-            Directory.CreateDirectory(layout.Cluster(id), PrivateFile.OwnerOnlyDirectory);
+            draft.Place(id);
             DeploymentFile.Change(layout, deployment =>
                 deployment with
                 {
@@ -90,6 +86,17 @@ internal sealed class HsmCreation(Layout layout, IHsmCommands commands)
 
         draft.Finish();
         return record;
+    }
+
+    private static string[] StoreOptions(DeployedCluster cluster)
+    {
+        if (cluster.Member is null)
+        {
+            return cluster.Mode == DeployedCluster.UnknownMode ? ["--store-exists"] : [];
+        }
+
+        // etcd trusts a machine that joins only after admins have approved it.
+        return cluster.Member.Peers is null ? ["--store-later"] : [];
     }
 
     private FipsFiles? UsualFipsModule(DeployedCluster cluster) =>

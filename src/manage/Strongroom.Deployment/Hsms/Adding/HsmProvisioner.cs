@@ -71,12 +71,15 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
             state = isAccepted ? RequireRunning(await StartProcessAsync(hsm, cancel)) : state;
         }
 
-        return state == HsmRunState.Sealed
-            ? throw new RefusalException(
+        if (state == HsmRunState.Sealed)
+        {
+            throw new RefusalException(
                 $"{hsm.Hsm} of {hsm.Cluster} is made and waits, sealed, for its {secret}. Next:",
                 $"{OwnCommand.In(layout, "unseal")}\n{again}"
-            )
-            : state;
+            );
+        }
+
+        return state;
     }
 
     /// <summary>Certifies the hardware identity of a running HSM, unless it is already certified.</summary>

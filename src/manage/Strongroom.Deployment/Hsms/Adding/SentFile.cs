@@ -15,17 +15,11 @@ internal static class SentFile
     /// <returns>The SHA-256 of the file in hex, as sha256sum prints it.</returns>
     public static string Write<T>(string path, T content, JsonTypeInfo<T> type)
     {
-        PrivateFile.Write(path, JsonSerializer.Serialize(content, type) + "\n", PrivateFile.Everyone);
+        PrivateFile.Write(path, TextOf(content, type), PrivateFile.Everyone);
         return Convert.ToHexStringLower(SHA256.HashData(File.ReadAllBytes(path)));
     }
 
-    /// <summary>Stores a text that came over a channel to which nobody else can write.</summary>
-    /// <returns>The SHA-256 of the file.</returns>
-    public static string Keep(string path, string text)
-    {
-        PrivateFile.Write(path, text);
-        return Convert.ToHexStringLower(SHA256.HashData(File.ReadAllBytes(path)));
-    }
+    public static string TextOf<T>(T content, JsonTypeInfo<T> type) => JsonSerializer.Serialize(content, type) + "\n";
 
     /// <exception cref="RefusalException">The file is not the one that was written, or has another kind of content.</exception>
     public static T Read<T>(string path, string sha256, JsonTypeInfo<T> type)
@@ -42,13 +36,26 @@ internal static class SentFile
             throw new RefusalException($"{path} is not the file that was written on the other machine: it has another SHA-256.", Problem.WrongFile);
         }
 
+        return Parse(bytes, path, type);
+    }
+
+    /// <summary>Parses content whose hash was checked, or that came over a channel to which nobody else can write.</summary>
+    /// <param name="source">Names the content in a refusal.</param>
+    public static T Parse<T>(byte[] bytes, string source, JsonTypeInfo<T> type)
+        where T : class
+    {
+        if (bytes.Length > MaxFileLength)
+        {
+            throw new RefusalException($"{source} is too large to be the file that the other machine wrote.");
+        }
+
         try
         {
             return JsonSerializer.Deserialize(bytes, type) ?? throw new JsonException("it is empty");
         }
         catch (JsonException broken)
         {
-            throw new RefusalException($"{path} is of another kind, or of another version of strongroom: {broken.Message}", inner: broken);
+            throw new RefusalException($"{source} is of another kind, or of another version of strongroom: {broken.Message}", inner: broken);
         }
     }
 }

@@ -15,7 +15,7 @@ public sealed class FipsChoice(Layout layout, IProgress<ProgressReport> progress
         layout.Create();
         using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
         var deployment = DeploymentFile.Read(layout);
-        PrivateFile.Write(FipsFiles.MachineFile(layout), fips.ToJson() + "\n");
+        fips.SaveForMachine(layout);
         progress.Done($"new HSMs in FIPS mode will use {fips.Module}, and new clusters in FIPS mode will require a FIPS provider");
         foreach (var hsm in deployment.Hsms.Where(hsm => deployment.Clusters.Any(cluster => cluster.Cluster == hsm.Cluster && cluster.Mode != "NON_FIPS")))
         {

@@ -25,10 +25,14 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
         var hsm = clusters.Hsms(cluster).FirstOrDefault(known => known.Hsm == id.Value)
             ?? throw new RefusalException($"{cluster.Cluster} has no HSM {id} on this machine.", OwnCommand.In(layout, "hsm list"));
         await OwnService.RequireAsync(layout, time, cancel);
-        await RequireOthersAsync(cluster, hsm, cancel);
-        return await new SupervisorControl(layout, time).TakeOverAsync(cancel) is { } otherVersion
-            ? throw otherVersion
-            : await RestartAndUnsealAsync(cluster, hsm, cancel);
+        var seen = (await new StatusReader(layout, time).ReadHsmsAsync(hsm.Hsm, cancel)).Hsms.Single();
+        await RequireOthersAsync(cluster, hsm, seen, cancel);
+        if (await new SupervisorControl(layout, time).TakeOverAsync(cancel) is { } otherVersion)
+        {
+            throw otherVersion;
+        }
+
+        return await RestartAndUnsealAsync(cluster, hsm, seen.IsSilent, cancel);
     }
 
     /// <summary>Moves an HSM to another address of this machine, and updates the configuration of the clients here.</summary>
@@ -54,7 +58,7 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
         var runs = status.SupervisorPid != 0 || seen.State != HsmRunState.Down;
         if (runs && seen.Address != address.ToString())
         {
-            await RequireOthersAsync(cluster, hsm, cancel);
+            await RequireOthersAsync(cluster, hsm, seen, cancel);
         }
 
         addresses.Set(hsm, address);
@@ -73,7 +77,7 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
             return true;
         }
 
-        var isBack = await RestartAndUnsealAsync(cluster, hsm, cancel);
+        var isBack = await RestartAndUnsealAsync(cluster, hsm, seen.IsSilent, cancel);
         if (isBack && !IPAddress.IsLoopback(address))
         {
             var all = string.Join(' ', (await clusters.DescribeAsync(cluster, cancel)).Hsms.Select(one => one.Address));
@@ -86,7 +90,7 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
     }
 
     /// <summary>Restarts an HSM, unseals it if it has a passphrase, and shows the status.</summary>
-    private async Task<bool> RestartAndUnsealAsync(DeployedCluster cluster, HsmRecord hsm, CancellationToken cancel)
+    private async Task<bool> RestartAndUnsealAsync(DeployedCluster cluster, HsmRecord hsm, bool isSilent, CancellationToken cancel)
     {
         var id = hsm.Id;
         var began = time.GetTimestamp();
@@ -124,7 +128,7 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
 
         async Task<DeploymentStatus> RestartAsync()
         {
-            await new SupervisorControl(layout, time).RestartAsync(id.Value, cancel);
+            await new SupervisorControl(layout, time).RestartAsync(id.Value, isSilent, cancel);
             var seen = await new Readiness(layout, time).StartAsync(cancel);
             for (var poll = new PollTimer(ServiceUnsealsWithin, time); StateOf(seen) == HsmRunState.Sealed && !poll.IsOver; await poll.PauseAsync(cancel))
             {
@@ -139,9 +143,8 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
     /// Refuses to restart an HSM that applications need. While the HSM restarts, another one has to serve. The only HSM of a cluster may
     /// restart, unless it would stay sealed afterwards. No HSM restarts if its FIPS provider does not load, or its external key fails.
     /// </summary>
-    private async Task RequireOthersAsync(DeployedCluster cluster, HsmRecord hsm, CancellationToken cancel)
+    private async Task RequireOthersAsync(DeployedCluster cluster, HsmRecord hsm, HsmStatus own, CancellationToken cancel)
     {
-        var own = (await new StatusReader(layout, time).ReadHsmsAsync(cancel)).Hsms.Single(one => one.Hsm == hsm.Hsm);
         if (await FipsTrial.FindObstacleAsync(layout, own, cancel) is { } obstacle)
         {
             throw new RefusalException($"{hsm.Hsm} is not restarted, because it would not start again: {obstacle}.", FipsTrial.HowToRepair(layout));
@@ -151,6 +154,11 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
         if (own.State is not (HsmRunState.Sealed or HsmRunState.Failed) && await ExternalKeyTrial.FindFaultAsync(layout, own, cancel) is { } fault)
         {
             throw new RefusalException($"{hsm.Hsm} is not restarted, because it might stay sealed: {fault}.", ExternalKeyTrial.HowToRepair(layout, own));
+        }
+
+        if (own.IsSilent && await MayRestartEvenIfServingAsync(cluster, hsm, cancel))
+        {
+            return;
         }
 
         bool IsOtherServing(HsmDescription other) => other.Hsm != hsm.Hsm && other.State == CloudHsmState.Active;
@@ -172,7 +180,7 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
             throw new RefusalException($"No other HSM of {cluster.Cluster} serves, so {hsm.Hsm} is not restarted.", OwnCommand.In(layout, "status"));
         }
 
-        if (RootsOfTrust.NeedsPerson(hsm.RootOfTrust) && commands.Source == SecretSource.None)
+        if (WouldStaySealed(hsm))
         {
             var secret = RootsOfTrust.HasPassphrase(hsm.RootOfTrust) ? "passphrase" : "shares";
             throw new RefusalException(
@@ -182,11 +190,42 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
         }
     }
 
-    private static HsmRecord Find(HsmRecord[] hsms, DeployedCluster cluster, string? id, string list) =>
-        id is null
-            ? hsms is [var only]
-                ? only
-                : throw new RefusalException($"{cluster.Cluster} has {hsms.Length} HSMs on this machine. Name one with --hsm.", list)
-            : Array.Find(hsms, hsm => hsm.Hsm == HsmId.Parse(id).Value)
+    // It takes a minute to tell a hung HSM from a busy one. That is unnecessary if both could be restarted, so this method asks only the other HSMs.
+    private async Task<bool> MayRestartEvenIfServingAsync(DeployedCluster cluster, HsmRecord hsm, CancellationToken cancel)
+    {
+        var clusters = new ClusterControl(layout);
+        var othersHere = clusters.Hsms(cluster).Where(other => other.Hsm != hsm.Hsm).ToArray();
+        var answers = await Task.WhenAll(othersHere.Select(other => new StatusReader(layout, time).ReadHsmsAsync(other.Hsm, cancel)));
+        if (answers.SelectMany(status => status.Hsms).Any(other => other.State == HsmRunState.Active))
+        {
+            return true;
+        }
+
+        var elsewhere = await clusters.DescribeElsewhereAsync(cluster, cancel);
+        if (elsewhere.Any(other => other.State == CloudHsmState.Active))
+        {
+            return true;
+        }
+
+        var isOnlyHsm = othersHere.Length == 0 && elsewhere.Length == 0;
+        return isOnlyHsm && !WouldStaySealed(hsm);
+    }
+
+    private bool WouldStaySealed(HsmRecord hsm) => RootsOfTrust.NeedsPerson(hsm.RootOfTrust) && commands.Source == SecretSource.None;
+
+    private static HsmRecord Find(HsmRecord[] hsms, DeployedCluster cluster, string? id, string list)
+    {
+        if (id is not null)
+        {
+            return Array.Find(hsms, hsm => hsm.Hsm == HsmId.Parse(id).Value)
                 ?? throw new RefusalException($"{cluster.Cluster} has no HSM {id} on this machine.", list);
+        }
+
+        if (hsms.Length != 1)
+        {
+            throw new RefusalException($"{cluster.Cluster} has {hsms.Length} HSMs on this machine. Name one with --hsm.", list);
+        }
+
+        return hsms[0];
+    }
 }

@@ -1,4 +1,6 @@
+using System.ComponentModel;
 using System.Diagnostics;
+using System.Text;
 
 namespace Strongroom.Deployment.Hsms.Pool;
 
@@ -22,63 +24,31 @@ public sealed record PoolHost(string Address, string Zone, string[] Reach, strin
     /// <exception cref="RefusalException">The command failed, or the machine can't be reached.</exception>
     public async Task<string> RunAsync(string line, string input, CancellationToken cancel)
     {
-        var start = new ProcessStartInfo(Reach[0], [.. BatchMode(), .. Reach[1..], line])
-        {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
+        var start = new ProcessStartInfo(Reach[0], [.. BatchMode(), .. Reach[1..], line]);
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         deadline.CancelAfter(Within);
-        Process process;
         try
         {
-            process = Process.Start(start)!;
+            var (exitCode, output, errors) = await ChildProcess.CaptureAsync(start, Encoding.UTF8.GetBytes(input), deadline.Token);
+            if (exitCode == 0)
+            {
+                return output;
+            }
+
+            var cause = string.IsNullOrWhiteSpace(errors) ? $"{Reach[0]} failed with exit code {exitCode} and said nothing." : errors.Trim();
+            throw new RefusalException($"{Address}: {cause}");
         }
-        catch (System.ComponentModel.Win32Exception missing)
+        catch (Win32Exception missing)
         {
             throw new RefusalException($"{Address} can't be reached: {Reach[0]}: {missing.Message}", inner: missing);
         }
-
-        using (process)
+        catch (IOException closed)
         {
-            try
-            {
-                var output = process.StandardOutput.ReadToEndAsync(deadline.Token);
-                var errors = process.StandardError.ReadToEndAsync(deadline.Token);
-                await SendAsync(process, input, deadline.Token);
-                await process.WaitForExitAsync(deadline.Token);
-                if (process.ExitCode == 0)
-                {
-                    return await output;
-                }
-
-                var errorText = (await errors).Trim();
-                var cause = errorText.Length > 0 ? errorText : $"{Reach[0]} failed with exit code {process.ExitCode} and said nothing.";
-                throw new RefusalException($"{Address}: {cause}");
-            }
-            catch (IOException closed)
-            {
-                throw new RefusalException($"{Address} can't be reached: {closed.Message}", inner: closed);
-            }
-            catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
-            {
-                process.Kill(entireProcessTree: true);
-                throw new RefusalException($"{Address} did not finish within {Within.TotalMinutes:0} minutes.");
-            }
+            throw new RefusalException($"{Address} can't be reached: {closed.Message}", inner: closed);
         }
-    }
-
-    private static async Task SendAsync(Process process, string input, CancellationToken cancel)
-    {
-        try
+        catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
-            await process.StandardInput.WriteAsync(input.AsMemory(), cancel);
-            process.StandardInput.Close();
-        }
-        catch (IOException)
-        {
-            // The program has ended before it read its input. Its exit code and message say why.
+            throw new RefusalException($"{Address} did not finish within {Within.TotalMinutes:0} minutes.");
         }
     }
 

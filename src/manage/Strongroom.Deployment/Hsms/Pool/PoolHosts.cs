@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Hsms.Adding;
@@ -11,30 +12,10 @@ namespace Strongroom.Deployment.Hsms.Pool;
 /// </summary>
 public sealed class PoolHosts(Layout layout, TimeProvider time)
 {
-    private string RecordFile => Path.Combine(layout.Root, "hosts.json");
+    private readonly PoolFile _file = new(layout);
 
     /// <exception cref="RefusalException">hosts.json can't be read.</exception>
-    public PoolRecord Read()
-    {
-        try
-        {
-            return !File.Exists(RecordFile)
-                ? PoolRecord.Empty
-                : SavedJson.Read(RecordFile, PoolJson.Default.PoolRecord) switch
-                {
-                    { Format: PoolRecord.CurrentFormat, Hosts: not null, Hsms: not null } record => record,
-                    { Format: > PoolRecord.CurrentFormat } record => throw new RefusalException(
-                        $"{RecordFile} has format {record.Format}; this version knows {PoolRecord.CurrentFormat}.",
-                        Problem.NewerFormat
-                    ),
-                    _ => throw new RefusalException($"{RecordFile} is incomplete."),
-                };
-        }
-        catch (JsonException error)
-        {
-            throw new RefusalException($"{RecordFile} can't be read: {error.Message}", inner: error);
-        }
-    }
+    public PoolRecord Read() => _file.Read();
 
     /// <summary>Adds a machine, or changes the machine with the same address. The machine must answer first.</summary>
     public async Task AddAsync(PoolHost host, CancellationToken cancel)
@@ -42,18 +23,29 @@ public sealed class PoolHosts(Layout layout, TimeProvider time)
         ArgumentNullException.ThrowIfNull(host);
         RequireUnattended(host);
         await host.RunAsync("strongroom --version", "", cancel);
-        Change(record => record with { Hosts = [.. record.Hosts.Where(known => known.Address != host.Address), host] });
+        _file.Change(record => record with { Hosts = [.. record.Hosts.Where(known => known.Address != host.Address), host] });
     }
 
     /// <summary>Removes a machine.</summary>
     /// <exception cref="RefusalException">The machine is not in the pool, or has HSMs.</exception>
     public void Remove(string address) =>
-        Change(record =>
-            record.Hsms.FirstOrDefault(hsm => hsm.Host == address) is { } used
-                ? throw new RefusalException($"{address} has {used.Hsm} of {used.Cluster}: delete that HSM first.")
-            : record.Hosts.All(host => host.Address != address) ? throw new RefusalException($"There is no machine {address} in the pool.")
-            : record with { Hosts = [.. record.Hosts.Where(host => host.Address != address)] }
-        );
+        _file.Change(record =>
+        {
+            if (record.Hsms.FirstOrDefault(hsm => hsm.Host == address) is { } used)
+            {
+                throw new RefusalException($"{address} has {used.Hsm} of {used.Cluster}: delete that HSM first.");
+            }
+
+            if (record.Hosts.All(host => host.Address != address))
+            {
+                throw new RefusalException($"There is no machine {address} in the pool.");
+            }
+
+            return record with
+            {
+                Hosts = [.. record.Hosts.Where(host => host.Address != address)],
+            };
+        });
 
     /// <summary>The machine that has an HSM or will get it. Null if this is the local machine.</summary>
     /// <param name="hsm">The HSM's id.</param>
@@ -65,10 +57,12 @@ public sealed class PoolHosts(Layout layout, TimeProvider time)
     }
 
     /// <summary>The machine that has an HSM. Null if this is the local machine.</summary>
-    public PoolHost? HostOf(string hsm) =>
-        Read() is var record && record.Hsms.FirstOrDefault(made => made.Hsm == hsm) is { } found
-            ? record.Hosts.First(host => host.Address == found.Host)
-            : null;
+    public PoolHost? HostOf(string hsm)
+    {
+        var record = Read();
+        var found = record.Hsms.FirstOrDefault(made => made.Hsm == hsm);
+        return found is null ? null : record.Hosts.First(host => host.Address == found.Host);
+    }
 
     /// <summary>
     /// Creates an HSM on the machine and joins it to the cluster. This works without an admin's approval, so the setting auto-join must be on.
@@ -82,7 +76,7 @@ public sealed class PoolHosts(Layout layout, TimeProvider time)
         CancellationToken cancel
     )
     {
-        Change(record =>
+        _file.Change(record =>
             record.Hsms.Any(made => made.Hsm == hsm) ? record : record with { Hsms = [.. record.Hsms, new PoolHsm(hsm, cluster.Cluster, host.Address)] }
         );
         string[] enroll =
@@ -115,23 +109,14 @@ public sealed class PoolHosts(Layout layout, TimeProvider time)
             "",
             cancel
         );
-        var folder = Directory.CreateTempSubdirectory("sr-pool-").FullName;
-        try
-        {
-            var (sent, admission) = (Path.Combine(folder, "application"), Path.Combine(folder, "admission"));
-            var joining = new HostAdmission(layout, ProgressReport.Ignored, time);
-            await joining.AdmitAsync(HostAdmission.Read(sent, SentFile.Keep(sent, application)), ceremony, default, [], admission, cancel);
-            var text = await File.ReadAllTextAsync(admission, cancel);
-            await host.RunAsync(
-                $"f=$(mktemp) && cat >\"$f\" && {Line("strongroom", "host", "join", "--dir", host.Directory, "--admission")} \"$f\" --sha256 $(sha256sum <\"$f\" | cut -c 1-64) >&2; s=$?; rm -f \"$f\"; exit $s",
-                text,
-                cancel
-            );
-        }
-        finally
-        {
-            Directory.Delete(folder, recursive: true);
-        }
+        var sent = SentFile.Parse(Encoding.UTF8.GetBytes(application), $"The application of {host.Address}", SentJson.Default.SentApplication);
+        var admission = await new HostAdmission(layout, ProgressReport.Ignored, time).AnswerAsync(sent, ceremony, passphrase: default, credentials: [], cancel);
+        var text = SentFile.TextOf(admission, SentJson.Default.SentAdmission);
+        await host.RunAsync(
+            $"f=$(mktemp) && cat >\"$f\" && {Line("strongroom", "host", "join", "--dir", host.Directory, "--admission")} \"$f\" --sha256 $(sha256sum <\"$f\" | cut -c 1-64) >&2; s=$?; rm -f \"$f\"; exit $s",
+            text,
+            cancel
+        );
     }
 
     /// <summary>Makes an HSM destroy its keys.</summary>
@@ -153,7 +138,7 @@ public sealed class PoolHosts(Layout layout, TimeProvider time)
             "",
             cancel
         );
-        Change(record => record with { Hsms = [.. record.Hsms.Where(made => made.Hsm != hsm)] });
+        _file.Change(record => record with { Hsms = [.. record.Hsms.Where(made => made.Hsm != hsm)] });
     }
 
     /// <summary>Clusters in etcd whose HSMs wait for a passphrase. The API can't type a passphrase, so it creates no HSMs for these clusters.</summary>
@@ -173,14 +158,6 @@ public sealed class PoolHosts(Layout layout, TimeProvider time)
                 $"host enroll --cluster {cluster.Cluster} --zone {host.Zone} --address {host.Address} --root-of-trust passphrase"
             );
         }
-    }
-
-    private void Change(Func<PoolRecord, PoolRecord> change)
-    {
-        layout.Create();
-        using var alone = FileLock.Take(RecordFile + ".lock");
-        var changed = change(Read());
-        PrivateFile.Write(RecordFile, JsonSerializer.Serialize(changed, PoolJson.Default.PoolRecord) + "\n");
     }
 
     private static string Line(params string[] words) => string.Join(' ', words.Select(ShellWord.Quote));

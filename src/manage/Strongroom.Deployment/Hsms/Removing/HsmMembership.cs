@@ -14,6 +14,7 @@ namespace Strongroom.Deployment.Hsms.Removing;
 public sealed class HsmMembership(Layout layout, TimeProvider time)
 {
     private readonly ClusterControl _clusters = new(layout);
+    private readonly HsmStateFolders _folders = new(layout);
 
     /// <summary>
     /// Removes an HSM from its cluster. First, another member releases it, which requires the admins' approval. Then the HSM destroys its keys, the other HSMs
@@ -57,7 +58,7 @@ public sealed class HsmMembership(Layout layout, TimeProvider time)
     {
         await using var remaining = await RemainingAsync(cluster, hsm, cancel);
         // If the HSM was on this machine and its removal was interrupted, its folder is still here.
-        var isLeftHere = Directory.Exists(layout.Hsm(HsmId.Parse(hsm)));
+        var isLeftHere = _folders.Contains(HsmId.Parse(hsm));
         if (await ReleaseAsync(remaining, cluster, hsm, credentials, cancel))
         {
             await remaining.WithdrawHsmAsync(hsm, erase is null ? (ReadOnlyMemory<byte>?)null : await erase(), credentials, cancel);
@@ -88,32 +89,34 @@ public sealed class HsmMembership(Layout layout, TimeProvider time)
     {
         DeploymentFile.Change(layout, deployment => deployment with { Hsms = [.. deployment.Hsms.Where(known => known.Hsm != hsm)] });
         await new SupervisorControl(layout, time).DropAsync([hsm], cancel);
-        if (Directory.Exists(layout.Hsm(HsmId.Parse(hsm))))
+        if (_folders.Contains(HsmId.Parse(hsm)))
         {
             KeptAuditLogs.Keep(layout, HsmId.Parse(hsm));
             await RootsOfTrust.DestroyAsync(layout.Hsm(HsmId.Parse(hsm)), cancel);
-            Directory.Delete(layout.Hsm(HsmId.Parse(hsm)), recursive: true);
-            Files.DiskSync.Directory(layout.Hsms);
+            _folders.Delete(HsmId.Parse(hsm));
         }
 
         ClientFiles.FollowHsms(layout, cluster);
     }
 
     /// <summary>The file in which an HSM stores the proof that it has destroyed its keys.</summary>
-    internal static string ReceiptOf(Layout layout, HsmRecord hsm) => Path.Combine(layout.Hsm(hsm.Id), "erased.receipt");
+    internal static string ReceiptOf(Layout layout, HsmRecord hsm) => ErasureReceiptFile.PathOf(layout, hsm);
 
     // Connects to a member that stays in the cluster.
     private async Task<ControlClient> RemainingAsync(DeployedCluster cluster, string leaving, CancellationToken cancel)
     {
         var member = await _clusters.ServingHsmAsync(cluster, except: leaving, cancel);
         var state = (HsmState)(await _clusters.DescribeHsmAsync(member, cancel)).State;
-        return state is HsmState.Active or HsmState.Initialized
-            ? new ControlClient(_clusters.ControlSocket(member))
-            : throw new RefusalException(
-                $"{leaving} was not removed, because no other HSM of {cluster.Cluster} serves on this machine now: {member.Hsm} is {state.ToString().ToLowerInvariant()}.",
-                Problem.NoOtherHsmServes,
-                cluster.Cluster
-            );
+        if (state is HsmState.Active or HsmState.Initialized)
+        {
+            return new ControlClient(_clusters.ControlSocket(member));
+        }
+
+        throw new RefusalException(
+            $"{leaving} was not removed, because no other HSM of {cluster.Cluster} serves on this machine now: {member.Hsm} is {state.ToString().ToLowerInvariant()}.",
+            Problem.NoOtherHsmServes,
+            cluster.Cluster
+        );
     }
 
     // Returns whether the cluster knows the HSM. It may not know an HSM whose creation was interrupted.
@@ -149,19 +152,18 @@ public sealed class HsmMembership(Layout layout, TimeProvider time)
     // can't open its keys.
     private async Task<ReadOnlyMemory<byte>?> EraseAsync(HsmRecord hsm, CancellationToken cancel)
     {
-        var kept = ReceiptOf(layout, hsm);
+        var kept = new ErasureReceiptFile(ErasureReceiptFile.PathOf(layout, hsm));
         try
         {
             await using var leaving = new ControlClient(_clusters.ControlSocket(hsm));
             if (
-                !File.Exists(kept)
-                && (HsmState)(await new HsmLiveness(time).AskAsync(leaving.DescribeAsync, cancel)).State is HsmState.Active or HsmState.Initialized
+                !kept.Exists && (HsmState)(await new HsmLiveness(time).AskAsync(leaving.DescribeAsync, cancel)).State is HsmState.Active or HsmState.Initialized
             )
             {
                 var receipt = await leaving.EraseAsync(hsm.Hsm, cancel);
-                if (!File.Exists(kept))
+                if (!kept.Exists)
                 {
-                    await File.WriteAllBytesAsync(kept, receipt.ToArray(), cancel); // HSMs of earlier releases don't store it
+                    await kept.WriteAsync(receipt, cancel); // HSMs of earlier releases don't store it
                 }
             }
         }
@@ -171,6 +173,6 @@ public sealed class HsmMembership(Layout layout, TimeProvider time)
         }
 
         // Without the cast, null would become an empty receipt.
-        return File.Exists(kept) ? await File.ReadAllBytesAsync(kept, cancel) : (ReadOnlyMemory<byte>?)null;
+        return kept.Exists ? await kept.ReadAsync(cancel) : (ReadOnlyMemory<byte>?)null;
     }
 }

@@ -50,7 +50,7 @@ public sealed class HsmRemoval(Layout layout, IProgress<ProgressReport> progress
         CancellationToken cancel
     )
     {
-        var receipt = receiptFile is null ? null : await File.ReadAllBytesAsync(receiptFile, cancel);
+        var receipt = receiptFile is null ? null : await new ErasureReceiptFile(receiptFile).ReadAsync(cancel);
         var wasMember = (await new ClusterControl(layout).DescribeAsync(cluster, cancel)).Hsms.Any(hsm => hsm.Hsm == id);
         await new HsmMembership(layout, time).RemoveRemoteAsync(
             cluster,
@@ -73,12 +73,15 @@ public sealed class HsmRemoval(Layout layout, IProgress<ProgressReport> progress
         await LeftKmsServers.ReportAsync(layout, cluster, id, credentials[0], progress, cancel);
     }
 
-    private async Task ReportEpochAsync(DeployedCluster cluster, ulong before, CancellationToken cancel) =>
+    private async Task ReportEpochAsync(DeployedCluster cluster, ulong before, CancellationToken cancel)
+    {
+        var epoch = await EpochAsync(cluster, cancel);
         progress.Line(
-            await EpochAsync(cluster, cancel) is var epoch && epoch > before
+            epoch > before
                 ? $"The cluster has begun epoch {epoch} with a new cluster key."
                 : "This run has begun no new epoch. Either an interrupted run has done so, or the other HSMs run an older version: docs/operate/upgrading.md"
         );
+    }
 
     private async Task<ulong> EpochAsync(DeployedCluster cluster, CancellationToken cancel) =>
         (await new StatusReader(layout, time).ReadHsmsAsync(cancel))

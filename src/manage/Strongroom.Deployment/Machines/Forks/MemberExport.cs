@@ -17,14 +17,14 @@ internal sealed class MemberExport(Layout layout, MachineList list, TimeProvider
     private readonly string _data = list.Files.DataOf("reader");
 
     public static string RequireProgram() =>
-        EtcdVersion.FindProgram("etcdutl")
-        ?? EtcdVersion.FindProgram("etcdctl")
+        SystemPrograms.Find("etcdutl")
+        ?? SystemPrograms.Find("etcdctl")
         ?? throw new RefusalException("The recovery needs etcdutl or etcdctl.", "As root: apt-get install etcd-client");
 
     /// <param name="folder">Its content is replaced.</param>
     public async Task<StorePair> RunAsync(string database, string folder, CancellationToken cancel)
     {
-        using var turn = await Task.Run(() => FileLock.Take(Path.Combine(list.Files.Folder, "reader.lock")), cancel);
+        using var turn = await Task.Run(() => ExportFolders.Lock(list.Files), cancel);
         var (clients, peers) = ChoosePorts();
         var program = MemberProgram.Reader(list.Files, _data, clients, peers);
         using (var left = program.Find())
@@ -32,10 +32,10 @@ internal sealed class MemberExport(Layout layout, MachineList list, TimeProvider
             await (left is null ? Task.CompletedTask : SupervisedProcess.EndAsync(program, left, time, NullLogger.Instance));
         }
 
-        Delete(_data);
-        Delete(folder);
+        ExportFolders.Delete(_data);
+        ExportFolders.Delete(folder);
         list.Data.RequireRoomForCopy(database);
-        Directory.CreateDirectory(folder, PrivateFile.OwnerOnlyDirectory);
+        ExportFolders.Create(folder);
         try
         {
             await RestoreSnapshotAsync(database, peers, cancel);
@@ -47,17 +47,11 @@ internal sealed class MemberExport(Layout layout, MachineList list, TimeProvider
         }
         finally
         {
-            Delete(_data);
+            ExportFolders.Delete(_data);
         }
     }
 
-    public static void Delete(string folder)
-    {
-        if (Directory.Exists(folder))
-        {
-            Directory.Delete(folder, recursive: true);
-        }
-    }
+    public static void Delete(string folder) => ExportFolders.Delete(folder);
 
     // The machine's certificate is valid only for its own address.
     private (IPEndPoint Clients, IPEndPoint Peers) ChoosePorts()
@@ -78,11 +72,10 @@ internal sealed class MemberExport(Layout layout, MachineList list, TimeProvider
             $"--initial-cluster=default=https://{peers}",
             $"--initial-advertise-peer-urls=https://{peers}",
         ];
-        var start = new ProcessStartInfo(RequireProgram(), ["snapshot", "restore", database, .. options]) { RedirectStandardError = true };
+        var start = new ProcessStartInfo(RequireProgram(), ["snapshot", "restore", database, .. options]);
         start.Environment.Clear();
-        using var process = Process.Start(start)!;
-        var errors = await HsmProgram.WaitOrEndAsync(process, cancel);
-        if (process.ExitCode != 0)
+        var (exitCode, errors) = await ChildProcess.CaptureErrorsAsync(start, cancel);
+        if (exitCode != 0)
         {
             throw new RefusalException(
                 $"{database} can't be read: {errors.Trim().Split('\n')[^1]}",

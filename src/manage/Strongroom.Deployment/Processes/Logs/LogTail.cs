@@ -36,6 +36,7 @@ public static class LogTail
         var position = File.Exists(path) ? new FileInfo(path).Length : 0;
         var rest = "";
         var decoder = Encoding.UTF8.GetDecoder(); // keeps the first bytes of a character until the rest is read
+        var poll = new PollTimer(TimeSpan.MaxValue, time) { Interval = TimeSpan.FromMilliseconds(200) };
         for (var isLast = false; !isLast; )
         {
             // One more read follows the cancellation, for the last lines of a program that has ended.
@@ -68,7 +69,7 @@ public static class LogTail
             }
             else if (read == 0)
             {
-                await Task.Delay(TimeSpan.FromMilliseconds(200), time, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await poll.PauseAsync(cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
     }

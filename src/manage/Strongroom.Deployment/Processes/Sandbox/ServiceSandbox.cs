@@ -32,12 +32,11 @@ public static class ServiceSandbox
     /// <returns>The settings that were added.</returns>
     public static string[] Allow(string service, string[] settings)
     {
-        var present = File.Exists(FileOf(service)) ? File.ReadAllLines(FileOf(service)) : [];
+        var present = SystemdFiles.ReadDropIn(service);
         string[] added = [.. settings.Except(present)];
         if (added.Length > 0)
         {
-            Directory.CreateDirectory(Path.GetDirectoryName(FileOf(service))!);
-            PrivateFile.Write(FileOf(service), string.Join('\n', [.. present, "[Service]", .. added, ""]), PrivateFile.Everyone);
+            SystemdFiles.WriteDropIn(service, [.. present, "[Service]", .. added]);
         }
 
         return added;
@@ -49,10 +48,8 @@ public static class ServiceSandbox
             ? []
             :
             [
-                $"mkdir -p {Path.GetDirectoryName(FileOf(service))}",
-                $"printf '%s\\n' '[Service]' {string.Join(' ', settings.Select(ShellWord.Quote))} >>{FileOf(service)}",
+                $"mkdir -p {Path.GetDirectoryName(SystemdFiles.DropInOf(service))}",
+                $"printf '%s\\n' '[Service]' {string.Join(' ', settings.Select(ShellWord.Quote))} >>{SystemdFiles.DropInOf(service)}",
                 "systemctl daemon-reload",
             ];
-
-    private static string FileOf(string service) => $"/etc/systemd/system/{service}.service.d/folders.conf";
 }

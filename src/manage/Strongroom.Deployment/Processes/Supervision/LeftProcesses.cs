@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines.Etcd;
 
 namespace Strongroom.Deployment.Processes.Supervision;
@@ -11,7 +12,7 @@ internal sealed class LeftProcesses(Layout layout, TimeProvider time)
     /// <returns>Whether there were any.</returns>
     public async Task<bool> StopAsync(Func<string, bool> isMeant)
     {
-        var hsms = Directory.Exists(layout.Hsms) ? Directory.GetDirectories(layout.Hsms).Where(folder => File.Exists(Path.Combine(folder, "hsm.json"))) : [];
+        var hsms = new HsmStateFolders(layout).ListConfigured();
         var stopped = await StopAsync(
             hsms.Select(Hsm)
                 .OfType<ChildProgram>()

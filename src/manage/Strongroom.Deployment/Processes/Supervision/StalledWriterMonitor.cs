@@ -17,16 +17,18 @@ internal sealed class StalledWriterMonitor(Layout layout, TimeProvider time, ILo
     /// <summary>Checks regularly until it is cancelled.</summary>
     /// <param name="clusters">Returns the clusters that have several HSMs on this machine.</param>
     /// <param name="children">Returns the process ids of the supervisor's HSMs. No other process is ended.</param>
-    public async Task RunAsync(Func<IReadOnlyList<ClusterId>> clusters, Func<IReadOnlyCollection<int>> children, CancellationToken stop)
+    public Task RunAsync(Func<IReadOnlyList<ClusterId>> clusters, Func<IReadOnlyCollection<int>> children, CancellationToken stop)
     {
-        while (!stop.IsCancellationRequested)
+        return Background.RepeatAtOwnPaceAsync(time, _ => Task.FromResult(LookAtAll()), stop);
+
+        TimeSpan LookAtAll()
         {
             foreach (var cluster in clusters())
             {
                 Look(cluster, children);
             }
 
-            await Background.PauseAsync(clusters() is [] ? IdleInterval : Interval, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            return clusters() is [] ? IdleInterval : Interval;
         }
     }
 

@@ -120,16 +120,17 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
 
         await program.Prepare(stop);
         _log.Begin();
-        using var process = new Process { StartInfo = StartInfo() };
+        Process started;
         try
         {
-            process.Start();
+            started = ChildProcess.Start(StartInfo());
         }
         catch (Win32Exception error)
         {
             return $"{program.File} can't be started: {error.Message}";
         }
 
+        using var process = started;
         _report = _report with { State = ChildState.Running, Pid = process.Id, Starts = _report.Starts + 1 };
         log.Started(program.Name, process.Id);
         try

@@ -54,7 +54,7 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
     /// <summary>Supervises until it is cancelled. Its socket listens when this method returns its task.</summary>
     public async Task<bool> RunUntilAsync(CancellationToken cancellation)
     {
-        using var pidFile = PidFile.TryTake(layout, time);
+        using var pidFile = PidFile.TryTake(layout, time, IsServedByAnother);
         if (pidFile is null)
         {
             log.AnotherSupervisor(layout.Root);
@@ -104,6 +104,12 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
                 Reload(ends);
             }
         }
+    }
+
+    private bool IsServedByAnother()
+    {
+        using var other = ProcessHandle.Listening(layout.SupervisorSocket);
+        return other is not null;
     }
 
     private Child[] Children()

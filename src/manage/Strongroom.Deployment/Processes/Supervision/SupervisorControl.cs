@@ -66,11 +66,7 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
         using var supervisor = ProcessHandle.Listening(layout.SupervisorSocket);
 
         // If the supervisor is process 1, it is not ended, because its container would end too.
-        if (
-            supervisor is null or { Id: 1 }
-            || new FileInfo($"/proc/{supervisor.Id}/exe").LinkTarget?.EndsWith(" (deleted)", StringComparison.Ordinal) != true
-            || !await LeavesItsHsmsAsync(cancel)
-        )
+        if (supervisor is null or { Id: 1 } || !ProcFiles.IsProgramReplaced(supervisor.Id) || !await LeavesItsHsmsAsync(cancel))
         {
             return;
         }
@@ -96,7 +92,7 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
         if (
             supervisor is null
             || supervisor.Id == Environment.ProcessId
-            || Path.GetDirectoryName(new FileInfo($"/proc/{supervisor.Id}/exe").LinkTarget) is not { } folder
+            || Path.GetDirectoryName(ProcFiles.FindProgram(supervisor.Id)) is not { } folder
             || folder == InstalledPrograms.Folder
             || await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel) is not [var report, ..]
         )
@@ -105,12 +101,7 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
         }
 
         var version = report.SenderVersion ?? InstalledPrograms.UnreportedVersion;
-        var remedy =
-            supervisor.Id == 1 ? "Start the container with this version's image."
-            : ServiceUnit.Of(supervisor.Id) is { } service ? $"Install this version into that folder, or change the path in the service {service}."
-            : await IsNewerAsync(cancel) ? "Use the programs in that folder."
-            : !await LeavesItsHsmsAsync(cancel) ? $"Stop it first: {Procedures.Reporting.OwnCommand.In(layout, "stop")}"
-            : null;
+        var remedy = await FindManualStepAsync(supervisor.Id, cancel);
         if (remedy is not null)
         {
             return version == InstalledPrograms.Version
@@ -191,7 +182,11 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
     /// <summary>
     /// Ends one HSM, so that the supervisor starts it again with the program that is installed now. Returns when the new process has started.
     /// </summary>
-    public async Task RestartAsync(string hsm, CancellationToken cancel)
+    public Task RestartAsync(string hsm, CancellationToken cancel) => RestartAsync(hsm, isSilent: false, cancel);
+
+    /// <inheritdoc cref="RestartAsync(string, CancellationToken)"/>
+    /// <param name="isSilent">Whether the HSM has stopped answering. It is then killed sooner: see <see cref="KillDeadline"/>.</param>
+    public async Task RestartAsync(string hsm, bool isSilent, CancellationToken cancel)
     {
         var before = Find(await StartAsync(cancel));
         using var process = ProcessHandle.Open(before.Pid);
@@ -201,12 +196,13 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
         }
 
         process.AskToEnd();
-        for (var poll = new PollTimer(StopWithin, _time); Find(await ReportAsync()).Starts == before.Starts; await poll.PauseAsync(cancel))
+        process.Resume();
+        var deadline = new KillDeadline(isSilent, () => ProcFiles.WaitsForDisk(before.Pid), _time);
+        for (var poll = new PollTimer(TimeSpan.MaxValue, _time); Find(await ReportAsync()).Starts == before.Starts; await poll.PauseAsync(cancel))
         {
-            if (poll.IsOver)
+            if (deadline.IsOver())
             {
                 process.End();
-                poll = new PollTimer(TimeSpan.MaxValue, _time);
             }
         }
 
@@ -243,6 +239,27 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
         // A supervisor of an older release can only add HSMs. So stop everything and start the remaining HSMs again.
         await StopAsync(cancel);
         await StartAsync(cancel);
+    }
+
+    // Returns what the operator must do if this process can't replace the supervisor. Null if it can.
+    private async Task<string?> FindManualStepAsync(int supervisor, CancellationToken cancel)
+    {
+        if (supervisor == 1)
+        {
+            return "Start the container with this version's image.";
+        }
+
+        if (ServiceUnit.Of(supervisor) is { } service)
+        {
+            return $"Install this version into that folder, or change the path in the service {service}.";
+        }
+
+        if (await IsNewerAsync(cancel))
+        {
+            return "Use the programs in that folder.";
+        }
+
+        return await LeavesItsHsmsAsync(cancel) ? null : $"Stop it first: {Procedures.Reporting.OwnCommand.In(layout, "stop")}";
     }
 
     // Whether the HSMs continue when the supervisor is ended. In earlier releases, the supervisor has no separate process for its servers, and its HSMs would
@@ -299,11 +316,11 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
         DevelopmentMode.Refuse(layout);
         const string Script =
             """exec </dev/null >>"$1" 2>&1; for f in /proc/self/fd/*; do f=${f##*/}; [ "$f" -gt 2 ] && eval "exec $f>&-"; done; shift; exec "$0" "$@" """;
-        return Process.Start(
+        return ChildProcess.Start(
             new ProcessStartInfo("bash", ["-c", "umask 077; " + Script, InstalledPrograms.Strongroom, layout.SupervisorLog, "supervise", "--dir", layout.Root])
             {
                 WorkingDirectory = "/",
             }
-        ) ?? throw new RefusalException("The supervisor could not be started.");
+        );
     }
 }

@@ -52,7 +52,8 @@ public static class LaunchedProgram
     private static async Task CopyAsync(NetworkStream program, Stream output)
     {
         var piece = new byte[4096];
-        while (await program.ReadAsync(piece) is var count and > 0)
+        int count;
+        while ((count = await program.ReadAsync(piece)) > 0)
         {
             await output.WriteAsync(piece.AsMemory(0, count)).AsTask().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
@@ -63,15 +64,13 @@ public static class LaunchedProgram
     {
         for (var poll = new PollTimer(AnswerWithin); !stop.IsCancellationRequested; await poll.PauseAsync(CancellationToken.None))
         {
-            var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
             try
             {
-                await socket.ConnectAsync(new UnixDomainSocketEndPoint(ServersLauncher.SocketOf(layout)), CancellationToken.None);
-                return socket;
+                return await UnixSocketClient.ConnectAsync(ServersLauncher.SocketOf(layout), CancellationToken.None);
             }
             catch (SocketException)
             {
-                socket.Dispose();
+                // The launcher does not listen yet.
             }
 
             if (poll.IsOver)

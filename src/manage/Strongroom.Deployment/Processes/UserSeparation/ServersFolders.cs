@@ -77,21 +77,28 @@ public sealed class ServersFolders(Layout layout, uint user, Func<string?[]> ofC
     {
         var usual = Path.Combine(new KmsFiles(layout).Folder, "trail");
         var inside = Of(layout).Where(Directory.Exists).Select(folder => new DirectoryInfo(folder)).SelectMany(Walk).Prepend(new DirectoryInfo(layout.Root));
-        return inside
-            .Select(entry =>
-                entry.LinkTarget is { } target && entry.FullName != layout.Root
-                    ? (entry.FullName, target) == (usual, "../trail")
-                        ? null
-                        : $"{entry.FullName} is a link. Replace it by a copy or a bind mount"
-                    : entry is DirectoryInfo && !SharedFolder.CanShare(entry.FullName)
-                        ? $"The file system of {entry.FullName} has no POSIX ACLs. Turn them on"
-                        : null
-            )
-            .FirstOrDefault(obstacle => obstacle is not null);
+        foreach (var entry in inside)
+        {
+            var target = entry.FullName == layout.Root ? null : entry.LinkTarget;
+            if (target is not null && (entry.FullName, target) != (usual, "../trail"))
+            {
+                return $"{entry.FullName} is a link. Replace it by a copy or a bind mount";
+            }
+
+            if (target is null && entry is DirectoryInfo && !SharedFolder.CanShare(entry.FullName))
+            {
+                return $"The file system of {entry.FullName} has no POSIX ACLs. Turn them on";
+            }
+        }
+
+        return null;
 
         static IEnumerable<FileSystemInfo> Walk(FileSystemInfo entry) =>
             entry is DirectoryInfo { LinkTarget: null, Exists: true } folder ? folder.GetFileSystemInfos().SelectMany(Walk).Prepend(entry) : [entry];
     }
+
+    /// <summary>Whether an endpoint or an XKS proxy is set up.</summary>
+    internal static bool HasServers(Layout layout) => new EndpointFiles(layout).Exist || Directory.Exists(XksSetup.FolderOf(layout));
 
     // The endpoint is served as soon as it can be read, so its folder comes after the KMS's.
     private static string[] Of(Layout layout) =>

@@ -22,7 +22,7 @@ public sealed class ServersLauncher(Layout layout, ILogger log)
     private static readonly TimeSpan StopWithin = SupervisedProcess.StopWithin - TimeSpan.FromSeconds(2),
         Interval = TimeSpan.FromMilliseconds(250);
 
-    internal static string SocketOf(Layout layout) => Path.Combine(layout.Servers, "launcher.sock");
+    internal static string SocketOf(Layout layout) => new LaunchFiles(layout).LauncherSocket;
 
     /// <summary>Runs until it is stopped. It waits until the owner has shared the folder, also after DIR was replaced.</summary>
     public Task RunAsync(CancellationToken stop) =>
@@ -45,7 +45,7 @@ public sealed class ServersLauncher(Layout layout, ILogger log)
         using var server = new UnixSocketServer(SocketOf(layout), backlog: 8);
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var serving = server.ServeAsync(LaunchAsync, maxConnections: 8, failed => log.LaunchFailed(failed.Message), ending.Token);
-        while (File.Exists(SocketOf(layout)) && !serving.IsCompleted)
+        while (new LaunchFiles(layout).HasLauncherSocket && !serving.IsCompleted)
         {
             await Task.WhenAny(serving, Task.Delay(4 * Interval, CancellationToken.None));
         }
@@ -58,11 +58,9 @@ public sealed class ServersLauncher(Layout layout, ILogger log)
     {
         using var stream = new NetworkStream(connection);
         using var reader = new StreamReader(stream);
-        if (
-            (await reader.ReadLineAsync(stop), await reader.ReadLineAsync(stop))
-            is not
-            ((ServersProgram.Name or ConsoleProgram.Name) and var name, { } variables)
-        )
+        var name = await reader.ReadLineAsync(stop);
+        var variables = await reader.ReadLineAsync(stop);
+        if (name is not (ServersProgram.Name or ConsoleProgram.Name) || variables is null)
         {
             return;
         }
@@ -99,7 +97,7 @@ public sealed class ServersLauncher(Layout layout, ILogger log)
             start.Environment[name] = value;
         }
 
-        using var process = Process.Start(start)!;
+        using var process = ChildProcess.Start(start);
         using var handle = ProcessHandle.Open(process.Id);
         var (output, ended) = (CopyAsync(process.StandardOutput.BaseStream, caller), process.WaitForExitAsync(CancellationToken.None));
         if (await Task.WhenAny(ended, unwanted) != ended)

@@ -17,33 +17,47 @@ public static class ServersUser
     /// </summary>
     /// <param name="name">The value of <see cref="Variable"/>.</param>
     /// <exception cref="RefusalException">The service names an unknown user.</exception>
-    public static uint? Find(Layout layout, string? name) =>
-        name is not { Length: > 0 } || FindObstacle(layout) is not null ? null
-        : (uint.TryParse(name, out var id) ? id : UnixUser.Named(name)) is { } user && user != UnixUser.Own ? user
-        : throw new RefusalException($"{Variable} names {name}, which is unknown or owns {layout.Root}. Name a user that only the servers have.");
+    public static uint? Find(Layout layout, string? name)
+    {
+        if (string.IsNullOrEmpty(name) || FindObstacle(layout) is not null)
+        {
+            return null;
+        }
+
+        var user = uint.TryParse(name, out var id) ? id : UnixUser.Named(name);
+        if (user is null || user == UnixUser.Own)
+        {
+            throw new RefusalException($"{Variable} names {name}, which is unknown or owns {layout.Root}. Name a user that only the servers have.");
+        }
+
+        return user;
+    }
 
     /// <summary>Warns if the servers of a production deployment run as DIR's owner.</summary>
     internal static IEnumerable<Finding> Check(Layout layout)
     {
         var isProduction = DeploymentFile.Read(layout).Hsms.Any(hsm => hsm.RootOfTrust != RootsOfTrust.InFile);
-        var hasServers = new EndpointFiles(layout).Exist || Directory.Exists(XksSetup.FolderOf(layout));
+        var hasServers = ServersFolders.HasServers(layout);
         if (!isProduction || !hasServers || UnixUser.Listening(layout.ServersSocket) is not { } user)
         {
             return [];
         }
 
+        if (user != UnixUser.Own)
+        {
+            return [Finding.Passed("the servers run as another user than the HSMs")];
+        }
+
         return
         [
-            user != UnixUser.Own
-                ? Finding.Passed("the servers run as another user than the HSMs")
-                : new Finding(
-                    FindingKind.HostAdvice,
-                    "servers",
-                    "the servers and the HSMs run as one user, so a fault in a server can expose the HSMs' files",
-                    FindObstacle(layout) is { } obstacle
-                        ? $"{obstacle}, and restart the service."
-                        : "Run the deployment as a service of the packages: docs/start/installing.md"
-                ),
+            new Finding(
+                FindingKind.HostAdvice,
+                "servers",
+                "the servers and the HSMs run as one user, so a fault in a server can expose the HSMs' files",
+                FindObstacle(layout) is { } obstacle
+                    ? $"{obstacle}, and restart the service."
+                    : "Run the deployment as a service of the packages: docs/start/installing.md"
+            ),
         ];
     }
 

@@ -26,75 +26,66 @@ public static class ControlPlaneSocket
     public static async Task ServeAsync(Layout layout, ControlAnswers answers, uint? servers, Action<Exception> failed, CancellationToken stop)
     {
         using var server = new UnixSocketServer(layout.ControlPlaneSocket, backlog: int.MaxValue);
-        await server.ServeAsync(
-            (connection, cancel) =>
-                UnixUser.OfPeer(connection) is var user && (user == UnixUser.Own || user == servers)
-                    ? Task.Run(() => AnswerAsync(connection, answers, cancel), cancel).WaitAsync(cancel)
-                    : throw new UnauthorizedAccessException($"The user with the id {user} is not the servers' user."),
-            MaxConnections,
-            failed,
-            stop
-        );
+        await server.ServeAsync(AnswerKnownUserAsync, MaxConnections, failed, stop);
+
+        Task AnswerKnownUserAsync(Socket connection, CancellationToken cancel)
+        {
+            var user = UnixUser.OfPeer(connection);
+            if (user != UnixUser.Own && user != servers)
+            {
+                throw new UnauthorizedAccessException($"The user with the id {user} is not the servers' user.");
+            }
+
+            return Task.Run(() => AnswerAsync(connection, answers, cancel), cancel).WaitAsync(cancel);
+        }
     }
 
     internal static async Task<byte[]> AskAsync(Layout layout, string name, byte[] input, CancellationToken cancel)
     {
-        using var answer = new MemoryStream();
+        byte[] answer;
         try
         {
-            using var stream = Send(layout, name, input);
-            await stream.CopyToAsync(answer, cancel);
+            answer = await UnixSocketClient.AskAsync(layout.ControlPlaneSocket, LineOf(name, input), cancel);
         }
         catch (Exception lost) when (lost is SocketException or IOException)
         {
             throw Silent(lost);
         }
 
-        return Open(answer.ToArray());
+        return Open(answer);
     }
 
     internal static byte[] Ask(Layout layout, string name, byte[] input)
     {
-        using var answer = new MemoryStream();
+        byte[] answer;
         try
         {
-            using var stream = Send(layout, name, input);
-            stream.CopyTo(answer);
+            answer = UnixSocketClient.Ask(layout.ControlPlaneSocket, LineOf(name, input), BlocksAtMost);
         }
         catch (Exception lost) when (lost is SocketException or IOException)
         {
             throw Silent(lost);
         }
 
-        return Open(answer.ToArray());
+        return Open(answer);
     }
 
     internal static RefusalException Silent(Exception? cause) =>
         new("The control plane of this machine does not answer. Try again, or run: strongroom status", inner: cause);
 
-    private static NetworkStream Send(Layout layout, string name, byte[] input)
-    {
-        var limit = (int)BlocksAtMost.TotalMilliseconds;
-        var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified) { SendTimeout = limit, ReceiveTimeout = limit };
-        try
-        {
-            socket.Connect(new UnixDomainSocketEndPoint(layout.ControlPlaneSocket));
-            socket.Send([.. Encoding.ASCII.GetBytes(name), (byte)' ', .. input, (byte)'\n']);
-            return new NetworkStream(socket, ownsSocket: true);
-        }
-        catch
-        {
-            socket.Dispose();
-            throw;
-        }
-    }
+    private static byte[] LineOf(string name, byte[] input) => [.. Encoding.ASCII.GetBytes(name), (byte)' ', .. input, (byte)'\n'];
 
     private static byte[] Open(byte[] answer)
     {
         var end = Array.IndexOf(answer, (byte)'\n');
-        if (end <= 0)
+        if (end < 0)
         {
-            return end == 0 ? answer[1..] : throw Silent(null);
+            throw Silent(null);
+        }
+
+        if (end == 0)
+        {
+            return answer[1..];
         }
 
         var (kind, message) = (Encoding.UTF8.GetString(answer, 0, end), Encoding.UTF8.GetString(answer.AsSpan(end + 1)));
@@ -142,7 +133,8 @@ public static class ControlPlaneSocket
     {
         using var line = new MemoryStream();
         var piece = new byte[4096];
-        while (line.Length <= MaxRequest && await stream.ReadAsync(piece, cancel) is var count and > 0)
+        int count;
+        while (line.Length <= MaxRequest && (count = await stream.ReadAsync(piece, cancel)) > 0)
         {
             line.Write(piece, 0, count);
             if (piece[count - 1] == '\n')

@@ -18,9 +18,13 @@ internal sealed class ServingZones(Layout layout, DeployedCluster cluster)
         try
         {
             var all = AskAllAsync(asking.Token);
-            return await Task.WhenAny(all, Task.Delay(AllWithin, asking.Token)) != all && await FindEnoughAsync(asking.Token) is { } zones
-                ? new(IsActive: true, zones)
-                : await all;
+            var isSlow = await Task.WhenAny(all, Task.Delay(AllWithin, asking.Token)) != all;
+            if (isSlow && await FindEnoughAsync(asking.Token) is { } zones)
+            {
+                return new(IsActive: true, zones);
+            }
+
+            return await all;
         }
         finally
         {
