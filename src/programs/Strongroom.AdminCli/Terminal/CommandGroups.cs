@@ -1,30 +1,55 @@
 namespace Strongroom.AdminCli.Terminal;
 
-/// <summary>The list of commands in <c>strongroom --help</c>, with the common ones first.</summary>
+/// <summary>The list of commands in <c>strongroom --help</c>. It describes the common commands, and only names the others.</summary>
 internal static class CommandGroups
 {
-    private static readonly (string Title, string Commands)[] Groups =
+    private const string Heading = "Commands:\n";
+
+    private static readonly (string Name, string Summary)[] Common =
     [
-        ("Common", "quickstart init join status approve unseal app connect"),
-        ("Run", "dev up stop supervise ready doctor logs console config usage"),
-        ("Machines and clusters", "machine cluster user hsm fips ceremony certificate apply"),
-        ("Backups", "backup restore store"),
+        ("quickstart", "Try Strongroom with a cluster on this machine"),
+        ("init", "Set up a production cluster"),
+        ("join", "Add this machine to a cluster"),
+        ("unseal", "Unseal the HSMs after a start"),
+        ("approve", "Approve a request as an admin"),
+        ("status", "Show what runs, and what needs attention"),
+        ("doctor", "Check this machine, and say how to fix each fault"),
+        ("backup", "Create, list and test backups"),
+        ("restore", "Restore a cluster from a backup"),
+        ("app", "Manage the credentials of applications"),
+    ];
+
+    private static readonly (string Title, string Names)[] Groups =
+    [
+        ("Run", "dev up stop ready logs console config connect usage"),
+        ("Clusters", "machine cluster user hsm store fips ceremony certificate apply"),
         ("APIs", "endpoint iam kms xks vault kmip volume migrate"),
         ("Audit", "trail evidence"),
     ];
 
-    /// <summary>Replaces the flat list in the usual help. A command that no group names is in the last one.</summary>
-    public static string Arrange(string help)
+    /// <summary>Replaces the list of commands in the usual help.</summary>
+    /// <param name="help">The usual help.</param>
+    /// <param name="commands">The names of all visible commands. Those without a group are listed last.</param>
+    /// <param name="isForTerminal">Whether a group's names share a line. Scripts get one name in each line, as from <c>ls</c>.</param>
+    public static string Arrange(string help, IEnumerable<string> commands, bool isForTerminal)
     {
-        var (head, list) = help.Split("Commands:\n", 2) is [var before, var after] ? (before, after) : (help, "");
+        var others = commands.Except(Common.Select(command => command.Name)).Except(Groups.SelectMany(group => group.Names.Split(' ')));
+        var lines = Common.Select(command => $"{command.Name, -12}{command.Summary}").Append("").ToList();
+        foreach (var (title, names) in Groups.Append(("Other", string.Join(' ', others))))
+        {
+            if (isForTerminal)
+            {
+                lines.Add($"{title + ":", -12}{names}");
+            }
+            else
+            {
+                lines.Add($"{title}:");
+                lines.AddRange(names.Split(' '));
+            }
+        }
 
-        // An entry continues in lines with more than two spaces.
-        var entries = System.Text.RegularExpressions.Regex.Split(list.TrimEnd(), @"\n(?=  \S)").ToDictionary(entry => entry.TrimStart().Split(' ', ',')[0]);
-        var groups = Groups.Append((Title: "Other", Commands: string.Join(' ', entries.Keys.Except(Groups.SelectMany(group => group.Commands.Split(' '))))));
-        // Programs read this section up to its first empty line, so the line between two groups is indented too.
-        var lists = groups.Select(group =>
-            $"  {group.Title}:\n{string.Join('\n', group.Commands.Split(' ').Where(entries.ContainsKey).Select(name => entries[name]))}\n"
-        );
-        return $"{head}Commands:\n{string.Join("  \n", lists)}\n";
+        // Scripts read this section up to the first line without indentation, so the blank line is indented too.
+        var list = string.Concat(lines.Select(line => $"  {line}\n"));
+        return $"{help.Split(Heading)[0]}{Heading}{list}\nHelp for a command:\n  strongroom help COMMAND\n\n";
     }
 }

@@ -30,7 +30,12 @@ internal sealed class ExampleHelp(HelpAction usual) : SynchronousCommandLineActi
         parseResult.CommandResult.Command.Hidden = false; // Otherwise the library prints nothing.
         var code = usual.Invoke(parseResult);
         parseResult.InvocationConfiguration.Output = output;
-        output.Write(isRoot ? CommandGroups.Arrange(text.ToString()) : "");
+        if (isRoot)
+        {
+            var visible = parseResult.CommandResult.Command.Subcommands.Where(command => !command.Hidden).Select(command => command.Name);
+            output.Write(CommandGroups.Arrange(text.ToString(), visible, isForTerminal: !Console.IsOutputRedirected));
+        }
+
         if (Examples.TryGetValue(parseResult.CommandResult.Command, out var example))
         {
             Screen.Line($"Example:\n  {example}\n");
