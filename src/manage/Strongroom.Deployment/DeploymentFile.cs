@@ -18,11 +18,14 @@ public static class DeploymentFile
         var file = new FileInfo(layout.DeploymentFile);
         if (!file.Exists)
         {
-            return HasRunHsms(layout)
-                ? throw new RefusalException(
+            if (HasRunHsms(layout))
+            {
+                throw new RefusalException(
                     $"{file.FullName} is missing, although {layout.Root} has HSMs. Put back a copy, or restore a backup into an empty folder."
-                )
-                : DeploymentRecord.Empty;
+                );
+            }
+
+            return DeploymentRecord.Empty;
         }
 
         if (file.Length > MaxFileLength)
@@ -59,16 +62,38 @@ public static class DeploymentFile
     }
 
     /// <summary>Changes the entry of a cluster, and adds it if it is new.</summary>
-    internal static DeployedCluster Change(Layout layout, DeployedCluster cluster, Func<DeployedCluster, DeployedCluster> change) =>
-        Change(layout, deployment =>
-            deployment with
+    internal static DeployedCluster Change(Layout layout, DeployedCluster cluster, Func<DeployedCluster, DeployedCluster> change)
+    {
+        return Change(layout, deployment => deployment with { Clusters = ChangeOrAdd(deployment.Clusters) }).Clusters.First(IsMeant);
+
+        bool IsMeant(DeployedCluster known) => known.Cluster == cluster.Cluster;
+
+        DeployedCluster[] ChangeOrAdd(DeployedCluster[] clusters)
+        {
+            if (!clusters.Any(IsMeant))
             {
-                Clusters = deployment.Clusters.Any(known => known.Cluster == cluster.Cluster)
-                    ? [.. deployment.Clusters.Select(known => known.Cluster == cluster.Cluster ? change(known) : known)]
-                    : [.. deployment.Clusters, change(cluster)],
+                return [.. clusters, change(cluster)];
             }
-        )
-            .Clusters.First(known => known.Cluster == cluster.Cluster);
+
+            return [.. clusters.Select(known => IsMeant(known) ? change(known) : known)];
+        }
+    }
+
+    public static bool Exists(Layout layout) => File.Exists(layout.DeploymentFile);
+
+    /// <summary>Returns why the file can't be written. Null if it can, or if it does not exist.</summary>
+    internal static string? FindWriteFault(Layout layout)
+    {
+        try
+        {
+            using var file = File.OpenHandle(layout.DeploymentFile, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
+            return null;
+        }
+        catch (Exception error) when (error is UnauthorizedAccessException or IOException)
+        {
+            return error is FileNotFoundException or DirectoryNotFoundException ? null : error.Message;
+        }
+    }
 
     // The supervisor creates an HSM's log, and starts only the HSMs that this file lists. A reset in development mode deletes this file first.
     private static bool HasRunHsms(Layout layout) =>

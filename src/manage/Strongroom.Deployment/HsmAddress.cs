@@ -7,8 +7,8 @@ namespace Strongroom.Deployment;
 /// <summary>The address at which an HSM on this machine serves. The CloudHSM API shows it as EniIp.</summary>
 public static class HsmAddress
 {
-    public const int Port = 2223;
-    public const int MetricsPort = 9223;
+    public const int Port = Ports.Hsm;
+    public const int MetricsPort = Ports.HsmMetrics;
     private const int Tries = 64;
 
     // 224.0.0.0/4 is multicast (RFC 5771). 240.0.0.0/4 is reserved, and contains the broadcast address.

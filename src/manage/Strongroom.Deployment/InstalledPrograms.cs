@@ -43,6 +43,13 @@ public static class InstalledPrograms
         }
     }
 
+    /// <summary>Returns the target of DIR/bin/strongroom if that program no longer exists; otherwise null.</summary>
+    internal static string? FindLostTarget(Layout layout)
+    {
+        var program = new FileInfo(Path.Combine(layout.Programs, "strongroom")).LinkTarget;
+        return program is null || File.Exists(Path.Combine(layout.Programs, program)) ? null : program;
+    }
+
     private static void Link(Layout layout, string name, string program)
     {
         var link = Path.Combine(layout.Programs, name);

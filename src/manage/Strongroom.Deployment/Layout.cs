@@ -140,4 +140,6 @@ public sealed class Layout
             Directory.CreateDirectory(folder, PrivateFile.OwnerOnlyDirectory);
         }
     }
+
+    internal bool HasKmsFolder => Directory.Exists(Path.GetDirectoryName(KmsFile));
 }

@@ -15,7 +15,11 @@ public sealed class LentFiles(Layout layout)
     internal string Folder { get; } = Path.Combine(layout.Root, "lent");
 
     /// <summary>Returns the path that the servers must use for a file of their settings.</summary>
-    public string Find(string file) => CopyIn(Folder, file) is var copy && File.Exists(copy) ? copy : file;
+    public string Find(string file)
+    {
+        var copy = CopyIn(Folder, file);
+        return File.Exists(copy) ? copy : file;
+    }
 
     /// <summary>Returns the path of the copy, or that of the file if the servers have no user of their own.</summary>
     public string Lend(string file)

@@ -117,18 +117,7 @@ public sealed class ClusterControl(Layout layout)
         {
             var (state, cause) = await asked;
             states.Add(state);
-            var serves = state is HsmState.Uninitialized or HsmState.Initialized or HsmState.Active;
-            hsms.Add(
-                new HsmDescription(
-                    hsm.Hsm,
-                    serves ? CloudHsmState.Active
-                        : state == HsmState.Blank ? CloudHsmState.CreateInProgress
-                        : CloudHsmState.Degraded,
-                    cause,
-                    hsm.Address,
-                    hsm.Zone
-                )
-            );
+            hsms.Add(new HsmDescription(hsm.Hsm, ApiState(state), cause, hsm.Address, hsm.Zone));
         }
 
         if (states.Any(state => state is HsmState.Active) && new ClusterStore(layout, cluster).IsEtcd)
@@ -143,13 +132,13 @@ public sealed class ClusterControl(Layout layout)
     public async Task<HsmClient> ConnectAsync(DeployedCluster cluster, CancellationToken cancel) => new(await ClientOptionsAsync(cluster, cancel));
 
     /// <summary>The file with the customer's CA with which the cluster was initialized.</summary>
-    public string TrustAnchorFile(DeployedCluster cluster) => Path.Combine(layout.Cluster(cluster.Id), "customerCA.crt");
+    public string TrustAnchorFile(DeployedCluster cluster) => new ClusterFolder(layout, cluster.Id).TrustAnchorFile;
 
     /// <summary>The path of the HSM's control socket, which is for the administrator of the host.</summary>
     public string ControlSocket(HsmRecord hsm) => layout.ControlSocket(hsm.Id);
 
     /// <summary>Stores the customer's CA for the deployment's own clients.</summary>
-    public void KeepTrust(DeployedCluster cluster, string trustAnchor) => PrivateFile.Write(TrustAnchorFile(cluster), trustAnchor, PrivateFile.Everyone);
+    public void KeepTrust(DeployedCluster cluster, string trustAnchor) => new ClusterFolder(layout, cluster.Id).WriteTrustAnchor(trustAnchor);
 
     /// <summary>Returns an HSM of the cluster that serves applications. If none serves, returns the first HSM, whose own answer says why.</summary>
     /// <param name="except">The id of an HSM that must not be returned; null if there is none.</param>
@@ -174,9 +163,17 @@ public sealed class ClusterControl(Layout layout)
             }
         }
 
-        return hsms is [var first, ..] ? first
-            : except is null ? throw new RefusalException($"{cluster.Cluster} has no HSM.", Problem.NoHsm, cluster.Cluster)
-            : throw new RefusalException($"{except} is the only HSM of {cluster.Cluster}.", Problem.NoHsm, cluster.Cluster);
+        if (hsms is [var first, ..])
+        {
+            return first;
+        }
+
+        if (except is null)
+        {
+            throw new RefusalException($"{cluster.Cluster} has no HSM.", Problem.NoHsm, cluster.Cluster);
+        }
+
+        throw new RefusalException($"{except} is the only HSM of {cluster.Cluster}.", Problem.NoHsm, cluster.Cluster);
     }
 
     /// <summary>Describes the cluster's HSMs on other machines, as far as the HSMs of this machine know them.</summary>
@@ -215,7 +212,8 @@ public sealed class ClusterControl(Layout layout)
     internal async Task<(IPEndPoint[] Hsms, string KeySha256)> ReachAsync(DeployedCluster cluster, CancellationToken cancel)
     {
         var (certificates, endPoints) = await FindAsync(cluster, cancel);
-        var isKept = File.Exists(TrustAnchorFile(cluster)); // not if the cluster's initialization was interrupted
+        var folder = new ClusterFolder(layout, cluster.Id);
+        var isKept = folder.HasTrustAnchor; // not if the cluster's initialization was interrupted
         if (certificates.ClusterCertificate.Length == 0 && isKept)
         {
             throw new RefusalException($"This machine's HSMs don't serve {cluster.Cluster}. `strongroom status` says why.", Problem.Unavailable);
@@ -226,7 +224,7 @@ public sealed class ClusterControl(Layout layout)
             throw new RefusalException($"{cluster.Cluster} is not initialised yet: it has no certificate of yours.", Problem.NotInitialized, cluster.Cluster);
         }
 
-        if (certificates.TrustAnchor.Length > 0 && (!isKept || await File.ReadAllTextAsync(TrustAnchorFile(cluster), cancel) != certificates.TrustAnchor))
+        if (certificates.TrustAnchor.Length > 0 && (!isKept || folder.ReadTrustAnchor() != certificates.TrustAnchor))
         {
             KeepTrust(cluster, certificates.TrustAnchor);
         }
@@ -298,5 +296,13 @@ public sealed class ClusterControl(Layout layout)
             _ when states.Any(state => state == HsmState.Initialized) => CloudHsmState.Initialized,
             _ when states.Any(state => state == HsmState.Uninitialized) => CloudHsmState.Uninitialized,
             _ => CloudHsmState.CreateInProgress,
+        };
+
+    private static CloudHsmState ApiState(HsmState state) =>
+        state switch
+        {
+            HsmState.Uninitialized or HsmState.Initialized or HsmState.Active => CloudHsmState.Active,
+            HsmState.Blank => CloudHsmState.CreateInProgress,
+            _ => CloudHsmState.Degraded,
         };
 }

@@ -36,4 +36,6 @@ public static class ClusterFiles
 
         return [.. there.Select(file => file.Path)];
     }
+
+    public static string ReadCustomerHsmCertificate(string folder, string cluster) => File.ReadAllText(CustomerHsmCertificate(folder, cluster));
 }

@@ -12,13 +12,10 @@ public sealed class ClusterStore(Layout layout, DeployedCluster cluster)
     /// The location for hsm.json of a new HSM. If the cluster uses an etcd that <c>up</c> does not run, the location comes from hsm.json of the cluster's other
     /// HSMs, because etcd's addresses may have been changed there.
     /// </summary>
-    public string Location => cluster.Etcd is { } members ? new OwnEtcd(layout, Id, members).Access.StoreOf(Id) : ForeignEtcd ?? layout.Store(Id);
+    public string Location => cluster.Etcd is { } members ? new OwnEtcdFiles(layout, Id).AccessTo(members).StoreOf(Id) : ForeignEtcd ?? layout.Store(Id);
 
     /// <summary>HOST:PORT of each member of the etcd. Empty if the records are in SQLite.</summary>
-    public IReadOnlyList<string> EtcdMembers =>
-        Location is var location && location.StartsWith(EtcdScheme, StringComparison.Ordinal)
-            ? location[EtcdScheme.Length..location.IndexOf('/', EtcdScheme.Length)].Split(',')
-            : [];
+    public IReadOnlyList<string> EtcdMembers => MembersIn(Location);
 
     /// <summary>The location of the KMS's records if several machines have a KMS server. It is in the same etcd as the cluster's records.</summary>
     public string KmsLocation => OfKms(Location);
@@ -27,13 +24,14 @@ public sealed class ClusterStore(Layout layout, DeployedCluster cluster)
     /// The same location for a KMS server of this machine, which itself follows changes of etcd's members. The location contains the members that hsm.json
     /// names, and the file contains the current members. The file is null if <c>up</c> runs the etcd, or if there is none.
     /// </summary>
-    public (string Location, string? MembersFile) FollowedKmsLocation => Foreign is var (hsm, store) ? (OfKms(store), MembersFileOf(hsm)) : (KmsLocation, null);
+    public (string Location, string? MembersFile) FollowedKmsLocation =>
+        Foreign is { } foreign ? (OfKms(foreign.Store), MembersFileOf(foreign.Hsm)) : (KmsLocation, null);
 
     /// <summary>Whether HSMs on other machines can use the same records.</summary>
     public bool IsEtcd => cluster.Etcd is not null || ForeignEtcd is not null;
 
     /// <summary>The location that hsm.json contains for an etcd that <c>up</c> does not run, with the current members. Null if there is no such etcd.</summary>
-    public string? ForeignEtcd => Foreign is var (hsm, store) ? WithMembersOfToday(hsm, store) : null;
+    public string? ForeignEtcd => Foreign is { } foreign ? WithMembersOfToday(foreign.Hsm, foreign.Store) : null;
 
     /// <summary>The members and certificate files of <see cref="ForeignEtcd"/>.</summary>
     public EtcdAccess? ForeignAccess => ForeignEtcd is { } location ? EtcdAccess.Parse(location) : null;
@@ -42,15 +40,27 @@ public sealed class ClusterStore(Layout layout, DeployedCluster cluster)
     internal static bool UsesEtcd(string hsm) => ClusterOf(hsm) is not null && StoreOf(hsm)!.StartsWith(EtcdScheme, StringComparison.Ordinal);
 
     // The state directory of an HSM whose hsm.json names such an etcd, and the location in that file.
-    private (string Hsm, string Store)? Foreign =>
-        cluster.Etcd is not null
-            ? null
-            : DeploymentFile
-                .Read(layout)
-                .Hsms.Where(hsm => hsm.Cluster == cluster.Cluster)
-                .Select(hsm => layout.Hsm(hsm.Id))
-                .Select(hsm => ((string, string)?)(StoreOf(hsm) is { } store && store.StartsWith(EtcdScheme, StringComparison.Ordinal) ? (hsm, store) : null))
-                .FirstOrDefault(found => found is not null);
+    private (string Hsm, string Store)? Foreign
+    {
+        get
+        {
+            if (cluster.Etcd is not null)
+            {
+                return null;
+            }
+
+            foreach (var hsm in DeploymentFile.Read(layout).Hsms.Where(hsm => hsm.Cluster == cluster.Cluster))
+            {
+                var folder = layout.Hsm(hsm.Id);
+                if (StoreOf(folder) is { } store && store.StartsWith(EtcdScheme, StringComparison.Ordinal))
+                {
+                    return (folder, store);
+                }
+            }
+
+            return null;
+        }
+    }
 
     private ClusterId Id => cluster.Id;
 
@@ -107,4 +117,7 @@ public sealed class ClusterStore(Layout layout, DeployedCluster cluster)
             throw new RefusalException($"{file} can't be read: {broken.Message}", inner: broken);
         }
     }
+
+    private static string[] MembersIn(string location) =>
+        location.StartsWith(EtcdScheme, StringComparison.Ordinal) ? location[EtcdScheme.Length..location.IndexOf('/', EtcdScheme.Length)].Split(',') : [];
 }

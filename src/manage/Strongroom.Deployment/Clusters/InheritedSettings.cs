@@ -24,10 +24,11 @@ public sealed record InheritedSettings(string Json, Dictionary<string, string> R
     public static InheritedSettings Of(Layout layout, DeployedCluster cluster, string except)
     {
         var all = new JsonObject();
-        foreach (var hsm in new ClusterControl(layout).Hsms(cluster).Where(hsm => hsm.Hsm != except))
+        foreach (var hsm in DeploymentFile.Read(layout).Hsms.Where(hsm => hsm.Cluster == cluster.Cluster && hsm.Hsm != except))
         {
             // An HSM that has lost its folder is no reason to refuse its replacement.
-            if (layout.HsmSettings(hsm.Id) is var file && File.Exists(file))
+            var file = layout.HsmSettings(hsm.Id);
+            if (File.Exists(file))
             {
                 AddChosen(all, Read(file));
             }

@@ -17,12 +17,21 @@ internal sealed class KnownCluster(GetCertificatesReply certificates, HsmPlace[]
 
     /// <summary>Reads these facts from the state directory of one of the HSMs.</summary>
     /// <returns>Null if the cluster has no HSM on another machine, or if none of those HSMs is known.</returns>
-    public static KnownCluster? Find(Layout layout, IReadOnlyCollection<HsmRecord> here) =>
-        here.Select(hsm => layout.Hsm(hsm.Id))
-            .Select(state => (Elsewhere: Elsewhere(state, here), Certificate: TextOf(state, "cluster.crt"), Anchor: TextOf(state, "customerCA.crt")))
-            .Where(known => known.Elsewhere.Length > 0 && known.Certificate.Length > 0)
-            .Select(known => new KnownCluster(new GetCertificatesReply("", "", "", "", known.Certificate, known.Anchor), known.Elsewhere))
-            .FirstOrDefault();
+    public static KnownCluster? Find(Layout layout, IReadOnlyCollection<HsmRecord> here)
+    {
+        foreach (var hsm in here)
+        {
+            var files = new HsmClusterFiles(layout, hsm.Id);
+            var places = Elsewhere(layout.Hsm(hsm.Id), here);
+            var (certificate, anchor) = (files.ReadCertificate() ?? "", files.ReadTrustAnchor() ?? "");
+            if (places.Length > 0 && certificate.Length > 0)
+            {
+                return new(new GetCertificatesReply("", "", "", "", certificate, anchor), places);
+            }
+        }
+
+        return null;
+    }
 
     /// <summary>The cluster's HSMs on other machines.</summary>
     public static HsmPlace[] ElsewhereOf(Layout layout, IReadOnlyCollection<HsmRecord> here) =>
@@ -30,6 +39,4 @@ internal sealed class KnownCluster(GetCertificatesReply certificates, HsmPlace[]
 
     private static HsmPlace[] Elsewhere(string state, IReadOnlyCollection<HsmRecord> here) =>
         [.. HsmPlace.Read(state).Where(place => here.All(hsm => hsm.Hsm != place.Hsm))];
-
-    private static string TextOf(string state, string name) => Path.Combine(state, name) is var file && File.Exists(file) ? File.ReadAllText(file) : "";
 }

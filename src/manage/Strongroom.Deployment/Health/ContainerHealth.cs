@@ -17,7 +17,7 @@ public static class ContainerHealth
     private static readonly FindingKind[] OfServers = [FindingKind.ServersDown, FindingKind.EndpointFailing, FindingKind.KmsFailing];
 
     /// <summary>Returns the deployment that runs in this container.</summary>
-    public static Layout FindDeployment(Layout named) => File.Exists(named.DeploymentFile) && !DevelopmentMode.IsOn(named) ? named : FindDevelopment() ?? named;
+    public static Layout FindDeployment(Layout named) => DeploymentFile.Exists(named) && !DevelopmentMode.IsOn(named) ? named : FindDevelopment() ?? named;
 
     /// <returns>Null if the container is healthy.</returns>
     public static Finding? FindObstacle(DeploymentStatus status, FindingList findings)

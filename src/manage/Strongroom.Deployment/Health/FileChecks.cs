@@ -101,7 +101,7 @@ internal static class FileChecks
 
     private static IEnumerable<Finding> OfLeftovers(Layout layout)
     {
-        if (new FileInfo(Path.Combine(layout.Programs, "strongroom")).LinkTarget is { } program && !File.Exists(Path.Combine(layout.Programs, program)))
+        if (InstalledPrograms.FindLostTarget(layout) is { } program)
         {
             yield return new(
                 FindingKind.ProgramMissing,

@@ -47,7 +47,7 @@ public sealed class HealthReader(Layout layout, TimeProvider time, Func<IEnumera
     {
         var facts = await ReadAsync(isUnattended: false, cancel);
         Finding[] checks = [.. HostChecks.Run(layout, searchPath, isRunning: !facts.Status.IsStopped), .. facts.Checked];
-        if (!File.Exists(layout.DeploymentFile))
+        if (!DeploymentFile.Exists(layout))
         {
             return new([.. checks, .. HostRules.OfDisks(facts.Status, facts.Host), Finding.Passed($"there is no deployment in {layout.Root} yet")]);
         }

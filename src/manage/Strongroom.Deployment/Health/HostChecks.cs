@@ -23,11 +23,11 @@ internal static unsafe partial class HostChecks
         var unfit = isRunning ? FindingKind.HostAdvice : FindingKind.HostUnfit;
         return
         [
-            Environment.IsPrivilegedProcess ? Finding.Passed("root may lock memory") : Memory(File.ReadAllLines("/proc/self/limits"), unfit),
+            Environment.IsPrivilegedProcess ? Finding.Passed("root may lock memory") : Memory(ThisHost.ReadLimits(), unfit),
             Addresses(layout, unfit),
             Clock(),
             .. Programs.Select(program =>
-                IsInstalled(program.Program, searchPath)
+                ThisHost.HasProgram(program.Program, searchPath)
                     ? Finding.Passed($"{program.Program} is installed")
                     : new(
                         FindingKind.HostAdvice,
@@ -39,18 +39,17 @@ internal static unsafe partial class HostChecks
         ];
     }
 
-    /// <summary>Checks the limit for locked memory, in the lines of /proc/PID/limits.</summary>
+    /// <summary>Checks the hard limit for locked memory in the lines of /proc/PID/limits. An HSM raises its soft limit to that.</summary>
     internal static Finding Memory(string[] limits, FindingKind unfit)
     {
-        var soft = limits.First(line => line.StartsWith("Max locked memory", StringComparison.Ordinal))[26..].Split(' ', StringSplitOptions.RemoveEmptyEntries)[
-            0
-        ];
-        return soft == "unlimited" || long.Parse(soft, CultureInfo.InvariantCulture) >= LockedMemory
-            ? Finding.Passed($"an HSM may lock its keys in memory (limit: {soft} bytes)")
+        var row = limits.First(line => line.StartsWith("Max locked memory", StringComparison.Ordinal));
+        var hard = row[26..].Split(' ', StringSplitOptions.RemoveEmptyEntries)[1];
+        return hard == "unlimited" || long.Parse(hard, CultureInfo.InvariantCulture) >= LockedMemory
+            ? Finding.Passed($"an HSM may lock its keys in memory (limit: {hard} bytes)")
             : new Finding(
                 unfit,
                 "memory",
-                $"only {soft} bytes of memory may be locked; an HSM needs {LockedMemory}",
+                $"only {hard} bytes of memory may be locked; an HSM needs {LockedMemory}",
                 "ulimit -l unlimited, or LimitMEMLOCK=infinity in the service's unit, or --ulimit memlock=-1 for a container"
             );
     }
@@ -82,9 +81,6 @@ internal static unsafe partial class HostChecks
             )
             : Finding.Passed("the clock is set by NTP");
     }
-
-    private static bool IsInstalled(string program, string searchPath) =>
-        searchPath.Split(':').Any(folder => folder.Length > 0 && File.Exists(Path.Combine(folder, program)));
 
     [LibraryImport("libc")]
     private static partial int adjtimex(void* state);

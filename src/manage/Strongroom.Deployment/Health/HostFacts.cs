@@ -30,12 +30,7 @@ public sealed record HostFacts
 
     internal static HostFacts Read(Layout layout, DeploymentStatus status)
     {
-        var folder = layout.Root;
-        while (!Directory.Exists(folder))
-        {
-            folder = Path.GetDirectoryName(folder)!;
-        }
-
+        var disk = ThisHost.MeasureDisk(layout);
         var list = MachineList.Find(layout);
         var addresses = status
             .Hsms.Where(hsm => hsm.State == HsmRunState.Down)
@@ -44,9 +39,9 @@ public sealed record HostFacts
         var isShared = list is { Known.Length: > 1 } && !IPAddress.IsLoopback(IPAddress.Parse(list.Member.Address)) && status.Endpoint is { IsServing: true };
         return new()
         {
-            FreeBytes = new DriveInfo(folder).AvailableFreeSpace,
-            IsDiskFull = DiskRoom.IsFull(folder),
-            WriteFault = FindWriteFault(layout),
+            FreeBytes = disk.FreeBytes,
+            IsDiskFull = disk.IsFull,
+            WriteFault = DeploymentFile.FindWriteFault(layout),
             LostAddress = addresses.FirstOrDefault(IsLost),
             ToMoveEndpoint = isShared && StoreMove.ToMoveEndpoint(layout, list!.Member.Address) is [_, ..] commands ? string.Join('\n', commands) : null,
             IsServersUnitStopped = status.AreServersSilent && layout.HasServersUser && UnixUser.Listening(ServersLauncher.SocketOf(layout)) is null,
@@ -55,17 +50,4 @@ public sealed record HostFacts
 
     private static bool IsLost(string? address) =>
         IPAddress.TryParse(address, out var parsed) && HsmAddress.TryBind(parsed, 0) is { SocketErrorCode: SocketError.AddressNotAvailable };
-
-    private static string? FindWriteFault(Layout layout)
-    {
-        try
-        {
-            using var file = File.OpenHandle(layout.DeploymentFile, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
-            return null;
-        }
-        catch (Exception error) when (error is UnauthorizedAccessException or IOException)
-        {
-            return error is FileNotFoundException or DirectoryNotFoundException ? null : error.Message;
-        }
-    }
 }

@@ -2,6 +2,7 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Aws.Records;
+using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
@@ -22,7 +23,7 @@ internal static class NeededFiles
 
     private static IEnumerable<Finding> OfHsms(Layout layout, DeploymentStatus status)
     {
-        foreach (var hsm in status.Hsms.Where(hsm => hsm.IsServing && Directory.Exists(layout.Hsm(hsm.Id))))
+        foreach (var hsm in status.Hsms.Where(hsm => hsm.IsServing && new HsmClusterFiles(layout, hsm.Id).HasFolder))
         {
             foreach (var name in HsmMetrics.LostFiles(hsm.Counters))
             {
@@ -49,7 +50,7 @@ internal static class NeededFiles
             Try(endpoint.Folder, () => new DeploymentRecords(endpoint.Folder).Read());
             if (endpoint.Read() is { PlainHttp: false })
             {
-                Try(endpoint.Key, () => X509Certificate2.CreateFromPemFile(endpoint.Certificate, endpoint.Key).Dispose());
+                Try(endpoint.Key, () => new EndpointCertificateFiles(endpoint).LoadWithKey().Dispose());
             }
         }
 
@@ -88,7 +89,7 @@ internal static class NeededFiles
 
         try
         {
-            using var pair = X509Certificate2.CreateFromPemFile(files.Certificate, files.Key);
+            using var pair = files.LoadIdentity();
             return [];
         }
         catch (Exception unusable) when (unusable is CryptographicException or ArgumentException or IOException)
@@ -107,7 +108,7 @@ internal static class NeededFiles
 
         try
         {
-            using var certificate = X509Certificate2.CreateFromPem(File.ReadAllText(files.Certificate));
+            using var certificate = new EndpointCertificateFiles(files).Load();
             var isAny = endpoint.Listens.Address.Equals(IPAddress.Any) || endpoint.Listens.Address.Equals(IPAddress.IPv6Any);
             return isAny || certificate.MatchesHostname(endpoint.Address)
                 ? []

@@ -24,16 +24,20 @@ internal static class PolicyChecks
     {
         try
         {
-            return endpoint.Exist && endpoint.Identities.Read().Record is var all
-                ?
-                [
-                    .. all.Users.SelectMany(user => Of(user.Arn, user.Policies)),
-                    .. all.AllGroups().SelectMany(group => Of($"the group {group.Name}", group.Policies)),
-                    .. all.AllRoles().SelectMany(role => Of(role.Arn, role.Policies)),
-                    .. all.AllManagedPolicies().SelectMany(policy => Of($"the account {policy.Account}", [new(policy.Name, policy.Document)])),
-                    .. all.AllRoles().SelectMany(role => role.FindIdleTrust().Select(idle => $"the trust policy of {role.Arn}: {idle}")),
-                ]
-                : [];
+            if (!endpoint.Exist)
+            {
+                return [];
+            }
+
+            var all = endpoint.Identities.Read().Record;
+            return
+            [
+                .. all.Users.SelectMany(user => Of(user.Arn, user.Policies)),
+                .. all.AllGroups().SelectMany(group => Of($"the group {group.Name}", group.Policies)),
+                .. all.AllRoles().SelectMany(role => Of(role.Arn, role.Policies)),
+                .. all.AllManagedPolicies().SelectMany(policy => Of($"the account {policy.Account}", [new(policy.Name, policy.Document)])),
+                .. all.AllRoles().SelectMany(role => role.FindIdleTrust().Select(idle => $"the trust policy of {role.Arn}: {idle}")),
+            ];
         }
         catch (Exception unreadable) when (unreadable is IdentityException or PolicyException or IOException or UnauthorizedAccessException)
         {

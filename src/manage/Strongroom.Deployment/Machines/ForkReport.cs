@@ -33,33 +33,13 @@ public sealed record ForkReport(string Head)
     public bool IsAbandoned { get; init; }
 
     /// <summary>Returns this machine's report of a fork that is not decided yet; null if there is none.</summary>
-    internal static ForkReport? FindOpen(MachineList list) => Read(list) is { IsAbandoned: false } open ? open : null;
-
-    internal static ForkReport? Read(MachineList list)
-    {
-        try
-        {
-            return File.Exists(FileOf(list)) ? SavedJson.Read(FileOf(list), MachineJson.Default.ForkReport) : null;
-        }
-        catch (Exception unread) when (unread is JsonException or FileNotFoundException)
-        {
-            return null; // The servers write it again.
-        }
-    }
-
-    internal static void Delete(MachineList list) => File.Delete(FileOf(list));
+    internal static ForkReport? FindOpen(MachineList list) => list.Notes.ReadFork() is { IsAbandoned: false } open ? open : null;
 
     internal ForkReport Write(MachineList list)
     {
-        if (this != Read(list))
-        {
-            PrivateFile.Write(FileOf(list), JsonSerializer.Serialize(this, MachineJson.Default.ForkReport));
-        }
-
+        list.Notes.WriteFork(this);
         return this;
     }
-
-    private static string FileOf(MachineList list) => Path.Combine(list.Files.Folder, "fork.json");
 }
 
 /// <summary>Each text is like "2 HSM keys, 1 IAM user", or empty.</summary>

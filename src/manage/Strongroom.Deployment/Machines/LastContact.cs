@@ -13,12 +13,10 @@ internal sealed class LastContact(Layout layout, MachineList list)
 {
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(3);
 
-    private readonly string _file = Path.Combine(list.Files.Folder, "last-contact");
-
     /// <summary>By this machine's clock. Null if it is not known.</summary>
-    public DateTimeOffset? Time => File.Exists(_file) ? File.GetLastWriteTimeUtc(_file) : null;
+    public DateTimeOffset? Time => list.Notes.ContactTime;
 
-    public BackupPosition Position => BackupPosition.Read(_file) ?? new(0, 0);
+    public BackupPosition Position => list.Notes.ReadContact() ?? new(0, 0);
 
     /// <summary>Whether a backup has commits that this machine has not seen. Clocks don't count, because one may be wrong.</summary>
     public static bool IsNewer(BackupPosition backup, BackupPosition seen) =>
@@ -45,11 +43,6 @@ internal sealed class LastContact(Layout layout, MachineList list)
             // The next contact tries again.
         }
 
-        if (seen != noted || !File.Exists(_file))
-        {
-            seen.Write(_file);
-        }
-
-        File.SetLastWriteTimeUtc(_file, DateTime.UtcNow);
+        list.Notes.WriteContact(seen, hasChanged: seen != noted);
     }
 }

@@ -43,12 +43,23 @@ public sealed record MachineClocks(IReadOnlyDictionary<string, TimeSpan> Offsets
 
     /// <summary>Says how a machine's clock differs from most others. Of two machines that differ, it names both.</summary>
     /// <returns>Null if the clock is right, or the machine has not answered.</returns>
-    public string? FaultOf(string machine) =>
-        Offsets.TryGetValue(machine, out var own)
-        && Offsets.Where(other => (other.Value - own).Duration() > MaxSkew).ToArray() is [var (name, offset), ..] differing
-        && 2 * differing.Length > Offsets.Count - 1
-            ? $"its clock is {(own - offset).Duration().TotalMinutes:0} minutes {(own > offset ? "ahead of" : "behind")} that of {name}"
-            : null;
+    public string? FaultOf(string machine)
+    {
+        if (!Offsets.TryGetValue(machine, out var own))
+        {
+            return null;
+        }
+
+        var differing = Offsets.Where(other => (other.Value - own).Duration() > MaxSkew).ToArray();
+        var differsFromMost = 2 * differing.Length > Offsets.Count - 1;
+        if (!differsFromMost)
+        {
+            return null;
+        }
+
+        var (name, offset) = differing[0];
+        return $"its clock is {(own - offset).Duration().TotalMinutes:0} minutes {(own > offset ? "ahead of" : "behind")} that of {name}";
+    }
 
     /// <summary>Like <see cref="FaultOf"/>, but only if most machines agree with each other.</summary>
     public string? CertainFaultOf(string machine) => Offsets.Keys.Count(other => FaultOf(other) is null) * 2 > Offsets.Count ? FaultOf(machine) : null;

@@ -39,8 +39,14 @@ public sealed class MachineKeeper(Layout layout, ILogger log) : IDisposable
     {
         await Background.RepeatAsync(Interval, Time, TryKeepAsync, stop);
 
-        // The supervisor ends the member after the servers.
-        if (_open is var (list, etcd) && Array.Find(list.Known, machine => machine.Name == list.Member.Name) is { } own)
+        if (_open is null)
+        {
+            return;
+        }
+
+        // The member still runs, because the supervisor ends it after the servers.
+        var (list, etcd) = _open.Value;
+        if (Array.Find(list.Known, machine => machine.Name == list.Member.Name) is { } own)
         {
             await (await MemberView.ReadAsync(etcd, list.Known, CancellationToken.None)).HandOverAsync(etcd, own, CancellationToken.None);
         }
@@ -138,22 +144,19 @@ public sealed class MachineKeeper(Layout layout, ILogger log) : IDisposable
         // The machine that has created an etcd is its only member, and writes the first record.
         if (machines is [] && hsms is [var first, ..] && await etcd.ListAsync(MemberProgram.ClientAddress(list.Member.Address), cancel) is [_])
         {
-            var own = new Machine(
-                list.Member.Name,
-                first.Zone,
-                list.Member.Address,
-                await File.ReadAllTextAsync(list.Files.Certificate, cancel),
-                list.Member.Store
-            );
+            var own = new Machine(list.Member.Name, first.Zone, list.Member.Address, list.Files.ReadCertificate(), list.Member.Store);
             return list.Change(all => all is [] ? [Describe(own)] : all);
         }
 
-        return
-            Array.Find(machines, machine => machine.Name == list.Member.Name) is { Stage: MachineStage.Member } known
-            && Describe(known) is var current
-            && (!current.Hsms.SequenceEqual(known.Hsms) || (current.KmsServer, current.IsSecond) != (known.KmsServer, known.IsSecond))
-            ? list.Change(known, Describe)
-            : machines;
+        var known = Array.Find(machines, machine => machine.Name == list.Member.Name);
+        if (known is not { Stage: MachineStage.Member })
+        {
+            return machines;
+        }
+
+        var current = Describe(known);
+        var isUpToDate = current.Hsms.SequenceEqual(known.Hsms) && current.KmsServer == known.KmsServer && current.IsSecond == known.IsSecond;
+        return isUpToDate ? machines : list.Change(known, Describe);
 
         Machine Describe(Machine machine) =>
             machine with

@@ -20,24 +20,11 @@ public sealed class MachineList(Layout layout, DeployedCluster cluster)
     public MemberFiles Files { get; } = new(layout, cluster.Id);
 
     /// <summary>The machines as this machine last knew them, ordered by name.</summary>
-    public Machine[] Known
-    {
-        get
-        {
-            try
-            {
-                return File.Exists(CopyFile) ? [.. SavedJson.Read(CopyFile, MachineJson.Default.MachineArray)!.Where(IsOfThisStore)] : [];
-            }
-            catch (JsonException)
-            {
-                return []; // The servers write it again.
-            }
-        }
-    }
+    public Machine[] Known => [.. Notes.ReadMachines().Where(IsOfThisStore)];
 
     internal MemberData Data => new(Files, Member.Store);
 
-    private string CopyFile => Path.Combine(Files.Folder, "machines.json");
+    internal MachineNotes Notes => new(Files);
 
     /// <returns>Null if Strongroom runs no such etcd for this deployment.</returns>
     public static MachineList? Find(Layout layout) =>
@@ -67,7 +54,16 @@ public sealed class MachineList(Layout layout, DeployedCluster cluster)
         );
 
     /// <returns>The present machines, ordered by name. Null if no HSM of this machine can read the records now.</returns>
-    public Machine[]? TryRead() => _records.Read() is var (records, _) ? Sort(records.All(Machine.Kind).Where(IsOfThisStore)) : null;
+    public Machine[]? TryRead()
+    {
+        if (_records.Read() is not { } read)
+        {
+            return null;
+        }
+
+        var (records, _) = read;
+        return Sort(records.All(Machine.Kind).Where(IsOfThisStore));
+    }
 
     public Machine[] Read() => Change(all => all);
 
@@ -103,10 +99,7 @@ public sealed class MachineList(Layout layout, DeployedCluster cluster)
     public void Keep(Machine[] machines)
     {
         Files.Trust(CertificatesOf(machines));
-        if (JsonSerializer.Serialize(machines, MachineJson.Default.MachineArray) is var text && (!File.Exists(CopyFile) || File.ReadAllText(CopyFile) != text))
-        {
-            PrivateFile.Write(CopyFile, text);
-        }
+        Notes.WriteMachines(machines);
     }
 
     /// <summary>The value of <c>store</c> in hsm.json. The HSMs follow later changes of the members by themselves.</summary>

@@ -18,7 +18,7 @@ namespace Strongroom.Deployment.Machines;
 /// <param name="pin">The beginning of the certificate's SHA-256.</param>
 public sealed class MachinePort(IPAddress address, byte[] pin)
 {
-    public const int Port = 2227;
+    public const int Port = Ports.Machine;
 
     public const int MaxMessageBytes = 256 << 10;
 

@@ -82,13 +82,13 @@ public sealed class NewEtcd(Layout layout, TimeProvider time)
             }
         );
         await new LeftProcesses(layout, time).StopAsync(name => name == MemberProgram.Name);
-        own.DeleteData(except: list.Member.Store);
+        list.Files.DeleteData(except: list.Member.Store);
         list.Files.CreateIdentity(next.Name, IPAddress.Parse(next.Address));
         await own.RunAloneAsync(next, () => fill(list.LocationWith([])), cancel);
         foreach (var hsm in new ClusterControl(layout).Hsms(cluster).Select(hsm => hsm.Id))
         {
             HsmSettings.WriteStore(layout, hsm, list.LocationWith([]));
-            File.Delete(Path.Combine(layout.Hsm(hsm), FollowedAddresses.EtcdFileName));
+            new HsmClusterFiles(layout, hsm).ForgetEtcdMembers();
         }
 
         return DeploymentFile.Change(layout, cluster, known => known with { Member = next });

@@ -58,30 +58,23 @@ internal sealed class OwnMember(Layout layout, MachineList list, TimeProvider ti
             list.Data.SetAside(time.GetUtcNow());
         }
 
-        DeleteData(except: null);
+        list.Files.DeleteData(except: null);
         await etcd.AddLearnerAsync((await MemberView.ReadAsync(etcd, machines, cancel)).RequireVoter(), own.PeerUrl, cancel);
         var view = await MemberView.ReadAsync(etcd, machines, cancel);
         view.RequireVoter();
-        list.Files.NoteLoaded(await File.ReadAllTextAsync(list.Files.Trusted, cancel));
+        list.Files.NoteLoaded(list.Files.ReadTrusted());
         list.Files.NoteLearner(true);
         SetPeers(string.Join(',', view.Listed.Select(member => $"{(member.PeerUrl == own.PeerUrl ? own.Name : member.Name)}={member.PeerUrl}")));
         await _supervisor.ReloadAsync(cancel);
     }
 
     /// <param name="except">The etcd whose data stays. Null: none.</param>
-    public void DeleteData(string? except)
-    {
-        list.Files.NoteLearner(false);
-        foreach (var folder in list.Files.ListData().Where(folder => except is null || folder != list.Files.DataOf(except)))
-        {
-            Directory.Delete(folder, recursive: true);
-        }
-    }
+    public void DeleteData(string? except) => list.Files.DeleteData(except);
 
     /// <summary>Makes the member read the trusted certificates again. That also ends the connections of removed machines.</summary>
     public async Task RestartAsync(EtcdAdministrator etcd, CancellationToken cancel)
     {
-        var trusted = await File.ReadAllTextAsync(list.Files.Trusted, cancel);
+        var trusted = list.Files.ReadTrusted();
         using (var process = MemberProgram.Of(list.Files, list.Member, isNew: false).Find())
         {
             process?.End();

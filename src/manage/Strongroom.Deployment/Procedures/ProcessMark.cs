@@ -16,7 +16,7 @@ internal static class ProcessMark
         {
             var fields = File.ReadAllText($"/proc/{id}/stat").Split(") ")[^1].Split(' ');
             var hasEnded = fields[0] == "Z";
-            return hasEnded ? null : $"{id} {fields.ElementAtOrDefault(StartField)} {File.ReadAllText("/proc/sys/kernel/random/boot_id").Trim()}";
+            return hasEnded ? null : $"{id} {fields.ElementAtOrDefault(StartField)} {ThisHost.ReadBootId()}";
         }
         catch (Exception gone) when (gone is IOException or UnauthorizedAccessException or ArgumentException)
         {

@@ -8,13 +8,11 @@ namespace Strongroom.Deployment.Setup;
 /// <summary>Gives an application access to the KMS: an IAM user, a policy for the application's own keys, and an access key in its env file.</summary>
 internal sealed class ApplicationAccess(Layout layout, IProgress<ProgressReport> progress, TimeProvider time)
 {
-    private const string KeyLine = "export AWS_ACCESS_KEY_ID=";
-
     /// <summary>Does nothing if the application's file has an access key or was moved away. So a user that an admin has deleted is not created again.</summary>
     public void CreateMissing(string name)
     {
-        var file = new Applications(layout).EnvironmentOf(name);
-        if (!File.Exists(file) || File.ReadLines(file).Any(line => line.StartsWith(KeyLine, StringComparison.Ordinal)))
+        var applications = new Applications(layout);
+        if (!applications.LacksAccessKey(name))
         {
             return;
         }
@@ -25,20 +23,13 @@ internal sealed class ApplicationAccess(Layout layout, IProgress<ProgressReport>
         // An interrupted run may have created the user. Any other user of this name may have more permissions.
         if (ApplicationPolicy.FindUser(identities.Read().Record, name) is not { Policies: [{ Name: ApplicationPolicy.Name }], Keys: [var key] })
         {
-            progress.Warning($"The IAM user {name} exists already, so {file} gets no access key. `strongroom iam` can create another user.");
+            progress.Warning(
+                $"The IAM user {name} exists already, so {applications.EnvironmentOf(name)} gets no access key. `strongroom iam` can create another user."
+            );
             return;
         }
 
-        PrivateFile.Write(
-            file,
-            $"""
-            {File.ReadAllText(file).TrimEnd()}
-            unset AWS_SESSION_TOKEN AWS_SECURITY_TOKEN AWS_PROFILE AWS_DEFAULT_PROFILE
-            {KeyLine}{ShellWord.Quote(key.Id)}
-            export AWS_SECRET_ACCESS_KEY={ShellWord.Quote(key.Secret)}
-
-            """
-        );
+        applications.AddAccessKey(name, key.Id, key.Secret);
         progress.Done($"created the IAM user {name}, which may use the KMS keys alias/{name} and alias/{name}/*");
     }
 

@@ -11,6 +11,7 @@ namespace Strongroom.Deployment.Setup;
 public sealed class Applications(Layout layout)
 {
     private const string PinLine = "export STRONGROOM_PIN=";
+    private const string KeyLine = "export AWS_ACCESS_KEY_ID=";
 
     public string EnvironmentOf(string name) => Path.Combine(layout.Customer, $"{name}.env");
 
@@ -19,19 +20,16 @@ public sealed class Applications(Layout layout)
     /// <summary>Writes the same credentials for a client on another machine. Does nothing if the application's file was moved away.</summary>
     public void WriteBundle(string name, Bundle deployment)
     {
-        if (File.Exists(EnvironmentOf(name)) && File.ReadAllLines(EnvironmentOf(name)) is var lines)
+        if (!File.Exists(EnvironmentOf(name)))
         {
-            (
-                deployment with
-                {
-                    Pin = Value(PinLine),
-                    AccessKeyId = Value("export AWS_ACCESS_KEY_ID="),
-                    SecretAccessKey = Value("export AWS_SECRET_ACCESS_KEY="),
-                }
-            ).Write(BundleOf(name));
-
-            string? Value(string start) => Array.Find(lines, line => line.StartsWith(start, StringComparison.Ordinal))?[start.Length..].Trim('\'');
+            return;
         }
+
+        var lines = File.ReadAllLines(EnvironmentOf(name));
+        var bundle = deployment with { Pin = Value(PinLine), AccessKeyId = Value(KeyLine), SecretAccessKey = Value("export AWS_SECRET_ACCESS_KEY=") };
+        bundle.Write(BundleOf(name));
+
+        string? Value(string start) => Array.Find(lines, line => line.StartsWith(start, StringComparison.Ordinal))?[start.Length..].Trim('\'');
     }
 
     /// <summary>
@@ -59,5 +57,24 @@ public sealed class Applications(Layout layout)
         var pin = File.ReadLines(file).FirstOrDefault(line => line.StartsWith(PinLine, StringComparison.Ordinal))
             ?? throw new RefusalException($"{file} has no line {PinLine}…", "Move the file away, and repeat the command.");
         return Encoding.UTF8.GetBytes(pin[(PinLine.Length + name.Length + 1)..]);
+    }
+
+    /// <summary>Whether the application's file exists, but has no access key.</summary>
+    internal bool LacksAccessKey(string name) =>
+        File.Exists(EnvironmentOf(name)) && !File.ReadLines(EnvironmentOf(name)).Any(line => line.StartsWith(KeyLine, StringComparison.Ordinal));
+
+    internal void AddAccessKey(string name, string id, string secret)
+    {
+        var file = EnvironmentOf(name);
+        PrivateFile.Write(
+            file,
+            $"""
+            {File.ReadAllText(file).TrimEnd()}
+            unset AWS_SESSION_TOKEN AWS_SECURITY_TOKEN AWS_PROFILE AWS_DEFAULT_PROFILE
+            {KeyLine}{ShellWord.Quote(id)}
+            export AWS_SECRET_ACCESS_KEY={ShellWord.Quote(secret)}
+
+            """
+        );
     }
 }

@@ -26,7 +26,7 @@ internal sealed class ClusterAdmins(
     private readonly Dictionary<string, byte[][]> _passwords = [];
     private readonly Dictionary<string, ApprovalKey> _keys = [];
 
-    public string KeyFileOf(string admin) => Path.Combine(answers.AdminKeys!, $"{admin}.key");
+    public string KeyFileOf(string admin) => new AdminKeysFolder(answers.AdminKeys!).KeyFileOf(admin);
 
     /// <summary>Returns the password of an admin.</summary>
     /// <param name="isNew">Whether the admin does not exist in the cluster yet.</param>
@@ -84,7 +84,7 @@ internal sealed class ClusterAdmins(
                 continue;
             }
 
-            if (!File.Exists(KeyFileOf(user.Name)))
+            if (!new AdminKeysFolder(answers.AdminKeys!).HasKey(user.Name))
             {
                 ApprovalKeyFile.Create(KeyFileOf(user.Name), Password(user.Name, isNew: false));
             }

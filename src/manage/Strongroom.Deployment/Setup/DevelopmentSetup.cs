@@ -70,8 +70,8 @@ public sealed class DevelopmentSetup(Layout layout, IPEndPoint endpoint, TimePro
         return status.State is HsmRunState.Blank or HsmRunState.Active ? status.State : throw new RefusalException($"The HSM does not start: {status.Cause}");
     }
 
-    public override async Task<(string Certificate, string Authority)> SignAsync(GetCertificatesReply certificates, CancellationToken cancel) =>
-        (_authority.SignCluster(certificates.ClusterCsr, default, time.GetUtcNow()), await File.ReadAllTextAsync(_authority.CertificateFile, cancel));
+    public override Task<(string Certificate, string Authority)> SignAsync(GetCertificatesReply certificates, CancellationToken cancel) =>
+        Task.FromResult((_authority.SignCluster(certificates.ClusterCsr, default, time.GetUtcNow()), _authority.ReadCertificate()));
 
     public override byte[] ChoosePassword(string user, Role role) => _values.Password();
 

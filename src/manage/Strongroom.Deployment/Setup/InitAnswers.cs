@@ -130,6 +130,14 @@ public sealed record InitAnswers
         }
     }
 
+    public static string FileOf(Layout layout) => Path.Combine(layout.Root, "init.json");
+
+    /// <summary>Whether an earlier run has stored answers in DIR.</summary>
+    public static bool AreStored(Layout layout) => File.Exists(FileOf(layout));
+
+    /// <summary>Reads the answers of an earlier run. They are empty if there was none.</summary>
+    public static InitAnswers ReadStored(Layout layout) => AreStored(layout) ? Read(FileOf(layout)) : new();
+
     public void Write(string path) => PrivateFile.Write(path, JsonSerializer.Serialize(this, InitJson.Default.InitAnswers) + "\n");
 
     // Makes the paths absolute. In the file, they are relative to the file's folder.

@@ -14,9 +14,7 @@ public sealed class OwnCluster(Layout layout, IProgress<ProgressReport> progress
 {
     private readonly ClusterControl _clusters = new(layout);
     private readonly ActivationCode _code = new(layout);
-
-    // Contains the cluster's id until the code is stored. A cluster of `cluster create` has no stored code either, but its user has seen the code.
-    private string Marker => Path.Combine(layout.Customer, "unfinished-cluster");
+    private readonly CustomerFolder _folder = new(layout);
 
     /// <summary>Creates the cluster on its first HSM, which must be running, blank and certified.</summary>
     public Task CreateAsync(DeployedCluster cluster) =>
@@ -27,9 +25,9 @@ public sealed class OwnCluster(Layout layout, IProgress<ProgressReport> progress
                 _code.Delete(); // of a cluster that was deleted before its activation
             }
 
-            PrivateFile.Write(Marker, cluster.Cluster);
+            _folder.MarkUnfinished(cluster);
             _code.Keep((await _clusters.CreateClusterAsync(cluster, CancellationToken.None)).ActivationCode);
-            File.Delete(Marker);
+            _folder.DeleteUnfinishedMark();
         });
 
     /// <summary>Deletes the cluster and its HSM if <see cref="CreateAsync"/> began but did not store the code. Such a cluster has no users or keys.</summary>
@@ -38,14 +36,14 @@ public sealed class OwnCluster(Layout layout, IProgress<ProgressReport> progress
     /// <returns>Whether the cluster was deleted.</returns>
     public async Task<bool> DeleteIfUnfinishedAsync(DeployedCluster cluster, HsmRunState state, CancellationToken cancel)
     {
-        if (!File.Exists(Marker) || await File.ReadAllTextAsync(Marker, cancel) != cluster.Cluster)
+        if (!_folder.IsUnfinished(cluster))
         {
             return false;
         }
 
         if (_code.IsKept)
         {
-            File.Delete(Marker);
+            _folder.DeleteUnfinishedMark();
             return false;
         }
 
@@ -63,7 +61,7 @@ public sealed class OwnCluster(Layout layout, IProgress<ProgressReport> progress
             $"An earlier run ended while it created {cluster.Cluster}. That cluster has no users or keys, so a new cluster with a new HSM replaces it."
         );
         await new ClusterDeletion(layout, time).RunAsync(cluster, cancel);
-        File.Delete(Marker);
+        _folder.DeleteUnfinishedMark();
         return true;
     }
 }

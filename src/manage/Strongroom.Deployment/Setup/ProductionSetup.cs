@@ -35,9 +35,6 @@ public sealed class ProductionSetup(
     SecretPrompt readSecret
 ) : CustomerChoices(layout)
 {
-    private const string SignedFile = "cluster.crt",
-        AuthorityFile = "cluster-ca.crt";
-
     private readonly ClusterControl _clusters = new(layout);
     private byte[]? _rootsPassphrase;
     private string? _store;
@@ -233,27 +230,25 @@ public sealed class ProductionSetup(
         var now = time.GetUtcNow();
         if (!authority.Exists)
         {
-            Directory.CreateDirectory(answers.Ca!, PrivateFile.OwnerOnlyDirectory);
             authority.CreateMissing(now, $"{answers.Organisation} HSM CA", ReadRootsPassphrase());
             progress.Done($"made your CA in {answers.Ca}; its key has the passphrase of the identity CAs");
         }
 
-        return (authority.SignCluster(request, ReadRootsPassphrase(), now), File.ReadAllText(authority.CertificateFile));
+        return (authority.SignCluster(request, ReadRootsPassphrase(), now), authority.ReadCertificate());
     }
 
     private (string Certificate, string Authority) SignedElsewhere(string request)
     {
-        var (signed, authority) = (Path.Combine(Layout.Customer, SignedFile), Path.Combine(Layout.Customer, AuthorityFile));
-        if (File.Exists(signed) && File.Exists(authority))
+        var folder = new CustomerFolder(Layout);
+        if (folder.ReadSignedCertificate() is { } signed)
         {
-            return (Files.SavedText.ReadPemFile(signed), Files.SavedText.ReadPemFile(authority));
+            return signed;
         }
 
-        var file = Path.Combine(Layout.Customer, "cluster.csr");
-        PrivateFile.Write(file, request, PrivateFile.Everyone);
+        folder.WriteRequest(request);
         throw new RefusalException(
-            $"The cluster waits for a certificate of your CA. Have the CA sign {file}.",
-            $"Copy the certificate to {signed}, and the CA's own certificate to {authority}. Then go on:\n{Again}"
+            $"The cluster waits for a certificate of your CA. Have the CA sign {folder.RequestFile}.",
+            $"Copy the certificate to {folder.SignedFile}, and the CA's own certificate to {folder.AuthorityFile}. Then go on:\n{Again}"
         );
     }
 
@@ -290,9 +285,9 @@ public sealed class ProductionSetup(
     private async Task WriteBundlesAsync(CancellationToken cancel)
     {
         var bundle = await Bundle.OfAsync(Layout, DeploymentFile.Read(Layout).Clusters[0], cancel);
-        if (Directory.Exists(answers.AdminKeys) && Path.Combine(answers.AdminKeys, Bundle.OfAdmins) is var file && !File.Exists(file))
+        if (answers.AdminKeys is not null)
         {
-            bundle.Write(file);
+            new AdminKeysFolder(answers.AdminKeys).WriteMissing(bundle);
         }
 
         foreach (var application in answers.Applications!)

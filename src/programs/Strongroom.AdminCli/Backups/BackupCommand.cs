@@ -97,11 +97,16 @@ internal static class BackupCommand
 
         Screen.Line("To try it, restore it into a folder of its own. On another machine, name your copies of the files:");
         string[] key = hsm.RootOfTrust == "file" ? ["--root-key", rootKey] : [];
-        string[] trial =
-            isWithoutKms ? ["--without-kms"]
-            : new RegionFiles(layout).Stored.Count > 0 || new SettingsInBackups(layout, new ClusterControl(layout).Find(hsm.Cluster)).AreSaved
-                ? ["--without-region-store"]
-            : [];
+        string[] trial = [];
+        if (isWithoutKms)
+        {
+            trial = ["--without-kms"];
+        }
+        else if (new RegionFiles(layout).Stored.Count > 0 || new SettingsInBackups(layout, new ClusterControl(layout).Find(hsm.Cluster)).AreSaved)
+        {
+            trial = ["--without-region-store"];
+        }
+
         Screen.Command(
             OwnCommand.Of("restore", ["--dir", layout.Root + "-restored", "--backup", file, .. key, "--ceremony", hsm.Ceremony ?? layout.Ceremony, .. trial])
         );

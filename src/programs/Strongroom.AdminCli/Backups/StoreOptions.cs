@@ -67,9 +67,18 @@ internal static class StoreOptions
             ];
 
     /// <summary>Returns the store of --from. Without that option, it refuses the options that only it uses, and returns null.</summary>
-    public static RegionRecord? Find(ParseResult parsed, params Option[] dependent) =>
-        parsed.GetValue(From) is { } store ? Parse(parsed, store)
-        : S3.Concat(dependent).FirstOrDefault(option => parsed.GetResult(option) is { Implicit: false }) is { } given
-            ? throw new RefusalException($"Option '{given.Name}' needs '{From.Name}'.")
-        : null;
+    public static RegionRecord? Find(ParseResult parsed, params Option[] dependent)
+    {
+        if (parsed.GetValue(From) is { } store)
+        {
+            return Parse(parsed, store);
+        }
+
+        if (S3.Concat(dependent).FirstOrDefault(option => parsed.GetResult(option) is { Implicit: false }) is { } given)
+        {
+            throw new RefusalException($"Option '{given.Name}' needs '{From.Name}'.");
+        }
+
+        return null;
+    }
 }

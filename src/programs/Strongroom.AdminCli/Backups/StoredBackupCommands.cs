@@ -76,17 +76,18 @@ internal static class StoredBackupCommands
     private static async Task<int> ExpireAsync(ParseResult parsed, CancellationToken cancel)
     {
         var store = StoreOptions.Find(parsed) ?? throw new RefusalException("Option '--from' is required.", $"See: {OwnCommand.Of("backup expire --help")}");
-        return
-            await new StoreExpiry(store, parsed.GetValue(KeepDays), Screen.Progress, TimeProvider.System)
-            {
-                IncludingLastOf = parsed.GetValue(IncludingLast),
-            }.RunAsync(parsed.GetValue(DryRun), cancel)
-                is > 0
-                    and var kept
-            ? throw new RefusalException(
+        var kept = await new StoreExpiry(store, parsed.GetValue(KeepDays), Screen.Progress, TimeProvider.System)
+        {
+            IncludingLastOf = parsed.GetValue(IncludingLast),
+        }.RunAsync(parsed.GetValue(DryRun), cancel);
+        if (kept > 0)
+        {
+            throw new RefusalException(
                 $"The store keeps {kept} of the backups that are due.",
                 "Use credentials that allow s3:DeleteObject and s3:DeleteObjectVersion."
-            )
-            : 0;
+            );
+        }
+
+        return 0;
     }
 }

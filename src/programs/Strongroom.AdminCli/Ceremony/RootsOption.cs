@@ -20,10 +20,20 @@ internal static class RootsOption
     public static Option[] All => [Folder, PassphraseFile];
 
     /// <summary>Returns the folder that the option names; null if it is not given.</summary>
-    public static string? FindNamed(ParseResult parsed) =>
-        parsed.GetValue(Folder) is not { } folder ? null
-        : new CeremonyRoots(folder).Exist ? Path.GetFullPath(folder)
-        : throw new RefusalException($"There are no identity CAs in {folder}.");
+    public static string? FindNamed(ParseResult parsed)
+    {
+        if (parsed.GetValue(Folder) is not { } folder)
+        {
+            return null;
+        }
+
+        if (new CeremonyRoots(folder).Exist)
+        {
+            return Path.GetFullPath(folder);
+        }
+
+        throw new RefusalException($"There are no identity CAs in {folder}.");
+    }
 
     /// <summary>Returns the absolute path of the folder with the roots. Refuses a folder without roots.</summary>
     /// <param name="cluster">The id of the cluster whose roots are needed. Null for a new cluster.</param>
@@ -32,16 +42,23 @@ internal static class RootsOption
         var layout = parsed.Layout();
         var remembered = parsed.GetValue(Folder) is null ? Remembered(layout, cluster) : null;
         var folder = Path.GetFullPath(parsed.GetValue(Folder) ?? remembered ?? layout.Ceremony);
-        return new CeremonyRoots(folder).Exist ? folder
-            : remembered is not null
-                ? throw new RefusalException(
-                    $"The deployment's HSMs are certified under identity CAs that were in {folder}, and are not there now.",
-                    "Mount the medium that they are on, or name their folder with --ceremony."
-                )
-            : throw new RefusalException(
-                $"There are no identity CAs in {folder} to certify the HSM with. Name their folder with --ceremony, or make them:",
-                OwnCommand.Of("ceremony create", "--out", folder)
+        if (new CeremonyRoots(folder).Exist)
+        {
+            return folder;
+        }
+
+        if (remembered is not null)
+        {
+            throw new RefusalException(
+                $"The deployment's HSMs are certified under identity CAs that were in {folder}, and are not there now.",
+                "Mount the medium that they are on, or name their folder with --ceremony."
             );
+        }
+
+        throw new RefusalException(
+            $"There are no identity CAs in {folder} to certify the HSM with. Name their folder with --ceremony, or make them:",
+            OwnCommand.Of("ceremony create", "--out", folder)
+        );
     }
 
     /// <summary>
@@ -52,9 +69,17 @@ internal static class RootsOption
     {
         var hsms = DeploymentFile.Read(layout).Hsms;
         var own = hsms.Where(hsm => hsm.Cluster == cluster).Select(hsm => hsm.Ceremony).FirstOrDefault(known => known is not null);
-        return own is not null && new CeremonyRoots(own).Exist ? own
-            : new CeremonyRoots(layout.Ceremony).Exist ? null
-            : own ?? hsms.Select(hsm => hsm.Ceremony).FirstOrDefault(known => known is not null);
+        if (own is not null && new CeremonyRoots(own).Exist)
+        {
+            return own;
+        }
+
+        if (new CeremonyRoots(layout.Ceremony).Exist)
+        {
+            return null;
+        }
+
+        return own ?? hsms.Select(hsm => hsm.Ceremony).FirstOrDefault(known => known is not null);
     }
 
     /// <summary>

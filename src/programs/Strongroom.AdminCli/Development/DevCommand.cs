@@ -85,12 +85,16 @@ internal static class DevCommand
     private static Option<string?> Text(string name, string value, string description) => new(name) { Description = description, HelpName = value };
 
     // Some options also take the variable of local-kms.
-    private static string? Value(this ParseResult parsed, Option<string?> option, params string[] variables) =>
-        parsed.GetValue(option) is { } given
-            ? given.Length > 0
-                ? given
-                : throw new RefusalException($"{option.Name} is empty.")
-            : variables.Prepend("STRONGROOM_DEV_" + option.Name[2..].ToUpperInvariant()).Select(Variable).FirstOrDefault(value => value is not null);
+    private static string? Value(this ParseResult parsed, Option<string?> option, params string[] variables)
+    {
+        var given = parsed.GetValue(option);
+        if (given is "")
+        {
+            throw new RefusalException($"{option.Name} is empty.");
+        }
+
+        return given ?? variables.Prepend("STRONGROOM_DEV_" + option.Name[2..].ToUpperInvariant()).Select(Variable).FirstOrDefault(value => value is not null);
+    }
 
     private static string? Variable(string name) => Environment.GetEnvironmentVariable(name) is { Length: > 0 } value ? value : null;
 
@@ -104,10 +108,7 @@ internal static class DevCommand
                 {
                     Account = parsed.Value(Account) ?? Variable("KMS_ACCOUNT_ID")?.PadLeft(usual.Account.Length, '0') ?? usual.Account,
                     Region = parsed.Value(Region, "KMS_REGION") ?? usual.Region,
-                    Pin =
-                        parsed.Value(Pin) is not { } pin ? usual.Pin
-                        : pin.Contains(':', StringComparison.Ordinal) ? pin
-                        : $"{Files.DevelopmentCluster.User}:{pin}",
+                    Pin = ChoosePin(parsed, usual),
                     Label = parsed.Value(Label) ?? usual.Label,
                     SetsOnlyOwnEndpoints = parsed.Value(Endpoints) switch
                     {
@@ -137,13 +138,7 @@ internal static class DevCommand
         // Many programs read PORT, so it counts only beside another variable of local-kms.
         var replacesLocalKms =
             words is [] && (Variable("KMS_ACCOUNT_ID") ?? Variable("KMS_REGION") ?? Variable("KMS_SEED_PATH") ?? Variable("KMS_DATA_PATH")) is not null;
-        int[] ports = parsed.Value(Port, replacesLocalKms ? ["PORT"] : []) is not { } named
-            ? words.Length > 0
-                ? [DevelopmentServer.DefaultPort, 0]
-                : [DevelopmentServer.DefaultPort]
-            : ushort.TryParse(named, out var port)
-                ? [port]
-                : throw new RefusalException($"The port '{named}' is not a number from 0 to 65535.");
+        var ports = ChoosePorts(parsed.Value(Port, replacesLocalKms ? ["PORT"] : []), runsCommand: words.Length > 0);
         DevelopmentServer.AllowUnlockedMemory();
         var seed = parsed.Value(SeedFile, "KMS_SEED_PATH") is { } file ? await Seed.ReadAsync(file, cancel) : null;
         foreach (var warning in seed?.Warnings ?? [])
@@ -191,10 +186,8 @@ internal static class DevCommand
             await (command ?? Task.CompletedTask);
         }
 
-        var code =
-            command is not null ? await command
-            : words.Length > 0 ? Interrupted
-            : 0;
+        var codeWithoutCommand = words.Length > 0 ? Interrupted : 0;
+        var code = command is null ? codeWithoutCommand : await command;
         return (code, wasInterrupted);
 
         void OnReady(IPEndPoint local)
@@ -218,5 +211,35 @@ internal static class DevCommand
                 (command is null ? stop : signalled).Cancel();
             }
         }
+    }
+
+    private static string ChoosePin(ParseResult parsed, DevelopmentRecord usual)
+    {
+        if (parsed.Value(Pin) is not { } pin)
+        {
+            return usual.Pin;
+        }
+
+        if (pin.Contains(':', StringComparison.Ordinal))
+        {
+            return pin;
+        }
+
+        return $"{Files.DevelopmentCluster.User}:{pin}";
+    }
+
+    private static int[] ChoosePorts(string? named, bool runsCommand)
+    {
+        if (named is null)
+        {
+            return runsCommand ? [DevelopmentServer.DefaultPort, 0] : [DevelopmentServer.DefaultPort];
+        }
+
+        if (!ushort.TryParse(named, out var port))
+        {
+            throw new RefusalException($"The port '{named}' is not a number from 0 to 65535.");
+        }
+
+        return [port];
     }
 }

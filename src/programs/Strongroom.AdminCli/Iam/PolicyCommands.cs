@@ -114,9 +114,12 @@ internal static class PolicyCommands
                         new Cell[]
                         {
                             policy.Name,
-                            policy.Role is { } role ? $"role {role}"
-                            : policy.Group is { } group ? $"group {group}"
-                            : policy.User,
+                            policy switch
+                            {
+                                { Role: not null } => $"role {policy.Role}",
+                                { Group: not null } => $"group {policy.Group}",
+                                _ => policy.User,
+                            },
                             policy.Account,
                         }
                     ),

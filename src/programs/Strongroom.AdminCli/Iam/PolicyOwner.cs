@@ -21,12 +21,24 @@ internal static class PolicyOwner
     /// <summary>Runs Put…Policy or Delete…Policy for the user, role or group that the option names.</summary>
     public static Task ChangeAsync(ParseResult parsed, string verb, string? policy, string? document, CancellationToken cancel)
     {
-        var kind =
-            parsed.GetValue(Role) is not null ? "Role"
-            : parsed.GetValue(Group) is not null ? "Group"
-            : "User";
+        var kind = KindOf(parsed);
         return document is null && policy?.StartsWith("arn:", StringComparison.Ordinal) == true
             ? IamCommand.RunAsync(parsed, $"Detach{kind}Policy", cancel, ($"{kind}Name", NameOf(parsed)), ("PolicyArn", policy))
             : IamCommand.RunAsync(parsed, $"{verb}{kind}Policy", cancel, ($"{kind}Name", NameOf(parsed)), ("PolicyName", policy), ("PolicyDocument", document));
+    }
+
+    private static string KindOf(ParseResult parsed)
+    {
+        if (parsed.GetValue(Role) is not null)
+        {
+            return "Role";
+        }
+
+        if (parsed.GetValue(Group) is not null)
+        {
+            return "Group";
+        }
+
+        return "User";
     }
 }

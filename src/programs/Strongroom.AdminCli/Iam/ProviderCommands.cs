@@ -94,11 +94,25 @@ internal static class ProviderCommands
     }
 
     // The operation's input is logged, so a private key in the file must be found before that.
-    private static async Task<string?> ReadAsync(string? file, Func<string, string> check, CancellationToken cancel) =>
-        file is null ? null
-        : !File.Exists(file) ? throw new RefusalException($"{file} does not exist.")
-        : new FileInfo(file).Length > IssuerFiles.MaxLength ? throw new RefusalException($"{file} has more than {IssuerFiles.MaxLength} bytes.")
-        : check(await SavedText.ReadFileAsync(file, cancel));
+    private static async Task<string?> ReadAsync(string? file, Func<string, string> check, CancellationToken cancel)
+    {
+        if (file is null)
+        {
+            return null;
+        }
+
+        if (!File.Exists(file))
+        {
+            throw new RefusalException($"{file} does not exist.");
+        }
+
+        if (new FileInfo(file).Length > IssuerFiles.MaxLength)
+        {
+            throw new RefusalException($"{file} has more than {IssuerFiles.MaxLength} bytes.");
+        }
+
+        return check(await SavedText.ReadFileAsync(file, cancel));
+    }
 
     private static async Task<int> DeleteAsync(ParseResult parsed, CancellationToken cancel)
     {

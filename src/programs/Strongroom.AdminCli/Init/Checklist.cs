@@ -18,13 +18,7 @@ internal sealed class Checklist(Layout layout, InitAnswers answers)
             $"Identity CAs{(ca.Length > 0 ? " and the cluster's CA" : "")}: {answers.Ceremony}{ca}. Lock the medium away. You need it again to add or restore an HSM."
         );
         Item("The passphrase of the identity CAs: keep it separate from the medium.");
-        Item(
-            answers.RootOfTrust == "file"
-                ? $"What unseals the HSMs: copy {layout.BackupKeys} to another place than the backups. Anyone who has both can read the keys."
-            : answers.ShareSet is not null
-                ? "The shares: each holder keeps their own, away from this machine. They open the HSMs and the backups. With too few of them the keys are lost."
-            : "The passphrase of the HSMs: keep it in two places away from this machine. It unseals them after each start and opens the backups. Without it the keys are lost."
-        );
+        Item(DescribeUnsealingSecret());
         foreach (var admin in answers.Admins!)
         {
             Item(
@@ -138,4 +132,19 @@ internal sealed class Checklist(Layout layout, InitAnswers answers)
     }
 
     private static void Item(string text) => Screen.Line($"  [ ] {text}");
+
+    private string DescribeUnsealingSecret()
+    {
+        if (answers.RootOfTrust == "file")
+        {
+            return $"What unseals the HSMs: copy {layout.BackupKeys} to another place than the backups. Anyone who has both can read the keys.";
+        }
+
+        if (answers.ShareSet is not null)
+        {
+            return "The shares: each holder keeps their own, away from this machine. They open the HSMs and the backups. With too few of them the keys are lost.";
+        }
+
+        return "The passphrase of the HSMs: keep it in two places away from this machine. It unseals them after each start and opens the backups. Without it the keys are lost.";
+    }
 }

@@ -38,13 +38,10 @@ internal static class InitCommand
     {
         var layout = parsed.Layout();
         DevelopmentMode.Refuse(layout);
-        var kept = Path.Combine(layout.Root, "init.json");
-        var begun =
-            parsed.GetValue(AnswersFile) is { } file ? InitAnswers.Read(file)
-            : File.Exists(kept) ? InitAnswers.Read(kept)
-            : new InitAnswers();
-        RefuseDevelopment(layout, kept);
-        begun = ChooseStore(parsed, begun, kept);
+        var kept = InitAnswers.FileOf(layout);
+        var begun = parsed.GetValue(AnswersFile) is { } file ? InitAnswers.Read(file) : InitAnswers.ReadStored(layout);
+        RefuseDevelopment(layout);
+        begun = ChooseStore(parsed, begun, layout);
         begun.RequireValidName();
         RefuseOtherStore(parsed, layout);
         Screen.Heading($"A production cluster in {layout.Root}");
@@ -92,16 +89,27 @@ internal static class InitCommand
     }
 
     // The choice is stored with the answers. Otherwise a run that continues without the options would create the cluster in SQLite.
-    private static InitAnswers ChooseStore(ParseResult parsed, InitAnswers answers, string kept)
+    private static InitAnswers ChooseStore(ParseResult parsed, InitAnswers answers, Layout layout)
     {
-        var (earlier, machine) = (File.Exists(kept) ? InitAnswers.Read(kept) : new(), StoreOption.FindMachine(parsed));
+        var (earlier, machine) = (InitAnswers.ReadStored(layout), StoreOption.FindMachine(parsed));
         var named = machine is null ? StoreOption.Find(parsed) : null;
         answers = answers with { Name = parsed.GetValue(Balancer) ?? answers.Name ?? earlier.Name };
-        return StoreOption.IsChosen(parsed) ? answers with { Etcd = named, Machine = machine }
-            : answers is { Etcd: not null, Machine: not null }
-                ? throw new RefusalException("The answers have both \"etcd\" and \"machine\".", "Remove \"etcd\" to let Strongroom run etcd.")
-            : answers is { Etcd: null, Machine: null } ? answers with { Etcd = earlier.Etcd, Machine = earlier.Machine }
-            : answers;
+        if (StoreOption.IsChosen(parsed))
+        {
+            return answers with { Etcd = named, Machine = machine };
+        }
+
+        if (answers is { Etcd: not null, Machine: not null })
+        {
+            throw new RefusalException("The answers have both \"etcd\" and \"machine\".", "Remove \"etcd\" to let Strongroom run etcd.");
+        }
+
+        if (answers is { Etcd: null, Machine: null })
+        {
+            return answers with { Etcd = earlier.Etcd, Machine = earlier.Machine };
+        }
+
+        return answers;
     }
 
     private static void RefuseOtherStore(ParseResult parsed, Layout layout)
@@ -120,9 +128,9 @@ internal static class InitCommand
     }
 
     // The roots, the CA and the passwords of a development cluster are on this machine, and init would not move them.
-    private static void RefuseDevelopment(Layout layout, string kept)
+    private static void RefuseDevelopment(Layout layout)
     {
-        if (!File.Exists(kept) && DeploymentFile.Read(layout).Clusters.Length > 0)
+        if (!InitAnswers.AreStored(layout) && DeploymentFile.Read(layout).Clusters.Length > 0)
         {
             throw new RefusalException(
                 $"{layout.Root} has a cluster that `strongroom init` did not begin.",

@@ -128,10 +128,7 @@ internal static partial class InitQuestions
         )
         {
             Default = answers => answers.Machine is null ? $"{InitAnswers.Local} {InitAnswers.Local}" : null,
-            Fault = text =>
-                Split(text) is not { Length: >= 1 and <= ClusterLimits.MaxHsms } addresses ? $"A cluster has 1 to {ClusterLimits.MaxHsms} HSMs."
-                : addresses.FirstOrDefault(address => !IsAddress(address)) is { } wrong ? $"{wrong} is neither an IP address nor '{InitAnswers.Local}'."
-                : null,
+            Fault = HsmsFault,
         },
         new(
             "admins",
@@ -142,13 +139,7 @@ internal static partial class InitQuestions
         )
         {
             Default = _ => $"{InitAnswers.FirstAdmin} alice bob",
-            Fault = text =>
-                NameFault(text)
-                ?? (
-                    !Split(text).Contains(InitAnswers.FirstAdmin) ? "One of them is 'admin', whom every new cluster has."
-                    : Split(text).Length < 3 ? "There must be at least three, so that two can approve while one is away."
-                    : null
-                ),
+            Fault = text => NameFault(text) ?? AdminsFault(text),
         },
         new(
             "admin_keys",
@@ -268,13 +259,56 @@ internal static partial class InitQuestions
 
     private static string[] Split(string text) => text.Split([' ', ','], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
 
-    public static string? NameFault(string text) =>
-        Split(text) is not { Length: > 0 } names ? "Type at least one name."
-        : names.FirstOrDefault(name => !UserName().IsMatch(name)) is { } wrong
-            ? $"{wrong} can't be a user's name: it has up to 31 lower-case letters, digits and underscores."
-        : names.Distinct().Count() < names.Length ? "Each name can be used once."
-        : null;
+    public static string? NameFault(string text)
+    {
+        if (Split(text) is not { Length: > 0 } names)
+        {
+            return "Type at least one name.";
+        }
+
+        if (names.FirstOrDefault(name => !UserName().IsMatch(name)) is { } wrong)
+        {
+            return $"{wrong} can't be a user's name: it has up to 31 lower-case letters, digits and underscores.";
+        }
+
+        if (names.Distinct().Count() < names.Length)
+        {
+            return "Each name can be used once.";
+        }
+
+        return null;
+    }
 
     [GeneratedRegex(@"\A[a-z0-9_]{1,31}\z")]
     private static partial Regex UserName();
+
+    private static string? HsmsFault(string text)
+    {
+        if (Split(text) is not { Length: >= 1 and <= ClusterLimits.MaxHsms } addresses)
+        {
+            return $"A cluster has 1 to {ClusterLimits.MaxHsms} HSMs.";
+        }
+
+        if (addresses.FirstOrDefault(address => !IsAddress(address)) is { } wrong)
+        {
+            return $"{wrong} is neither an IP address nor '{InitAnswers.Local}'.";
+        }
+
+        return null;
+    }
+
+    private static string? AdminsFault(string text)
+    {
+        if (!Split(text).Contains(InitAnswers.FirstAdmin))
+        {
+            return "One of them is 'admin', whom every new cluster has.";
+        }
+
+        if (Split(text).Length < 3)
+        {
+            return "There must be at least three, so that two can approve while one is away.";
+        }
+
+        return null;
+    }
 }

@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Setup;
 using Strongroom.Migration.Seeds;
 
 namespace Strongroom.AdminCli.Kms;
@@ -51,7 +52,8 @@ internal static class KmsSeedCommand
                     "The section hsm needs STRONGROOM_PIN.",
                     "Source DIR/env, or set STRONGROOM_PIN to user:password of a crypto user."
                 );
-        var stored = Path.Combine(layout.Customer, "admin.password");
-        return (SecretInput.Read(File.Exists(stored) ? stored : null, "Password of admin", confirm: false), pin);
+        var customer = new CustomerFolder(layout);
+        var stored = customer.HasPassword(InitAnswers.FirstAdmin) ? customer.PasswordFile(InitAnswers.FirstAdmin) : null;
+        return (SecretInput.Read(stored, "Password of admin", confirm: false), pin);
     }
 }

@@ -31,10 +31,20 @@ internal static class ConfigCommand
             "strongroom config haproxy"
         );
 
-    private static IPAddress? ReadBind(ParseResult parsed) =>
-        parsed.GetValue(Bind) is not { } text ? null
-        : IPAddress.TryParse(text, out var address) ? address
-        : throw new RefusalException($"'{text}' is not an IP address.");
+    private static IPAddress? ReadBind(ParseResult parsed)
+    {
+        if (parsed.GetValue(Bind) is not { } text)
+        {
+            return null;
+        }
+
+        if (IPAddress.TryParse(text, out var address))
+        {
+            return address;
+        }
+
+        throw new RefusalException($"'{text}' is not an IP address.");
+    }
 
     private static int Print(string text)
     {

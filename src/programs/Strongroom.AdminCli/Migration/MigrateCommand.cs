@@ -99,13 +99,7 @@ internal static class MigrateCommand
     // Names come from the other system. Control characters in them must not reach the terminal.
     private static Cell Foreign(string text) => new(string.Concat(text.Select(letter => char.IsControl(letter) ? '?' : letter)), Data: text);
 
-    private static Cell CellOf(MoveResult result, bool isDryRun) =>
-        new(
-            WordOf(result.Outcome, isDryRun),
-            result.IsDone ? Tone.Good
-                : result.Outcome == MoveOutcome.Failed ? Tone.Bad
-                : Tone.Waiting
-        );
+    private static Cell CellOf(MoveResult result, bool isDryRun) => new(WordOf(result.Outcome, isDryRun), ToneOf(result));
 
     private static string WordOf(MoveOutcome outcome, bool isDryRun) =>
         outcome switch
@@ -116,4 +110,19 @@ internal static class MigrateCommand
             MoveOutcome.Stays => "stays",
             _ => "failed",
         };
+
+    private static Tone ToneOf(MoveResult result)
+    {
+        if (result.IsDone)
+        {
+            return Tone.Good;
+        }
+
+        if (result.Outcome == MoveOutcome.Failed)
+        {
+            return Tone.Bad;
+        }
+
+        return Tone.Waiting;
+    }
 }

@@ -1,7 +1,9 @@
 using System.Text;
 using Strongroom.Client;
+using Strongroom.Deployment.Clusters.Certificates;
 using Strongroom.Deployment.Clusters.Users;
 using Strongroom.Deployment.Servers.Kms;
+using Strongroom.Deployment.Setup;
 using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Quickstart;
@@ -25,7 +27,7 @@ internal sealed class CustomerSide(Layout layout, DeployedCluster cluster)
         var name = cluster.Cluster;
         foreach (var (root, hardware) in ((string, string)[])[("owner", "Owner"), ("manufacturer", "Manufacturer")])
         {
-            File.Copy(Path.Combine(layout.Ceremony, $"{root}-root.crt"), Path.Combine(folder, $"{root}-root.crt"), overwrite: true);
+            new CustomerFolder(layout).CopyRootCertificate(root);
             Screen.Line(
                 "    "
                     + (
@@ -52,7 +54,8 @@ internal sealed class CustomerSide(Layout layout, DeployedCluster cluster)
 
         Screen.Line("    the two public keys are equal");
         Screen.Heading("The customer's own CA signs the cluster's request");
-        if (!File.Exists(Path.Combine(folder, "customerCA.crt")))
+        var authority = new CustomerAuthority(folder);
+        if (!authority.HasCertificate)
         {
             await Tool.ShowAsync(
                 folder,
@@ -60,7 +63,7 @@ internal sealed class CustomerSide(Layout layout, DeployedCluster cluster)
                 NoConfiguration,
                 cancel
             );
-            File.SetUnixFileMode(Path.Combine(folder, "customerCA.key"), PrivateFile.OwnerOnly);
+            authority.ProtectKey();
         }
 
         await Tool.ShowAsync(
@@ -69,9 +72,6 @@ internal sealed class CustomerSide(Layout layout, DeployedCluster cluster)
             NoConfiguration,
             cancel
         );
-        return (
-            await File.ReadAllTextAsync(ClusterFiles.CustomerHsmCertificate(folder, name), cancel),
-            await File.ReadAllTextAsync(Path.Combine(folder, "customerCA.crt"), cancel)
-        );
+        return (ClusterFiles.ReadCustomerHsmCertificate(folder, name), authority.ReadCertificate());
     }
 }

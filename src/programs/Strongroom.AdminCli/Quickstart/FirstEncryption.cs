@@ -1,5 +1,6 @@
 using Strongroom.Deployment.Clients;
 using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Setup;
 
 namespace Strongroom.AdminCli.Quickstart;
 
@@ -9,7 +10,7 @@ internal sealed class FirstEncryption(Layout layout)
     private const string Text = "Encrypted by a key that only the HSM has.\n";
     private static readonly TimeSpan KmsServesWithin = TimeSpan.FromSeconds(60);
 
-    private string Folder => Path.Combine(layout.Customer, "first-encryption");
+    private readonly ExampleFolder _files = new(layout, "first-encryption");
 
     public async Task ShowAsync(Transcript transcript, CancellationToken cancel)
     {
@@ -23,32 +24,31 @@ internal sealed class FirstEncryption(Layout layout)
         }
 
         await WaitForKmsAsync(cancel);
-        Directory.CreateDirectory(Folder, PrivateFile.OwnerOnlyDirectory);
+        _files.Create();
         var environment = EndpointEnvironment.Variables(layout);
-        var keyFile = Path.Combine(Folder, "key-id");
-        if (!File.Exists(keyFile))
+        if (!_files.HasKeyId)
         {
-            PrivateFile.Write(keyFile, await AwsAsync("kms create-key --description quickstart --query KeyMetadata.KeyId --output text"));
+            _files.WriteKeyId(await AwsAsync("kms create-key --description quickstart --query KeyMetadata.KeyId --output text"));
         }
 
-        var key = (await File.ReadAllTextAsync(keyFile, cancel)).Trim();
-        await File.WriteAllTextAsync(Path.Combine(Folder, "message.txt"), Text, cancel);
+        var key = _files.ReadKeyId();
+        _files.WriteMessage(Text);
         var encrypted = await AwsAsync($"kms encrypt --key-id {key} --plaintext fileb://message.txt --query CiphertextBlob --output text");
-        await File.WriteAllBytesAsync(Path.Combine(Folder, "message.encrypted"), Convert.FromBase64String(encrypted.Trim()), cancel);
+        _files.WriteCiphertext(Convert.FromBase64String(encrypted.Trim()));
         var opened = await AwsAsync("kms decrypt --ciphertext-blob fileb://message.encrypted --query Plaintext --output text");
         if (System.Text.Encoding.UTF8.GetString(Convert.FromBase64String(opened.Trim())) != Text)
         {
             throw new RefusalException($"The decrypted text differs from the original: {opened}");
         }
 
-        Screen.Line($"    the files are in {Folder}");
+        Screen.Line($"    the files are in {_files.Folder}");
         transcript.Finish("the AWS CLI encrypted a text with a KMS key, and decrypted it");
 
         // The wrapper script passes the endpoint to versions of the AWS CLI that do not know AWS_ENDPOINT_URL.
         async Task<string> AwsAsync(string command)
         {
             Screen.Command($"aws {command}");
-            return await Tool.RunAsync(Folder, command, environment, cancel, program: wrapper);
+            return await Tool.RunAsync(_files.Folder, command, environment, cancel, program: wrapper);
         }
     }
 

@@ -1,3 +1,5 @@
+using Strongroom.Deployment.Setup;
+
 namespace Strongroom.AdminCli.Quickstart;
 
 /// <summary>Shows a first signature: pkcs11-tool signs with a key in the HSM, and OpenSSL verifies the signature.</summary>
@@ -6,20 +8,20 @@ internal sealed class FirstSignature(Layout layout, IReadOnlyDictionary<string, 
     private const string KeyId = "7175696b";
     private const string Login = "--module \"$STRONGROOM_PKCS11_MODULE\" --token-label \"$STRONGROOM_TOKEN_LABEL\" --login --pin env:STRONGROOM_PIN";
 
-    private string Folder => Path.Combine(layout.Customer, "first-signature");
+    private readonly ExampleFolder _files = new(layout, "first-signature");
 
     public async Task ShowAsync(Transcript transcript, CancellationToken cancel)
     {
-        Directory.CreateDirectory(Folder, PrivateFile.OwnerOnlyDirectory);
+        _files.Create();
         Screen.Line();
         Screen.Heading("A key in the HSM signs; OpenSSL verifies without the HSM");
-        var keys = await Tool.RunAsync(Folder, $"pkcs11-tool {Login} --list-objects --type privkey --id {KeyId}", environment, cancel);
+        var keys = await Tool.RunAsync(_files.Folder, $"pkcs11-tool {Login} --list-objects --type privkey --id {KeyId}", environment, cancel);
         if (!keys.Contains("Private Key Object", StringComparison.Ordinal))
         {
             await ToolAsync($"pkcs11-tool {Login} --keypairgen --key-type EC:prime256v1 --usage-sign --id {KeyId} --label quickstart", cancel);
         }
 
-        await File.WriteAllTextAsync(Path.Combine(Folder, "message.txt"), "Signed by a key that its program can't read.\n", cancel);
+        _files.WriteMessage("Signed by a key that its program can't read.\n");
         await ToolAsync(
             $"pkcs11-tool {Login} --sign --mechanism ECDSA-SHA256 --signature-format openssl --id {KeyId} --input-file message.txt --output-file message.sig",
             cancel
@@ -33,9 +35,9 @@ internal sealed class FirstSignature(Layout layout, IReadOnlyDictionary<string, 
             throw new RefusalException($"OpenSSL did not verify the signature: {verdict}");
         }
 
-        Screen.Line($"    the files are in {Folder}");
+        Screen.Line($"    the files are in {_files.Folder}");
         transcript.Finish($"a key in the HSM signed, and OpenSSL says: {verdict}");
     }
 
-    private Task<string> ToolAsync(string command, CancellationToken cancel) => Tool.ShowAsync(Folder, command, environment, cancel);
+    private Task<string> ToolAsync(string command, CancellationToken cancel) => Tool.ShowAsync(_files.Folder, command, environment, cancel);
 }

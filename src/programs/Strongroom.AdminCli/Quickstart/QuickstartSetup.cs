@@ -29,6 +29,7 @@ internal sealed class QuickstartSetup(Layout layout, string mode, int hsms, bool
 {
     private const string CryptoUser = "crypto_user";
 
+    private readonly CustomerFolder _customer = new(layout);
     private Transcript? _transcript;
 
     public override string Command => QuickstartCommand.Name;
@@ -96,12 +97,12 @@ internal sealed class QuickstartSetup(Layout layout, string mode, int hsms, bool
 
     public override byte[] ChoosePassword(string user, Role role)
     {
-        if (!File.Exists(PasswordFile(user)))
+        if (!_customer.HasPassword(user))
         {
-            PrivateFile.Write(PasswordFile(user), RandomPassword.Draw() + "\n");
+            _customer.WritePassword(user, RandomPassword.Draw());
         }
 
-        return Encoding.UTF8.GetBytes(File.ReadAllText(PasswordFile(user)).Trim());
+        return _customer.ReadPassword(user);
     }
 
     // An existing deployment gets no console that its owner has not asked for.
@@ -119,17 +120,15 @@ internal sealed class QuickstartSetup(Layout layout, string mode, int hsms, bool
 
     public override string DescribeCertificate() => $"{Cluster.Cluster} is initialised with a certificate of the customer's CA";
 
-    public override string DescribeActivation() => $"{Cluster.Cluster} is active; the admin's password is in {PasswordFile(InitAnswers.FirstAdmin)}";
+    public override string DescribeActivation() => $"{Cluster.Cluster} is active; the admin's password is in {_customer.PasswordFile(InitAnswers.FirstAdmin)}";
 
-    public override string DescribeUser(string user, Role role) => $"created the crypto user {user}; its password is in {PasswordFile(user)}";
+    public override string DescribeUser(string user, Role role) => $"created the crypto user {user}; its password is in {_customer.PasswordFile(user)}";
 
     public override ValueTask DisposeAsync()
     {
         _transcript?.Dispose();
         return base.DisposeAsync();
     }
-
-    private string PasswordFile(string user) => Path.Combine(Layout.Customer, $"{user}.password");
 
     // A cluster that an earlier run has left unfinished is replaced by one with the same mode and kind of store.
     private DeployedCluster CreateCluster(DeployedCluster? replaced)

@@ -14,7 +14,7 @@ internal static class VaultCommand
     {
         Description = "TCP port, on the endpoint's address",
         HelpName = "PORT",
-        DefaultValueFactory = _ => 8200,
+        DefaultValueFactory = _ => Ports.Vault,
     };
     private static readonly Option<string> User = new("--user", "--username")
     {

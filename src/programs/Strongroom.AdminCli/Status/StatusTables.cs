@@ -110,15 +110,7 @@ internal static class StatusTables
             member.IsOwn ? member.Starts.ToString(CultureInfo.InvariantCulture) : "-",
         ];
 
-    private static Cell[] ElsewhereRow(HsmDescription hsm) =>
-        [
-            hsm.Hsm,
-            hsm.Zone,
-            hsm.State == CloudHsmState.Active ? new Cell("active", Tone.Good)
-            : hsm.Cause == HsmDescription.Sealed ? new Cell("sealed", Tone.Waiting)
-            : new Cell("no answer", Tone.Bad),
-            hsm.Address,
-        ];
+    private static Cell[] ElsewhereRow(HsmDescription hsm) => [hsm.Hsm, hsm.Zone, StateElsewhere(hsm), hsm.Address];
 
     private static Cell[] ContentRow(HsmStatus hsm) =>
         [
@@ -144,4 +136,19 @@ internal static class StatusTables
             { TotalDays: < 2 } => $"{(int)time.TotalHours} h",
             _ => $"{(int)time.TotalDays} d",
         };
+
+    private static Cell StateElsewhere(HsmDescription hsm)
+    {
+        if (hsm.State == CloudHsmState.Active)
+        {
+            return new Cell("active", Tone.Good);
+        }
+
+        if (hsm.Cause == HsmDescription.Sealed)
+        {
+            return new Cell("sealed", Tone.Waiting);
+        }
+
+        return new Cell("no answer", Tone.Bad);
+    }
 }

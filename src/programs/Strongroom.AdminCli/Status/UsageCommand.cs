@@ -48,15 +48,12 @@ internal static class UsageCommand
             throw new RefusalException($"'{wanted}' is not a month. Write it like 2026-12.");
         }
 
-        var own = PriceList.FileOf(parsed.Layout());
-        var prices =
-            parsed.GetValue(Prices) is { } file ? PriceList.Read(file)
-            : File.Exists(own) ? PriceList.Read(own)
-            : null;
+        var layout = parsed.Layout();
+        var prices = parsed.GetValue(Prices) is { } file ? PriceList.Read(file) : PriceList.ReadOwn(layout);
         PrintedUsage[] rows =
         [
             .. UsageFile
-                .Read(parsed.Layout())
+                .Read(layout)
                 .Months.Where(one => parsed.GetValue(Month) is not { } month || one.Month == month)
                 .Select(one => new PrintedUsage(
                     one.Month,

@@ -8,10 +8,23 @@ internal static class CalledCommand
     // The repository's ./strongroom sets this variable, because it is not on the user's PATH.
     private const string CalledAs = "STRONGROOM_COMMAND";
 
-    public static string Program =>
-        Environment.GetEnvironmentVariable(CalledAs) is { Length: > 0 } called ? called
-        : IsOnPath() ? "strongroom"
-        : InstalledPrograms.Strongroom;
+    public static string Program
+    {
+        get
+        {
+            if (Environment.GetEnvironmentVariable(CalledAs) is { Length: > 0 } called)
+            {
+                return called;
+            }
+
+            if (IsOnPath())
+            {
+                return "strongroom";
+            }
+
+            return InstalledPrograms.Strongroom;
+        }
+    }
 
     /// <summary>Returns the command that the user typed, with its options and additional ones.</summary>
     public static string Again(ParseResult parsed, params IEnumerable<string> more)
@@ -31,10 +44,20 @@ internal static class CalledCommand
         };
 
     /// <summary>Returns the full name of a command, such as <c>user create</c>. Returns an empty text for the program itself.</summary>
-    public static string NameOf(CommandResult command) =>
-        command.Parent is not CommandResult group ? ""
-        : NameOf(group) is { Length: > 0 } name ? $"{name} {command.Command.Name}"
-        : command.Command.Name;
+    public static string NameOf(CommandResult command)
+    {
+        if (command.Parent is not CommandResult group)
+        {
+            return "";
+        }
+
+        if (NameOf(group) is { Length: > 0 } name)
+        {
+            return $"{name} {command.Command.Name}";
+        }
+
+        return command.Command.Name;
+    }
 
     private static bool IsOnPath() =>
         (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':').Any(folder => folder.Length > 0 && File.Exists(Path.Combine(folder, "strongroom")));

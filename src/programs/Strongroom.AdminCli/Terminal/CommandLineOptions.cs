@@ -55,8 +55,18 @@ internal static class CommandLineOptions
     }
 
     /// <summary>Returns the directory for a command line that names none.</summary>
-    public static string FindDirectory(bool mayBeInstalled) =>
-        Environment.GetEnvironmentVariable(OwnCommand.DirectoryVariable) is { Length: > 0 } named ? named
-        : mayBeInstalled && !System.IO.Directory.Exists(DefaultDirectory) && System.IO.Directory.Exists(InstalledDirectory) ? InstalledDirectory
-        : DefaultDirectory;
+    public static string FindDirectory(bool mayBeInstalled)
+    {
+        if (Environment.GetEnvironmentVariable(OwnCommand.DirectoryVariable) is { Length: > 0 } named)
+        {
+            return named;
+        }
+
+        if (mayBeInstalled && !System.IO.Directory.Exists(DefaultDirectory) && System.IO.Directory.Exists(InstalledDirectory))
+        {
+            return InstalledDirectory;
+        }
+
+        return DefaultDirectory;
+    }
 }

@@ -51,7 +51,15 @@ internal sealed partial class OutputFile : IDisposable
 
     /// <returns><paramref name="path"/></returns>
     /// <exception cref="RefusalException">The file already exists.</exception>
-    public static string Check(string path) => File.Exists(path) ? throw new RefusalException($"{path} already exists, and is not overwritten.") : path;
+    public static string Check(string path)
+    {
+        if (File.Exists(path))
+        {
+            throw new RefusalException($"{path} already exists, and is not overwritten.");
+        }
+
+        return path;
+    }
 
     /// <summary>Copies a file to the path that the caller wants. The copy is durable when this method returns.</summary>
     public static async Task WriteAsync(string source, string path, CancellationToken cancel)

@@ -75,10 +75,9 @@ internal static class TypedCommand
         {
             var isOption = unknown.StartsWith('-');
             var nearest = Spelling.Nearest(unknown, isOption ? Options(parsed.CommandResult) : Commands(parsed.CommandResult.Command));
+            var wordFault = parsed.CommandResult.Command.Subcommands.Count > 0 ? $"unknown command {Join(path, unknown)}" : $"unexpected word {unknown}";
             Screen.Error(
-                isOption ? $"unknown option {unknown}"
-                    : parsed.CommandResult.Command.Subcommands.Count > 0 ? $"unknown command {Join(path, unknown)}"
-                    : $"unexpected word {unknown}",
+                isOption ? $"unknown option {unknown}" : wordFault,
                 nearest is null ? $"See: {OwnCommand.Of(Join(path, "--help"))}" : $"Did you mean: {OwnCommand.Of(Join(path, nearest))}"
             );
         }
@@ -96,8 +95,11 @@ internal static class TypedCommand
         && !command.Options.Contains(CommandLineOptions.Directory)
         && parsed.Tokens.Any(word => word.Type != TokenType.Option && IsDirectory(word.Value));
 
-    private static bool IsDirectory(string word) =>
-        word.Split('=', 2)[0] is var name && (name == CommandLineOptions.Directory.Name || CommandLineOptions.Directory.Aliases.Contains(name));
+    private static bool IsDirectory(string word)
+    {
+        var name = word.Split('=', 2)[0];
+        return name == CommandLineOptions.Directory.Name || CommandLineOptions.Directory.Aliases.Contains(name);
+    }
 
     private static IEnumerable<string> Commands(Command command) =>
         command.Subcommands.Where(one => !one.Hidden).SelectMany(one => one.Aliases.Prepend(one.Name));

@@ -43,10 +43,19 @@ internal sealed partial class CommandLog : IDisposable
     public static CommandLog? Current { get; private set; }
 
     // The kernel keeps the id with which a person has logged in, also through sudo and su.
-    private static string Person =>
-        File.Exists("/proc/self/loginuid") && File.ReadAllText("/proc/self/loginuid") is var id && id != $"{uint.MaxValue}"
-            ? File.ReadLines("/etc/passwd").Select(line => line.Split(':')).FirstOrDefault(user => user.ElementAtOrDefault(2) == id)?[0] ?? $"uid-{id}"
-            : Environment.GetEnvironmentVariable("SUDO_USER") ?? (DeploymentOwner.WasRoot ? "root" : Environment.UserName);
+    private static string Person
+    {
+        get
+        {
+            var id = File.Exists("/proc/self/loginuid") ? File.ReadAllText("/proc/self/loginuid") : null;
+            if (id is null || id == $"{uint.MaxValue}")
+            {
+                return Environment.GetEnvironmentVariable("SUDO_USER") ?? (DeploymentOwner.WasRoot ? "root" : Environment.UserName);
+            }
+
+            return File.ReadLines("/etc/passwd").Select(line => line.Split(':')).FirstOrDefault(user => user.ElementAtOrDefault(2) == id)?[0] ?? $"uid-{id}";
+        }
+    }
 
     public static bool IsLogged(string command) =>
         !Unlogged.Any(name => $"{command} ".StartsWith($"{name} ", StringComparison.Ordinal)) && !Reading.Contains(command.Split(' ')[^1].Split('-')[0]);
@@ -130,7 +139,7 @@ internal sealed partial class CommandLog : IDisposable
             {
                 CommandEvents.Write(_file, _event);
             }
-            else if (File.Exists(_layout.DeploymentFile))
+            else if (DeploymentFile.Exists(_layout))
             {
                 _file = new CommandEvents(_layout).Begin(_event);
             }

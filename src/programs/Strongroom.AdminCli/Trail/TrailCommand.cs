@@ -79,7 +79,7 @@ internal static class TrailCommand
 
     public static void RequireDeployment(Layout layout)
     {
-        if (!File.Exists(layout.DeploymentFile))
+        if (!DeploymentFile.Exists(layout))
         {
             throw new RefusalException($"{layout.Root} has no deployment.", OwnCommand.In(layout, "quickstart"));
         }

@@ -46,9 +46,13 @@ internal static class VerifyTrailCommand
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         var (since, now) = (CallFilterOptions.Time(parsed, CallFilterOptions.Since) ?? DateTimeOffset.MinValue, TimeProvider.System.GetUtcNow());
-        TimeSpan? retention = parsed.GetValue(Days) is { } days
-            ? TimeSpan.FromDays(days is >= 1 and <= 36500 ? days : throw new RefusalException("--days must be from 1 to 36500."))
-            : null;
+        var days = parsed.GetValue(Days);
+        if (days is < 1 or > 36500)
+        {
+            throw new RefusalException("--days must be from 1 to 36500.");
+        }
+
+        TimeSpan? retention = days is null ? null : TimeSpan.FromDays(days.Value);
         if ((parsed.GetValue(Folder) ?? parsed.GetValue(Root) ?? parsed.GetValue(Head)) is not null)
         {
             var folder =
@@ -78,9 +82,12 @@ internal static class VerifyTrailCommand
                 SavedText.ReadPemFile(parsed.GetValue(Root) ?? throw new RefusalException("--path needs --root, with the owner-root.crt of your ceremony."))
             );
             var head = parsed.GetValue(Head) is { } file ? AuditHead.FromJson(SavedText.ReadFile(file)) : null;
-            return roots.Count > 0
-                ? new(roots) { Anchor = head is null ? null : (head.Sequence, head.Chain) }
-                : throw new RefusalException($"{parsed.GetValue(Root)} has no certificate.");
+            if (roots.Count == 0)
+            {
+                throw new RefusalException($"{parsed.GetValue(Root)} has no certificate.");
+            }
+
+            return new(roots) { Anchor = head is null ? null : (head.Sequence, head.Chain) };
         }
         catch (Exception wrong) when (wrong is CryptographicException or AuditFormatException)
         {
@@ -127,10 +134,12 @@ internal static class VerifyTrailCommand
         {
             var machine = verdict.Newest is { } newest ? $" of {Printable.Text(newest.Mark.Machine)}" : "";
             var unsigned = verdict.Unsigned > 0 ? $". The newest {verdict.Unsigned} are not signed yet" : "";
-            var deleted =
-                verdict.UsesDeletedUntil is { } until ? $". Uses of keys until {until:u} were deleted to make room"
-                : verdict.HasStart ? ""
-                : ". Older calls were deleted";
+            var deleted = verdict switch
+            {
+                { UsesDeletedUntil: { } until } => $". Uses of keys until {until:u} were deleted to make room",
+                { HasStart: false } => ". Older calls were deleted",
+                _ => "",
+            };
             Screen.Done($"{verdict.Calls} calls{machine} in {folder} are as they were written{unsigned}{deleted}");
         }
 

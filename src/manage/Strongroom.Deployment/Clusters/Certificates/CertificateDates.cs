@@ -14,7 +14,6 @@ public static class CertificateDates
 {
     private const int MaxFileBytes = 4 << 20;
     private const int MaxParsed = 1000;
-    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(3);
 
     // By the hash of the text. Each health check reads all certificates, and parsing them would take most of its time.
     private static readonly ConcurrentDictionary<string, Validity[]> Parsed = new();
@@ -30,40 +29,6 @@ public static class CertificateDates
 
     /// <summary>Does the same as <see cref="OfAuthorities"/> for PEM text.</summary>
     public static DateTimeOffset? OfAuthoritiesText(string pem) => Parse(() => pem).Max(one => one.End);
-
-    /// <summary>Asks a member of etcd for its certificate. It sends nothing after the TLS handshake.</summary>
-    /// <param name="member">HOST:PORT.</param>
-    /// <param name="access">This machine's client certificate and the members' CA. Without them, etcd would log a refused client.</param>
-    /// <param name="cancel">Stops waiting. The result is then null.</param>
-    public static async Task<DateTimeOffset?> OfMemberAsync(string member, EtcdAccess access, CancellationToken cancel)
-    {
-        DateTimeOffset? expires = null;
-        using var deadline = new AnswerDeadline(AnswerWithin, cancel);
-        try
-        {
-            var address = new Uri($"https://{member}/");
-            var trust = PrivateCa.Policy(File.ReadAllText(access.Ca), offline: true);
-            using var own = X509Certificate2.CreateFromPemFile(access.Certificate, access.Key);
-            var options = new SslClientAuthenticationOptions
-            {
-                CertificateChainPolicy = trust,
-                ClientCertificateContext = SslStreamCertificateContext.Create(own, null, offline: true),
-                RemoteCertificateValidationCallback = (_, certificate, _, errors) =>
-                {
-                    expires = certificate is X509Certificate2 shown ? EndOf(shown) : null;
-                    return errors == SslPolicyErrors.None;
-                },
-            };
-            await using var tls = await new Outgoing { ReadTls = () => options }.ConnectTlsAsync(new(address.DnsSafeHost, address.Port), deadline.Token);
-        }
-        catch (Exception failed)
-            when (IsUnreadable(failed) || failed is SocketException or AuthenticationException or OperationCanceledException or UriFormatException)
-        {
-            // The handshake also fails if the certificate has expired. Its date is known by then.
-        }
-
-        return expires;
-    }
 
     private static Validity[] Read(string file) => Parse(() => new FileInfo(file).Length <= MaxFileBytes ? SavedText.ReadPemFile(file) : "");
 
@@ -94,9 +59,9 @@ public static class CertificateDates
         }
     }
 
-    private static DateTimeOffset? EndOf(X509Certificate2 certificate) => new DateTimeOffset(certificate.NotAfter.ToUniversalTime());
+    internal static DateTimeOffset? EndOf(X509Certificate2 certificate) => new DateTimeOffset(certificate.NotAfter.ToUniversalTime());
 
-    private static bool IsUnreadable(Exception failed) => failed is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException;
+    internal static bool IsUnreadable(Exception failed) => failed is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException;
 
     private sealed record Validity(DateTimeOffset? Start, DateTimeOffset? End);
 }

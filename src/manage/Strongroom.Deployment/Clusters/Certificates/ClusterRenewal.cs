@@ -19,10 +19,8 @@ public sealed class ClusterRenewal(Layout layout, DeployedCluster cluster)
     public async Task<string> RequestAsync(CancellationToken cancel)
     {
         var hsm = await _clusters.ServingHsmAsync(cluster, except: null, cancel);
-        var file = Path.Combine(layout.Hsm(hsm.Id), "cluster.csr");
-        return File.Exists(file)
-            ? await File.ReadAllTextAsync(file, cancel)
-            : throw new RefusalException($"{hsm.Hsm} does not have the key of {cluster.Cluster} yet. `strongroom status` shows the next step.");
+        return new HsmClusterFiles(layout, hsm.Id).ReadRequest()
+            ?? throw new RefusalException($"{hsm.Hsm} does not have the key of {cluster.Cluster} yet. `strongroom status` shows the next step.");
     }
 
     /// <summary>Installs the cluster's new certificate, and gives its CA to the clients of this machine.</summary>

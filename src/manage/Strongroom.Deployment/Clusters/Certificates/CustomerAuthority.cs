@@ -8,11 +8,9 @@ namespace Strongroom.Deployment.Clusters.Certificates;
 public sealed class CustomerAuthority(string folder)
 {
     private const int Years = 10;
-    private static readonly PbeParameters KeyProtection = new(PbeEncryptionAlgorithm.Aes256Cbc, HashAlgorithmName.SHA256, 600_000);
+    public string CertificateFile => Path.Combine(folder, "customerCA.crt");
 
-    public string CertificateFile { get; } = Path.Combine(folder, "customerCA.crt");
-
-    public string KeyFile { get; } = Path.Combine(folder, "customerCA.key");
+    public string KeyFile => Path.Combine(folder, "customerCA.key");
 
     public bool Exists => File.Exists(CertificateFile) && File.Exists(KeyFile);
 
@@ -26,6 +24,7 @@ public sealed class CustomerAuthority(string folder)
             return;
         }
 
+        Directory.CreateDirectory(folder, PrivateFile.OwnerOnlyDirectory);
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP384);
         var subject = new X500DistinguishedNameBuilder();
         subject.AddCommonName(name);
@@ -36,7 +35,7 @@ public sealed class CustomerAuthority(string folder)
         using var certificate = request.CreateSelfSigned(now.AddMinutes(-5), now.AddYears(Years));
         PrivateFile.Write(
             KeyFile,
-            (passphrase.IsEmpty ? key.ExportPkcs8PrivateKeyPem() : key.ExportEncryptedPkcs8PrivateKeyPem(passphrase, KeyProtection)) + "\n"
+            (passphrase.IsEmpty ? key.ExportPkcs8PrivateKeyPem() : key.ExportEncryptedPkcs8PrivateKeyPem(passphrase, AuthorityKeyFile.Protection)) + "\n"
         );
         PrivateFile.Write(CertificateFile, certificate.ExportCertificatePem() + "\n", PrivateFile.Everyone);
     }
@@ -52,6 +51,13 @@ public sealed class CustomerAuthority(string folder)
         var asked = CertificateRequest.LoadSigningRequestPem(requestPem, HashAlgorithmName.SHA256);
         return Issue(new CertificateRequest(asked.SubjectName, asked.PublicKey, HashAlgorithmName.SHA256), passphrase, now);
     }
+
+    public bool HasCertificate => File.Exists(CertificateFile);
+
+    public string ReadCertificate() => File.ReadAllText(CertificateFile);
+
+    /// <summary>Lets only the owner read a key that openssl has written.</summary>
+    public void ProtectKey() => File.SetUnixFileMode(KeyFile, PrivateFile.OwnerOnly);
 
     private string Issue(CertificateRequest request, ReadOnlySpan<byte> passphrase, DateTimeOffset now)
     {

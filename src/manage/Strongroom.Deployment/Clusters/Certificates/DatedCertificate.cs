@@ -26,22 +26,45 @@ public sealed record DatedCertificate(CertificateKind Kind, string Of, string So
         IsInvalid(now) && Kind.RenewalAfterExpiry is { } late ? late(layout, this) : Kind.Renewal(layout, this);
 
     /// <summary>Says when it expires and what fails then.</summary>
-    public string Describe(DateTimeOffset now) =>
-        Expires is not { } end ? $"{Of}: the {Kind.Name} certificate can't be read from {Source}, so nobody is warned before it expires"
-        : Begins > now ? $"{Of}: the {Kind.Name} certificate is not valid before {Begins:u}, so {Kind.Stops}. If this machine's clock is right, renew it"
-        : end < now ? $"{Of}: the {Kind.Name} certificate expired on {Day(end)}, so {Kind.Stops}"
-        : $"{Of}: the {Kind.Name} certificate expires on {Day(end)}. After that, {Kind.Stops}";
+    public string Describe(DateTimeOffset now)
+    {
+        if (Expires is not { } end)
+        {
+            return $"{Of}: the {Kind.Name} certificate can't be read from {Source}, so nobody is warned before it expires";
+        }
+
+        if (Begins > now)
+        {
+            return $"{Of}: the {Kind.Name} certificate is not valid before {Begins:u}, so {Kind.Stops}. If this machine's clock is right, renew it";
+        }
+
+        if (end < now)
+        {
+            return $"{Of}: the {Kind.Name} certificate expired on {Day(end)}, so {Kind.Stops}";
+        }
+
+        return $"{Of}: the {Kind.Name} certificate expires on {Day(end)}. After that, {Kind.Stops}";
+    }
 
     /// <summary>Says in one short sentence what is wrong with it.</summary>
-    public string Summarize(DateTimeOffset now) =>
-        $"The {Kind.Name} certificate of {Of} "
-        + (
-            Expires is not { } end ? "can't be read."
-            : Begins > now ? "is not valid yet."
-            : $"{(end < now ? "expired" : "expires")} on {Day(end)}."
-        );
+    public string Summarize(DateTimeOffset now) => $"The {Kind.Name} certificate of {Of} {DescribeValidity(now)}.";
 
     private static string Day(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
 
     internal static DatedCertificate OfAuthorities(CertificateKind kind, string of, string file) => new(kind, of, file, CertificateDates.OfAuthorities(file));
+
+    private string DescribeValidity(DateTimeOffset now)
+    {
+        if (Expires is not { } end)
+        {
+            return "can't be read";
+        }
+
+        if (Begins > now)
+        {
+            return "is not valid yet";
+        }
+
+        return end < now ? $"expired on {Day(end)}" : $"expires on {Day(end)}";
+    }
 }

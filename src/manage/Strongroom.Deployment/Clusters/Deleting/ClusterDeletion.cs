@@ -19,8 +19,7 @@ public sealed class ClusterDeletion(Layout layout, TimeProvider? time = null)
         new RootKeyCopies(layout).KeepUsed(hsms);
         var others = DeploymentFile
             .Change(layout, deployment => deployment with { Hsms = [.. deployment.Hsms.Where(hsm => hsm.Cluster != cluster.Cluster)] })
-            .Hsms.Select(FolderOf)
-            .ToArray();
+            .Hsms;
         var supervisor = new SupervisorControl(layout, time);
         await supervisor.DropAsync([.. hsms.Select(hsm => hsm.Hsm)], cancel);
         if (cluster.Etcd is not null || cluster.Member is not null)
@@ -29,9 +28,7 @@ public sealed class ClusterDeletion(Layout layout, TimeProvider? time = null)
             await supervisor.DropAsync([.. cluster.Etcd?.Select(member => member.Name) ?? [MemberProgram.Name]], cancel);
         }
 
-        // After an interrupted deletion, strongroom.json no longer lists the HSMs. They are found by their settings, which still name the store.
-        var left = Directory.GetDirectories(layout.Hsms).Except(others).Where(folder => ClusterStore.ClusterOf(folder) == cluster.Cluster);
-        foreach (var folder in hsms.Select(FolderOf).Union(left).Append(layout.Cluster(cluster.Id)).Where(Directory.Exists))
+        foreach (var folder in new ClusterFolder(layout, cluster.Id).ListWithHsmFolders(hsms, others))
         {
             await RootsOfTrust.DestroyAsync(folder, cancel);
             if (cluster.Etcd is null && ClusterStore.UsesEtcd(folder) && ResourceName.IsOf(Path.GetFileName(folder), "hsm-"))
@@ -39,8 +36,7 @@ public sealed class ClusterDeletion(Layout layout, TimeProvider? time = null)
                 KeptAuditLogs.Keep(layout, HsmId.Parse(Path.GetFileName(folder))); // the cluster may continue on other machines
             }
 
-            Directory.Delete(folder, recursive: true);
-            Files.DiskSync.DirectoryOf(folder);
+            ClusterFolder.Delete(folder);
         }
 
         HsmDraft.DeleteLeft(layout);
@@ -48,6 +44,4 @@ public sealed class ClusterDeletion(Layout layout, TimeProvider? time = null)
         ClientFiles.Remove(layout, cluster);
         DeploymentFile.Change(layout, deployment => deployment with { Clusters = [.. deployment.Clusters.Where(known => known.Cluster != cluster.Cluster)] });
     }
-
-    private string FolderOf(HsmRecord hsm) => layout.Hsm(hsm.Id);
 }

@@ -106,10 +106,13 @@ public sealed class ConfirmedClusterDeletion(Layout layout, IProgress<ProgressRe
         foreach (var hsm in hsms)
         {
             progress.Note(
-                hsm.RootOfTrust == "file"
-                    ? $"{Path.Combine(layout.Hsm(HsmId.Parse(hsm.Hsm)), "root.key")}, which opens its backups, is deleted too: copy it first if you want to restore one."
-                : hsm.RootOfTrust != RootsOfTrust.Passphrase ? $"The shares of {hsm.Hsm} open its backups: keep them as long as the backups."
-                : $"The passphrase of {hsm.Hsm} opens its backups: keep it as long as you keep the backups."
+                hsm.RootOfTrust switch
+                {
+                    RootsOfTrust.InFile =>
+                        $"{layout.RootKey(HsmId.Parse(hsm.Hsm))}, which opens its backups, is deleted too: copy it first if you want to restore one.",
+                    RootsOfTrust.Passphrase => $"The passphrase of {hsm.Hsm} opens its backups: keep it as long as you keep the backups.",
+                    _ => $"The shares of {hsm.Hsm} open its backups: keep them as long as the backups.",
+                }
             );
         }
     }

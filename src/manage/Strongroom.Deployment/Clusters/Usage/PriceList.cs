@@ -35,6 +35,11 @@ public sealed record PriceList(string Currency, decimal HsmHour, decimal Million
         }
     }
 
+    /// <summary>Reads the deployment's own price list. Null if it has none.</summary>
+    public static PriceList? ReadOwn(Layout layout) => File.Exists(FileOf(layout)) ? Read(FileOf(layout)) : null;
+
+    internal void Write(Layout layout) => PrivateFile.Write(FileOf(layout), JsonSerializer.Serialize(this, PriceJson.Default.PriceList) + "\n");
+
     public decimal CostOf(UsageMonth used) =>
         decimal.Round(
             ((decimal)used.HsmHours * HsmHour)

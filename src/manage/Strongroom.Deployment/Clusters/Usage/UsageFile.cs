@@ -60,10 +60,11 @@ public static class UsageFile
             {
                 // An HSM that was started again counts from 0. An HSM that does not answer is asked again later.
                 var known = before.Last?.Operations.GetValueOrDefault(hsm) ?? 0;
-                done +=
-                    count is null ? 0
-                    : count.Value >= known ? count.Value - known
-                    : count.Value;
+                if (count is { } counted)
+                {
+                    done += counted >= known ? counted - known : counted;
+                }
+
                 operations[hsm] = count ?? known;
             }
 

@@ -165,16 +165,8 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
         from member in hsms.SelectMany(hsm => HsmMetrics.StoreMembers(hsm.Counters))
         group member.IsUp by (member.Name, member.Address) into seen
         let isUp = seen.Any(one => one)
-        select new EtcdStatus(
-            seen.Key.Name,
-            isUp ? EtcdState.Healthy : EtcdState.Down,
-            seen.Key.Address,
-            0,
-            0,
-            isUp ? ""
-                : seen.Key.Address.Length == 0 ? "it was added, but has not started yet"
-                : "it does not answer the HSMs of this machine"
-        );
+        let whyDown = seen.Key.Address.Length == 0 ? "it was added, but has not started yet" : "it does not answer the HSMs of this machine"
+        select new EtcdStatus(seen.Key.Name, isUp ? EtcdState.Healthy : EtcdState.Down, seen.Key.Address, 0, 0, isUp ? "" : whyDown);
 
     internal static bool JoinsOneOf(HsmStatus[] all, HsmStatus hsm) =>
         hsm.State == HsmRunState.Blank && Array.Exists(all, other => other.Cluster == hsm.Cluster && other.State != HsmRunState.Blank);
@@ -185,10 +177,12 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
 
     private static async Task<EtcdStatus> ReadAsync(OwnEtcd own, EtcdMember member, ChildReport? child, CancellationToken cancel)
     {
-        var state =
-            child is not { State: ChildState.Running } ? EtcdState.Down
-            : await own.IsHealthyAsync(member, cancel) ? EtcdState.Healthy
-            : EtcdState.CutOff;
+        var state = EtcdState.Down;
+        if (child is { State: ChildState.Running })
+        {
+            state = await own.IsHealthyAsync(member, cancel) ? EtcdState.Healthy : EtcdState.CutOff;
+        }
+
         return new EtcdStatus(member.Name, state, member.Address, child?.Pid ?? 0, child?.Starts ?? 0, child?.Cause ?? "") { IsOwn = true };
     }
 

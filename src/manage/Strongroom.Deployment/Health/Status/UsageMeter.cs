@@ -33,12 +33,7 @@ public sealed class UsageMeter(Layout layout, TimeProvider time, ILogger log)
 
         var hsms = (await new StatusReader(layout, time).ReadHsmsAsync(cancel)).Hsms;
         var (owners, backups) = (ApiFile.ReadFrom(layout).Clusters, StoredBackup.All(layout).ToLookup(backup => backup.Cluster));
-        var now = new UsageMark(
-            File.ReadAllText("/proc/sys/kernel/random/boot_id").Trim(),
-            double.Parse(File.ReadAllText("/proc/uptime").Split(' ')[0], CultureInfo.InvariantCulture),
-            time.GetUtcNow(),
-            []
-        );
+        var now = new UsageMark(ThisHost.ReadBootId(), ThisHost.ReadUptimeSeconds(), time.GetUtcNow(), []);
         UsageFile.Write(
             layout,
             UsageFile.Add(

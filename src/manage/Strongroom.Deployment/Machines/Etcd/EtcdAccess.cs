@@ -37,28 +37,38 @@ public sealed record EtcdAccess(IReadOnlyList<string> Endpoints, string Ca, stri
     public static string[] ParseEndpoints(string list) => [.. list.Split(',').Select(Member)];
 
     /// <summary>Returns the etcd that a file of answers names, after the same checks as for the options.</summary>
-    internal static EtcdAccess Check(IReadOnlyList<string> endpoints, string ca, string certificate, string key) =>
-        Array.Find([ca, certificate, key], file => !File.Exists(file)) is { } missing
-            ? throw new RefusalException(
-                $"There is no file {missing}, which \"etcd\" names.",
-                "docs/operate/etcd.md shows how to create certificates for etcd."
-            )
-            : new(ParseEndpoints(string.Join(',', endpoints)), ca, certificate, key);
+    internal static EtcdAccess Check(IReadOnlyList<string> endpoints, string ca, string certificate, string key)
+    {
+        if (EtcdCertificates.FindMissing(ca, certificate, key) is { } missing)
+        {
+            throw new RefusalException($"There is no file {missing}, which \"etcd\" names.", "docs/operate/etcd.md shows how to create certificates for etcd.");
+        }
+
+        return new(ParseEndpoints(string.Join(',', endpoints)), ca, certificate, key);
+    }
 
     private static string Member(string endpoint)
     {
         const string Tls = "https://";
         var member = (endpoint.StartsWith(Tls, StringComparison.Ordinal) ? endpoint[Tls.Length..] : endpoint).Trim().TrimEnd('/');
-        return endpoint.StartsWith("http://", StringComparison.Ordinal)
-                ? throw new RefusalException(
-                    $"{endpoint} has no TLS. The HSMs use etcd only over TLS with client certificates.",
-                    "docs/operate/etcd.md shows how to set up etcd with TLS."
-                )
-            : Uri.TryCreate($"{Tls}{member}/", UriKind.Absolute, out var uri)
+        if (endpoint.StartsWith("http://", StringComparison.Ordinal))
+        {
+            throw new RefusalException(
+                $"{endpoint} has no TLS. The HSMs use etcd only over TLS with client certificates.",
+                "docs/operate/etcd.md shows how to set up etcd with TLS."
+            );
+        }
+
+        if (
+            Uri.TryCreate($"{Tls}{member}/", UriKind.Absolute, out var uri)
             && uri.PathAndQuery == "/"
             && member.EndsWith($":{uri.Port}", StringComparison.Ordinal)
-                ? member
-            : throw new RefusalException($"'{endpoint}' is not the address of an etcd member.", "Write HOST:PORT, for example 10.0.0.1:2379.");
+        )
+        {
+            return member;
+        }
+
+        throw new RefusalException($"'{endpoint}' is not the address of an etcd member.", "Write HOST:PORT, for example 10.0.0.1:2379.");
     }
 
     private static string ReplaceFile(string option, Func<string, string> replace) =>

@@ -24,6 +24,13 @@ internal sealed class MemberData(MemberFiles files, string store)
     /// <summary>Whether the member must not run, because its database does not fit those of the majority.</summary>
     public bool IsSuspended => File.Exists(SuspendedFile);
 
+    public bool HasDatabase => File.Exists(Database);
+
+    public bool HasCopyAtStart => File.Exists(DatabaseAtStart);
+
+    /// <summary>The present database and the copy from the start, as far as they exist.</summary>
+    public IEnumerable<string> Databases => new[] { Database, DatabaseAtStart }.Where(File.Exists);
+
     private string SuspendedFile => Path.Combine(_folder, "member", "suspended");
 
     /// <summary>The member must not run. An earlier copy stays.</summary>
@@ -67,6 +74,8 @@ internal sealed class MemberData(MemberFiles files, string store)
             );
         }
     }
+
+    public void DeleteCopyAtStart() => File.Delete(DatabaseAtStart);
 
     public void Suspend() => PrivateFile.Write(SuspendedFile, "");
 

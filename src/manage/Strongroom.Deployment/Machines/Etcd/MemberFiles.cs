@@ -41,9 +41,11 @@ public sealed class MemberFiles(Layout layout, ClusterId cluster)
     /// <summary>
     /// Only a learner may start without data. A voter would forget what it has acknowledged, and could elect a leader that lacks those writes.
     /// </summary>
-    public bool CanStart(string store) =>
-        File.Exists(LearnerFile)
-        || (Path.Combine(DataOf(store), "member", "wal") is var log && Directory.Exists(log) && Directory.GetFiles(log, "*.wal") is not []);
+    public bool CanStart(string store)
+    {
+        var log = Path.Combine(DataOf(store), "member", "wal");
+        return File.Exists(LearnerFile) || (Directory.Exists(log) && Directory.GetFiles(log, "*.wal") is not []);
+    }
 
     public void NoteLearner(bool isLearner)
     {
@@ -102,4 +104,22 @@ public sealed class MemberFiles(Layout layout, ClusterId cluster)
         from folder in Directory.Exists(layout.Clusters) ? Directory.GetDirectories(layout.Clusters) : []
         where ResourceName.IsOf(Path.GetFileName(folder), "cluster-") && Directory.Exists(Path.Combine(folder, FolderName))
         select new MemberFiles(layout, ClusterId.Parse(Path.GetFileName(folder)));
+
+    internal string ReadCertificate() => File.ReadAllText(Certificate);
+
+    internal string ReadTrusted() => File.ReadAllText(Trusted);
+
+    internal byte[] ReadKey() => File.ReadAllBytes(Key);
+
+    internal X509Certificate2 LoadIdentity() => X509Certificate2.CreateFromPemFile(Certificate, Key);
+
+    /// <summary>Deletes the data of all etcds but <paramref name="except"/>, which can be null.</summary>
+    internal void DeleteData(string? except)
+    {
+        NoteLearner(false);
+        foreach (var folder in ListData().Where(folder => except is null || folder != DataOf(except)))
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+    }
 }

@@ -8,8 +8,8 @@ namespace Strongroom.Deployment.Machines.Etcd;
 public static class MemberProgram
 {
     public const string Name = "etcd";
-    public const int ClientPort = 2379,
-        PeerPort = 2380;
+    public const int ClientPort = Ports.EtcdClient,
+        PeerPort = Ports.EtcdPeer;
 
     /// <summary>The largest database that etcd's makers recommend.</summary>
     public const long QuotaBytes = 8L << 30;

@@ -12,11 +12,6 @@ namespace Strongroom.Deployment.Machines.Etcd;
 /// </summary>
 public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<EtcdMember> members, TimeProvider? time = null)
 {
-    private const int ClientPort = 2379;
-    private const int PeerPort = 2380;
-
-    // The name of the certificate and key with which the HSMs of this machine identify themselves.
-    private const string HsmsPair = "hsms";
     private static readonly string[] Names = ["etcd-a", "etcd-b", "etcd-c"];
     private static readonly TimeSpan ReadyWithin = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(2);
@@ -28,7 +23,7 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
         ["LANG"] = "C",
     };
 
-    private string Folder => layout.Etcd(cluster);
+    private readonly OwnEtcdFiles _files = new(layout, cluster);
 
     private readonly TimeProvider _time = time ?? TimeProvider.System;
 
@@ -39,15 +34,14 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
         deployment.Clusters.Where(cluster => cluster.Etcd is not null).Select(cluster => new OwnEtcd(layout, cluster.Id, cluster.Etcd!));
 
     /// <summary>How the HSMs of this machine connect to it.</summary>
-    public EtcdAccess Access =>
-        new([.. members.Select(member => $"{member.Address}:{ClientPort}")], File("ca.crt"), File($"{HsmsPair}.crt"), File($"{HsmsPair}.key"));
+    public EtcdAccess Access => _files.AccessTo(members);
 
     /// <summary>Throws if the program etcd is not installed.</summary>
     /// <param name="path">The folders in which programs are searched, as in PATH.</param>
     /// <exception cref="RefusalException">etcd is not installed.</exception>
     public static void RequireInstalled(string path = HsmLauncher.ProgramPath)
     {
-        if (!path.Split(':').Any(folder => System.IO.File.Exists(Path.Combine(folder, "etcd"))))
+        if (!ThisHost.HasProgram("etcd", path))
         {
             throw new RefusalException("etcd is not installed.", Problem.EtcdMissing);
         }
@@ -63,14 +57,14 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
         var members = new List<EtcdMember>();
         foreach (var name in Names)
         {
-            var address = HsmAddress.Choose(taken, ClientPort, PeerPort).ToString();
+            var address = HsmAddress.Choose(taken, Ports.EtcdClient, Ports.EtcdPeer).ToString();
             taken.Add(address);
             members.Add(new EtcdMember(name, address));
         }
 
-        var folder = layout.Etcd(cluster.Id);
-        Directory.CreateDirectory(folder, PrivateFile.OwnerOnlyDirectory);
-        new OwnEtcd(layout, cluster.Id, members, time).CreateCertificates();
+        var files = new OwnEtcdFiles(layout, cluster.Id);
+        files.CreateFolder();
+        files.CreateCertificates(members, (time ?? TimeProvider.System).GetUtcNow());
         var made = cluster with { Etcd = [.. members] };
         DeploymentFile.Change(layout, deployment => deployment with { Clusters = [.. deployment.Clusters, made] });
         return made;
@@ -83,7 +77,7 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
     /// <param name="restart">Restarts the member with this name.</param>
     public async Task RenewAsync(Func<string, CancellationToken, Task> restart, CancellationToken cancel)
     {
-        CreateCertificates();
+        _files.CreateCertificates(members, _time.GetUtcNow());
         foreach (var member in members)
         {
             await restart(member.Name, cancel);
@@ -92,25 +86,14 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
         await WaitAsync(cancel);
     }
 
-    private void CreateCertificates() =>
-        EtcdCertificates.Create(
-            Folder,
-            [.. members.Select(member => (member.Name, IPAddress.Parse(member.Address))), (HsmsPair, IPAddress.Loopback)],
-            _time.GetUtcNow()
-        );
-
     /// <summary>The programs of the members, for their supervisor.</summary>
-    internal IEnumerable<ChildProgram> Programs() => members.Select(member => Program(Folder, member.Name, Options(member)));
+    internal IEnumerable<ChildProgram> Programs() => members.Select(member => Program(_files.Folder, member.Name, Options(member)));
 
     /// <summary>
     /// The programs of all members whose data is in DIR, even if strongroom.json no longer lists them. They are used to find and end running members.
     /// </summary>
     internal static IEnumerable<ChildProgram> ProgramsIn(Layout layout) =>
-        from cluster in Directory.Exists(layout.Clusters) ? Directory.GetDirectories(layout.Clusters) : []
-        from name in Names
-        let folder = Path.Combine(cluster, "etcd")
-        where Directory.Exists(Path.Combine(folder, name))
-        select Program(folder, name, []);
+        OwnEtcdFiles.FindMembers(layout, Names).Select(member => Program(member.Folder, member.Name, []));
 
     // The members can be killed, because etcd has written to disk everything that it acknowledged. After SIGTERM, the last member would wait several seconds
     // for another member to take over.
@@ -122,7 +105,7 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
         };
 
     /// <summary>The path of a member's log.</summary>
-    public string LogFile(EtcdMember member) => File($"{member.Name}.log");
+    public string LogFile(EtcdMember member) => _files.LogOf(member.Name);
 
     /// <summary>Waits until a majority of the members has elected a leader.</summary>
     /// <exception cref="RefusalException">There is no leader after a minute. The message contains the end of a member's log.</exception>
@@ -152,7 +135,7 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
         {
             using var deadline = new AnswerDeadline(AnswerWithin, cancel);
             using var http = new HttpClient(Handler());
-            var health = await http.GetStringAsync(new Uri($"https://{member.Address}:{ClientPort}/health"), deadline.Token);
+            var health = await http.GetStringAsync(new Uri($"https://{member.Address}:{Ports.EtcdClient}/health"), deadline.Token);
             return health.Contains("\"true\"", StringComparison.Ordinal);
         }
         catch (Exception away)
@@ -168,20 +151,20 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
     {
         var access = Access;
         var handler = PrivateCa.Handler(access.Ca);
-        handler.SslOptions.ClientCertificates = [X509Certificate2.CreateFromPemFile(access.Certificate, access.Key)];
+        handler.SslOptions.ClientCertificates = [EtcdCertificates.LoadClient(access)];
         return handler;
     }
 
     private string[] Options(EtcdMember member)
     {
-        var (client, peer) = ($"https://{member.Address}:{ClientPort}", PeerUrl(member));
-        var (ca, certificate, key) = (File("ca.crt"), File($"{member.Name}.crt"), File($"{member.Name}.key"));
+        var (client, peer) = ($"https://{member.Address}:{Ports.EtcdClient}", PeerUrl(member));
+        var (ca, certificate, key) = (_files.Authority, _files.CertificateOf(member.Name), _files.KeyOf(member.Name));
         return
         [
             "--name",
             member.Name,
             "--data-dir",
-            File(member.Name),
+            _files.DataOf(member.Name),
             "--logger",
             "zap",
             "--log-outputs",
@@ -221,7 +204,5 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
         ];
     }
 
-    private static string PeerUrl(EtcdMember member) => $"https://{member.Address}:{PeerPort}";
-
-    private string File(string name) => Path.Combine(Folder, name);
+    private static string PeerUrl(EtcdMember member) => $"https://{member.Address}:{Ports.EtcdPeer}";
 }

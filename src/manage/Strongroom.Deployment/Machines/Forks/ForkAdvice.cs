@@ -118,7 +118,7 @@ internal sealed class ForkAdvice(string directory, string cluster, ForkFacts fac
             [
                 $"Only {holder} has: {OrNothing(difference.OnlyOnMachine)}. Only the cluster's store has: {OrNothing(difference.OnlyInStore)}. Different: {OrNothing(difference.Changed)}.",
                 report is { OwnBackup: { } own, StoreBackup: { } store }
-                    ? $"Both sides are saved in DIR/backups on {holder}, as {own} and {store}. {ForkSides.ListOf(own)} lists the differences."
+                    ? $"Both sides are saved in DIR/backups on {holder}, as {own} and {store}. {SideBackupFiles.ListOf(own)} lists the differences."
                     : $"{holder} has not saved both sides yet. First unseal all machines, so that each saves its side in its DIR/backups.\n"
                         + $"If {holder} can't decrypt the store, both sides have rotated the cluster key. Then run `strongroom backup` on a machine that serves, keep that file, and go on.",
                 $"To lose least, continue from {holder}. Add --as for each admin of the quorum to the last command:",

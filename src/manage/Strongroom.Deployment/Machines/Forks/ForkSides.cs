@@ -15,14 +15,11 @@ internal sealed class ForkSides(Layout layout, MachineList list, TimeProvider ti
     /// <summary>This machine's side. It exists while <see cref="ForkReport.HasHistory"/> is true and the fork is not decided.</summary>
     public StorePair Own => StorePair.InFolder(_folder);
 
-    /// <summary>The name of the file in DIR/backups that lists the differences.</summary>
-    public static string ListOf(string ownBackup) => Path.ChangeExtension(ownBackup, ".txt");
-
     /// <summary>Whether this machine's member has nothing that only it knows, so that its data may be replaced.</summary>
     public static bool AreSettled(MachineList list, ForkFacts facts) =>
         facts is { Missing: [], IsKmsChecked: true }
         && ForkReport.FindOpen(list) is null
-        && (facts.Abandoned is [] || ForkReport.Read(list)?.Head == IdOf(facts.Abandoned));
+        && (facts.Abandoned is [] || list.Notes.ReadFork()?.Head == IdOf(facts.Abandoned));
 
     /// <summary>For a fork that is not decided.</summary>
     public async Task KeepBothAsync(ForkFacts facts, CancellationToken cancel)
@@ -46,7 +43,7 @@ internal sealed class ForkSides(Layout layout, MachineList list, TimeProvider ti
         report = (report with { StoreBackup = await _backup.WriteAsync(store, "store", cancel), HasFailed = false }).Write(list);
         if (earlier is not null && earlier != report.StoreBackup)
         {
-            File.Delete(Path.Combine(layout.Backups, earlier));
+            new SideBackupFiles(layout).Delete(earlier);
         }
     }
 
@@ -54,10 +51,10 @@ internal sealed class ForkSides(Layout layout, MachineList list, TimeProvider ti
     /// <returns>The name of the backup that this has written; null if there is none.</returns>
     public async Task<string?> EndAsync(ForkFacts facts, CancellationToken cancel)
     {
-        var report = ForkReport.Read(list);
+        var report = list.Notes.ReadFork();
         if (facts.Abandoned is [])
         {
-            ForkReport.Delete(list);
+            list.Notes.DeleteFork();
             MemberExport.Delete(_folder);
             return null;
         }
@@ -77,7 +74,7 @@ internal sealed class ForkSides(Layout layout, MachineList list, TimeProvider ti
     /// <summary>For a recovery, which has made this machine's side the cluster's store.</summary>
     public void Forget()
     {
-        ForkReport.Delete(list);
+        list.Notes.DeleteFork();
         MemberExport.Delete(_folder);
     }
 
@@ -86,7 +83,7 @@ internal sealed class ForkSides(Layout layout, MachineList list, TimeProvider ti
     private async Task<string> BackUpOwnAsync(SideComparison comparison, CancellationToken cancel)
     {
         var name = await _backup.WriteAsync(Own, $"of-{list.Member.Name}", cancel);
-        PrivateFile.Write(Path.Combine(layout.Backups, ListOf(name)), comparison.List(list.Member.Name));
+        new SideBackupFiles(layout).WriteDifferences(name, comparison.List(list.Member.Name));
         return name;
     }
 
@@ -118,7 +115,7 @@ internal sealed class ForkSides(Layout layout, MachineList list, TimeProvider ti
         RefusalException? unread = null;
         foreach (var test in tests)
         {
-            foreach (var database in new[] { list.Data.Database, list.Data.DatabaseAtStart }.Where(File.Exists))
+            foreach (var database in list.Data.Databases)
             {
                 try
                 {

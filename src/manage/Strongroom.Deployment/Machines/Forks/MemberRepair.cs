@@ -49,16 +49,16 @@ internal sealed class MemberRepair(Layout layout, MachineList list, TimeProvider
         {
             await ContinueAsync(cancel);
         }
-        else if (isUnfit && list.Files.CanStart(Member.Store) && File.Exists(list.Data.Database) && !DiskRoom.IsFull(list.Files.Folder))
+        else if (isUnfit && list.Files.CanStart(Member.Store) && list.Data.HasDatabase && !DiskRoom.IsFull(list.Files.Folder))
         {
             log.MachineStep("this machine's member of etcd does not follow the others, so it is suspended");
             list.Data.Suspend();
             await _supervisor.DropAsync([MemberProgram.Name], cancel);
             _doubted = _served = time.GetTimestamp();
         }
-        else if (File.Exists(list.Data.DatabaseAtStart) && await ContainsAnchorsAsync(TrustedAfter + view.CopyTime, cancel))
+        else if (list.Data.HasCopyAtStart && await ContainsAnchorsAsync(TrustedAfter + view.CopyTime, cancel))
         {
-            File.Delete(list.Data.DatabaseAtStart);
+            list.Data.DeleteCopyAtStart();
         }
     }
 

@@ -2,6 +2,7 @@ using System.Buffers.Text;
 using Strongroom.Client;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.Uploads;
+using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Store.Anchors;
 using Strongroom.Store.Heads;
@@ -22,7 +23,7 @@ internal sealed class RepositoryCheck(Layout layout, HsmRecord hsm)
     private static readonly TimeSpan ListWithin = TimeSpan.FromMinutes(1),
         ListAgainAfter = TimeSpan.FromSeconds(30);
 
-    private readonly string _file = FileOf(layout, hsm.Id);
+    private readonly HsmClusterFiles _files = new(layout, hsm.Id);
 
     // The KMS's requests also read the proofs.
     private volatile WireBackupProof[] _proofs = [];
@@ -32,7 +33,7 @@ internal sealed class RepositoryCheck(Layout layout, HsmRecord hsm)
     private bool _isCompared;
 
     public static IEnumerable<Finding> FindWarnings(Layout layout, IEnumerable<HsmId> hsms) =>
-        from text in hsms.Select(hsm => ReadWarning(FileOf(layout, hsm))).Distinct()
+        from text in hsms.Select(hsm => new HsmClusterFiles(layout, hsm).ReadBackupWarning()).Distinct()
         where text is { Length: > 0 }
         select new Finding(FindingKind.StoreMayBeOld, "store", text);
 
@@ -42,12 +43,11 @@ internal sealed class RepositoryCheck(Layout layout, HsmRecord hsm)
         var regions = new RegionFiles(layout);
         if (regions.Stored is [])
         {
-            File.Delete(_file);
+            _files.DeleteBackupWarning();
             return;
         }
 
-        // Each start creates the socket again.
-        var started = File.GetLastWriteTimeUtc(layout.ControlSocket(hsm.Id));
+        var started = _files.LastStart;
         if (started != _started || _failed is { IsOver: true })
         {
             (_started, _isCompared, _listed, _failed) = (started, false, null, new PollTimer(ListAgainAfter));
@@ -64,10 +64,6 @@ internal sealed class RepositoryCheck(Layout layout, HsmRecord hsm)
     /// <summary>Returns the KMS's heads in the backups that the HSM has authenticated. Any thread may call it.</summary>
     public async Task<string[]> ListKmsHeadsAsync(CancellationToken cancel) =>
         _proofs is not [] && await CompareAsync(cancel) is { } reply ? reply.KmsHeads.Split('\n') : [];
-
-    private static string FileOf(Layout layout, HsmId hsm) => Path.Combine(layout.Hsm(hsm), ForkFiles.BackupCheckName);
-
-    private static string? ReadWarning(string file) => File.Exists(file) ? File.ReadAllText(file) : null;
 
     // The newest backup of each epoch comes first, because an old disk can authenticate only those of its own epoch.
     private static IEnumerable<WireBackupProof> ProofsOf(ListedBackup[] newestFirst) =>
@@ -97,7 +93,7 @@ internal sealed class RepositoryCheck(Layout layout, HsmRecord hsm)
         }
 
         _failed = cause is null ? null : new PollTimer(ListAgainAfter);
-        Warn(cause is null ? "" : $"the store of {hsm.Cluster} is not compared with the newest backup yet: {cause.TrimEnd('.')}");
+        _files.WriteBackupWarning(cause is null ? "" : $"the store of {hsm.Cluster} is not compared with the newest backup yet: {cause.TrimEnd('.')}");
     }
 
     // The listing is older than the HSM's answer, so no backup of this history can be ahead of it.
@@ -106,17 +102,9 @@ internal sealed class RepositoryCheck(Layout layout, HsmRecord hsm)
         var newer = _listed?.FirstOrDefault(backup => new HeadPosition(backup.Entry!.Position!.Epoch, backup.Entry.Position.Sequence) > store);
         if (newer is not null)
         {
-            Warn(
+            _files.WriteBackupWarning(
                 $"{newer.Id} claims to be newer than the store of {hsm.Cluster}, but the HSM can't authenticate it. It is of another epoch or release, or forged"
             );
-        }
-    }
-
-    private void Warn(string text)
-    {
-        if (ReadWarning(_file) != text)
-        {
-            PrivateFile.Write(_file, text);
         }
     }
 

@@ -15,16 +15,15 @@ internal sealed class SideBackup(Layout layout, DeployedCluster cluster)
     public async Task<string> WriteAsync(StorePair side, string name, CancellationToken cancel)
     {
         var state = await SideComparison.FingerprintAsync(side, cancel);
-        var file = Path.Combine(
-            layout.Backups,
-            string.Create(CultureInfo.InvariantCulture, $"{cluster.Cluster}{BackupFile.ForkInfix}{name}-{state:x8}.backup")
-        );
-        if (!File.Exists(file))
+        var backup = string.Create(CultureInfo.InvariantCulture, $"{cluster.Cluster}{BackupFile.ForkInfix}{name}-{state:x8}.backup");
+        var files = new SideBackupFiles(layout);
+        if (!files.Has(backup))
         {
+            var file = files.PathOf(backup);
             var clusters = new ClusterControl(layout);
             var hsm = clusters.Hsms(cluster)[0];
             new RootKeyCopies(layout).Keep([hsm]);
-            Directory.CreateDirectory(layout.Backups, PrivateFile.OwnerOnlyDirectory);
+            files.CreateFolder();
             await using var control = new ControlClient(clusters.ControlSocket(hsm));
             var kms = (await side.ReadHeadsAsync(cancel)).Kms.IsOfCommit ? side.Kms : "";
             await new KmsInBackups(layout).WriteAsync(
@@ -36,6 +35,6 @@ internal sealed class SideBackup(Layout layout, DeployedCluster cluster)
             );
         }
 
-        return Path.GetFileName(file);
+        return backup;
     }
 }

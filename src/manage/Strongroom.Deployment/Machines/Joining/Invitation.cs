@@ -57,10 +57,16 @@ public sealed class Invitation(Layout layout, MachineList list, TimeProvider tim
 
     /// <summary>Refuses a token that this machine has not created.</summary>
     /// <returns>Whether the token has not expired yet.</returns>
-    internal bool Check(string text) =>
-        JoinToken.Parse(text) is var token && token.IsOf(_cluster, list.Files)
-            ? time.GetUtcNow() < token.Expires
-            : throw new RefusalException("The token is mistyped.", "Copy the whole line that `strongroom machine invite` has printed.");
+    internal bool Check(string text)
+    {
+        var token = JoinToken.Parse(text);
+        if (!token.IsOf(_cluster, list.Files))
+        {
+            throw new RefusalException("The token is mistyped.", "Copy the whole line that `strongroom machine invite` has printed.");
+        }
+
+        return time.GetUtcNow() < token.Expires;
+    }
 
     internal static RefusalException Expired() => new("The token has expired.", "Get a new one with `strongroom machine invite`.");
 

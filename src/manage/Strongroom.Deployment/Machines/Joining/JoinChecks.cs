@@ -28,7 +28,7 @@ internal sealed class JoinChecks(Layout layout, IPAddress inviter, JoinToken tok
         Machine.CheckName(name);
         Machine.CheckName(wanted.Zone);
         var clusters = DeploymentFile.Read(layout).Clusters;
-        if (clusters is [] && (Directory.Exists(new KmsFiles(layout).Folder) || new EndpointFiles(layout).Exist))
+        if (clusters is [] && (layout.HasKmsFolder || new EndpointFiles(layout).Exist))
         {
             throw new RefusalException($"{layout.Root} has the servers of an earlier cluster.", MachineList.HowToBeginAgain);
         }

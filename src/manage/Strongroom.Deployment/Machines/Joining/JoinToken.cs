@@ -18,22 +18,34 @@ public sealed record JoinToken(ClusterId Cluster, DateTimeOffset Expires, byte[]
     {
         var signed = new byte[sizeof(long) + PinBytes];
         BinaryPrimitives.WriteInt64BigEndian(signed, expires.ToUnixTimeSeconds());
-        MachinePort.PinOf(File.ReadAllText(files.Certificate)).AsSpan(0, PinBytes).CopyTo(signed.AsSpan(sizeof(long)));
-        var key = HKDF.DeriveKey(HashAlgorithmName.SHA256, File.ReadAllBytes(files.Key), 32, info: "strongroom join token 1"u8.ToArray());
+        MachinePort.PinOf(files.ReadCertificate()).AsSpan(0, PinBytes).CopyTo(signed.AsSpan(sizeof(long)));
+        var key = HKDF.DeriveKey(HashAlgorithmName.SHA256, files.ReadKey(), 32, info: "strongroom join token 1"u8.ToArray());
         return Parse(
             $"SR1-{cluster.Value["cluster-".Length..]}-{Base64Url.EncodeToString([.. signed, .. HMACSHA256.HashData(key, signed).AsSpan(0, TagBytes)])}"
         );
     }
 
-    public static JoinToken Parse(string text) =>
-        text.Split('-', 3) is ["SR1", var cluster, { Length: 64 } data]
-        && ResourceName.IsOf($"cluster-{cluster}", "cluster-")
-        && Base64Url.IsValid(data, out var length)
-        && length == sizeof(long) + PinBytes + TagBytes
-        && Base64Url.DecodeFromChars(data) is var bytes
-        && BinaryPrimitives.ReadInt64BigEndian(bytes) is > 0 and < 1L << 36 and var expires
-            ? new(ClusterId.Parse($"cluster-{cluster}"), DateTimeOffset.FromUnixTimeSeconds(expires), bytes[sizeof(long)..^TagBytes], text)
-            : throw new RefusalException("The token is incomplete or mistyped.", "Copy the whole line that `strongroom machine invite` has printed.");
+    public static JoinToken Parse(string text)
+    {
+        if (text.Split('-', 3) is not ["SR1", var cluster, var data] || !ResourceName.IsOf($"cluster-{cluster}", "cluster-"))
+        {
+            throw Mistyped();
+        }
+
+        if (data.Length != 64 || !Base64Url.IsValid(data, out var length) || length != sizeof(long) + PinBytes + TagBytes)
+        {
+            throw Mistyped();
+        }
+
+        var bytes = Base64Url.DecodeFromChars(data);
+        var expires = BinaryPrimitives.ReadInt64BigEndian(bytes);
+        if (expires is <= 0 or >= 1L << 36)
+        {
+            throw Mistyped();
+        }
+
+        return new(ClusterId.Parse($"cluster-{cluster}"), DateTimeOffset.FromUnixTimeSeconds(expires), bytes[sizeof(long)..^TagBytes], text);
+    }
 
     /// <summary>Whether this machine has created it for this cluster. It may have expired.</summary>
     public bool IsOf(ClusterId cluster, MemberFiles files) =>
@@ -43,4 +55,7 @@ public sealed record JoinToken(ClusterId Cluster, DateTimeOffset Expires, byte[]
         );
 
     public override string ToString() => $"a token for {Cluster}";
+
+    private static RefusalException Mistyped() =>
+        new("The token is incomplete or mistyped.", "Copy the whole line that `strongroom machine invite` has printed.");
 }

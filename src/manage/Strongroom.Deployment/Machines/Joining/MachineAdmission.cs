@@ -29,12 +29,18 @@ internal sealed class MachineAdmission(Layout layout, MachineList list, TimeProv
             Invitation.RequireRoom(machines, wanted.Name, wanted.Address);
         }
 
-        var asked = await _requests.FindAsync(request.Acts, cancel)
-            ?? (
-                request.IsOpen ? throw new RefusalException("The request to join was rejected, or has expired.", PendingRequests.OpenAgain)
-                : isInvited ? await _requests.OpenAsync(request.Acts, request.Hsm.IdentityRequest, QuorumService.Cluster, cancel)
-                : throw Invitation.Expired()
-            );
+        var found = await _requests.FindAsync(request.Acts, cancel);
+        if (found is null && request.IsOpen)
+        {
+            throw new RefusalException("The request to join was rejected, or has expired.", PendingRequests.OpenAgain);
+        }
+
+        if (found is null && !isInvited)
+        {
+            throw Invitation.Expired();
+        }
+
+        var asked = found ?? await _requests.OpenAsync(request.Acts, request.Hsm.IdentityRequest, QuorumService.Cluster, cancel);
         if (
             known?.Stage == MachineStage.Leaving
             || (known is null && (asked.Used || list.ReadFormer().Any(former => former.Certificate == wanted.Certificate)))
@@ -71,7 +77,8 @@ internal sealed class MachineAdmission(Layout layout, MachineList list, TimeProv
             }
 
             using var etcd = MemberView.Connect(list.Files);
-            if (await MemberView.ReadAsync(etcd, machines, cancel) is var view && !view.HasCaughtUp(wanted))
+            var view = await MemberView.ReadAsync(etcd, machines, cancel);
+            if (!view.HasCaughtUp(wanted))
             {
                 return new("this machine's member of etcd copies the store") { Machines = machines, CopyTime = view.CopyTime };
             }

@@ -134,10 +134,7 @@ public sealed class MachineJoin(
     {
         var (hsm, member) = (Hsms[0], Machines.Member);
         var (server, serverKey) = _files.ReadOffer().Endpoint is null ? (null, []) : new KmsFiles(layout).Prepare(hsm);
-        var own = new Machine(name, hsm.Zone, member.Address, await File.ReadAllTextAsync(Machines.Files.Certificate, cancel), member.Store)
-        {
-            KmsServer = server,
-        };
+        var own = new Machine(name, hsm.Zone, member.Address, Machines.Files.ReadCertificate(), member.Store) { KmsServer = server };
         var request = new JoinRequest(token.Text, own, await _applicant.ApplyAsync(hsm, cancel), hsm.RootOfTrust, serverKey);
         _files.Write(await new JoinDialogue(layout, new(inviter, token.Pin), progress, time).RunAsync(request, Waits, cancel));
     }

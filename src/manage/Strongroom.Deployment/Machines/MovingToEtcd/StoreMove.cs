@@ -46,6 +46,8 @@ public sealed class StoreMove(Layout layout, string? clusterId, string name, IHs
 
     private string Database => layout.Store(Cluster.Id);
 
+    private bool HasDatabase => new ClusterFolder(layout, Cluster.Id).HasDatabase;
+
     private bool HasKms => _kms.Read()?.Cluster == Cluster.Cluster;
 
     private IPAddress Address => _clusters.Hsms(Cluster).Select(hsm => IPAddress.Parse(hsm.Address)).OrderBy(IPAddress.IsLoopback).First();
@@ -81,7 +83,7 @@ public sealed class StoreMove(Layout layout, string? clusterId, string name, IHs
 
     private async Task CheckAsync(CancellationToken cancel)
     {
-        if (new ClusterStore(layout, Cluster).IsEtcd || !File.Exists(Database))
+        if (new ClusterStore(layout, Cluster).IsEtcd || !HasDatabase)
         {
             throw new RefusalException($"The records of {Cluster.Cluster} are not in {Database}, so there is nothing to move.");
         }
@@ -104,7 +106,7 @@ public sealed class StoreMove(Layout layout, string? clusterId, string name, IHs
 
     private async Task CopyAsync(CancellationToken cancel)
     {
-        if (!File.Exists(Database))
+        if (!HasDatabase)
         {
             throw new RefusalException($"There is no file {Database}.");
         }
@@ -126,7 +128,7 @@ public sealed class StoreMove(Layout layout, string? clusterId, string name, IHs
     {
         var (files, address) = (new EndpointFiles(layout), IPAddress.Parse(Cluster.Member!.Address));
         var endpoint = files.Read()!;
-        var hasOwnCertificate = File.Exists(files.InstalledAuthority);
+        var hasOwnCertificate = new EndpointCertificateFiles(files).AreOperatorsOwn;
         if (!endpoint.PlainHttp && !hasOwnCertificate && HsmAddress.TryBind(address, endpoint.Port) is null)
         {
             progress.Done($"the endpoint has moved to {new EndpointSetup(layout, time).Move(address).Url}, so that a load balancer can reach it");
@@ -163,9 +165,6 @@ public sealed class StoreMove(Layout layout, string? clusterId, string name, IHs
     private void DeleteOldFiles()
     {
         string[] databases = HasKms ? [Database, _kms.Store] : [Database];
-        foreach (var database in databases)
-        {
-            Array.ForEach(Directory.GetFiles(Path.GetDirectoryName(database)!, Path.GetFileName(database) + "*"), File.Delete);
-        }
+        Array.ForEach(databases, ClusterFolder.DeleteDatabase);
     }
 }

@@ -8,6 +8,7 @@ using Strongroom.Aws.Serving;
 using Strongroom.Aws.Tls;
 using Strongroom.Client;
 using Strongroom.Deployment.Backups.Checks;
+using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Health.Status;
@@ -185,13 +186,22 @@ public sealed class MachineServer(
     {
         var hsm = DeploymentFile.Read(layout).Hsms.FirstOrDefault(known => known.Hsm == id && known.Cluster == list.Cluster.Cluster);
         var own = Array.Find(list.Known, machine => machine.Name == list.Member.Name);
-        var isErased = hsm is not null && File.Exists(HsmMembership.ReceiptOf(layout, hsm));
-        return
-            hsm is not null
-            && own is not null
-            && (isErased || await new PendingRequests(layout, list.Cluster).FindAsync(MachineRemoval.ActsOf(own, list.Cluster), cancel) is { Missing: 0 })
-            ? (await new HsmMembership(layout, time).LeaveAsync(hsm, cancel)).ToArray()
-            : throw new RefusalException("Admins have not approved the removal of this machine.");
+        if (hsm is null || own is null || !await IsRemovalApprovedAsync(list, own, hsm, cancel))
+        {
+            throw new RefusalException("Admins have not approved the removal of this machine.");
+        }
+
+        return (await new HsmMembership(layout, time).LeaveAsync(hsm, cancel)).ToArray();
+    }
+
+    private async Task<bool> IsRemovalApprovedAsync(MachineList list, Machine own, HsmRecord hsm, CancellationToken cancel)
+    {
+        if (new HsmClusterFiles(layout, hsm.Id).HasReceipt)
+        {
+            return true;
+        }
+
+        return await new PendingRequests(layout, list.Cluster).FindAsync(MachineRemoval.ActsOf(own, list.Cluster), cancel) is { Missing: 0 };
     }
 
     private async Task<MachineState?> ReadStateAsync(CancellationToken cancel)

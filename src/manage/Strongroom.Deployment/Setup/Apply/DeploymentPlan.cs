@@ -106,12 +106,11 @@ public sealed class DeploymentPlan(
 
     private IEnumerable<PlannedStep> Prices(PriceList wanted)
     {
-        var file = PriceList.FileOf(layout);
-        if (!File.Exists(file) || PriceList.Read(file) != wanted)
+        if (PriceList.ReadOwn(layout) != wanted)
         {
             yield return new PlannedStep($"take the prices, in {wanted.Currency}", _ =>
             {
-                PrivateFile.Write(file, JsonSerializer.Serialize(wanted, PriceJson.Default.PriceList) + "\n");
+                wanted.Write(layout);
                 return Task.CompletedTask;
             });
         }

@@ -28,9 +28,12 @@ public sealed record WantedDeployment
         try
         {
             var wanted = SavedJson.Read(path, WantedJson.Default.WantedDeployment) ?? throw new RefusalException($"{path} describes nothing.");
-            return NullItems(wanted).FirstOrDefault() is { } place
-                ? throw new RefusalException($"{path}: \"{place}\" can't be null.", "docs/operate/hsms.md has an example.")
-                : wanted;
+            if (NullItems(wanted).FirstOrDefault() is { } place)
+            {
+                throw new RefusalException($"{path}: \"{place}\" can't be null.", "docs/operate/hsms.md has an example.");
+            }
+
+            return wanted;
         }
         catch (JsonException error)
         {

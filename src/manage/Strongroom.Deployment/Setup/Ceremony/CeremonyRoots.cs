@@ -13,13 +13,11 @@ public sealed class CeremonyRoots(string folder)
     private const int RootYears = 20;
     private const int IdentityYears = 10;
 
-    private static readonly PbeParameters KeyProtection = new(PbeEncryptionAlgorithm.Aes256Cbc, HashAlgorithmName.SHA256, 600_000);
-
     public static string RootCertificateFile(string folder, RootKind kind) => Path.Combine(folder, $"{Name(kind)}-root.crt");
 
     private string CertificateFile(RootKind kind) => RootCertificateFile(folder, kind);
 
-    private string KeyFile(RootKind kind) => Path.Combine(folder, $"{Name(kind)}-root.key");
+    internal string KeyFile(RootKind kind) => Path.Combine(folder, $"{Name(kind)}-root.key");
 
     /// <exception cref="RefusalException">This user has no access to the folder.</exception>
     public bool Exist => !UnfinishedRoots.AreIn(folder) && Enum.GetValues<RootKind>().All(kind => IsThere(CertificateFile(kind)) && IsThere(KeyFile(kind)));
@@ -63,7 +61,7 @@ public sealed class CeremonyRoots(string folder)
             using var certificate = request.CreateSelfSigned(now.AddMinutes(-5), now.AddYears(RootYears));
             PrivateFile.Write(
                 KeyFile(kind),
-                (passphrase.IsEmpty ? key.ExportPkcs8PrivateKeyPem() : key.ExportEncryptedPkcs8PrivateKeyPem(passphrase, KeyProtection)) + "\n"
+                (passphrase.IsEmpty ? key.ExportPkcs8PrivateKeyPem() : key.ExportEncryptedPkcs8PrivateKeyPem(passphrase, AuthorityKeyFile.Protection)) + "\n"
             );
             PrivateFile.Write(CertificateFile(kind), certificate.ExportCertificatePem() + "\n", PrivateFile.Everyone);
         }

@@ -22,10 +22,7 @@ internal static class RootRenewal
 
         using var rsa = root.GetRSAPrivateKey();
         using var ec = root.GetECDsaPrivateKey();
-        var signer =
-            rsa is not null ? X509SignatureGenerator.CreateForRSA(rsa, RSASignaturePadding.Pkcs1)
-            : ec is not null ? X509SignatureGenerator.CreateForECDsa(ec)
-            : throw new RefusalException($"The CA {root.Subject} can't be renewed here, because its key is neither RSA nor ECDSA.");
+        var signer = SignerOf(root, rsa, ec);
         var request = new CertificateRequest(root.SubjectName, root.PublicKey, HashAlgorithmName.SHA384);
 
         // The authority key identifier may name the old serial number, and is optional in a root (RFC 5280 4.2.1.1).
@@ -36,5 +33,20 @@ internal static class RootRenewal
 
         using var renewed = request.Create(root.SubjectName, signer, root.NotBefore, end, CertificateSerial.Draw());
         return renewed.ExportCertificatePem() + "\n";
+    }
+
+    private static X509SignatureGenerator SignerOf(X509Certificate2 root, RSA? rsa, ECDsa? ec)
+    {
+        if (rsa is not null)
+        {
+            return X509SignatureGenerator.CreateForRSA(rsa, RSASignaturePadding.Pkcs1);
+        }
+
+        if (ec is not null)
+        {
+            return X509SignatureGenerator.CreateForECDsa(ec);
+        }
+
+        throw new RefusalException($"The CA {root.Subject} can't be renewed here, because its key is neither RSA nor ECDSA.");
     }
 }

@@ -53,13 +53,30 @@ public sealed record DevelopmentRecord(int Format, string Account, string Region
         }
     }
 
-    public string? FindFault() =>
-        !IdentityChanges.IsAccount(Account) ? $"The account '{Account}' does not have 12 digits."
-        : !RegionName.IsValid(Region) ? $"'{Region}' is not the name of a region, such as {Default.Region}."
-        : Pin.Split(':', 2) is not [{ Length: > 0 }, _] || Password().Length is < 4 or > 32
-            ? "The PIN must be PASSWORD or USER:PASSWORD, and the password must have 4 to 32 bytes."
-        : Label is not null && (Encoding.UTF8.GetByteCount(Label) > 32 || Label.Any(char.IsControl)) ? "The label must be printable, and have at most 32 bytes."
-        : null;
+    public string? FindFault()
+    {
+        if (!IdentityChanges.IsAccount(Account))
+        {
+            return $"The account '{Account}' does not have 12 digits.";
+        }
+
+        if (!RegionName.IsValid(Region))
+        {
+            return $"'{Region}' is not the name of a region, such as {Default.Region}.";
+        }
+
+        if (Pin.Split(':', 2) is not [{ Length: > 0 }, _] || Password().Length is < 4 or > 32)
+        {
+            return "The PIN must be PASSWORD or USER:PASSWORD, and the password must have 4 to 32 bytes.";
+        }
+
+        if (Label is not null && (Encoding.UTF8.GetByteCount(Label) > 32 || Label.Any(char.IsControl)))
+        {
+            return "The label must be printable, and have at most 32 bytes.";
+        }
+
+        return null;
+    }
 
     public void Write(Layout layout) =>
         PrivateFile.Write(layout.DevelopmentFile, JsonSerializer.Serialize(this, DevelopmentJson.Default.DevelopmentRecord) + "\n");

@@ -14,7 +14,7 @@ public sealed class HostChecksTests
         string[] limits =
         [
             "Limit                     Soft Limit           Hard Limit           Units     ",
-            $"Max locked memory         {limit, -20} {limit, -20} bytes     ",
+            $"Max locked memory         {0, -20} {limit, -20} bytes     ",
         ];
         var finding = HostChecks.Memory(limits, FindingKind.HostUnfit);
         Assert.Equal((isFault, isFault), (finding.IsFault, finding.Remedy is not null));

@@ -1,0 +1,53 @@
+using System.Collections.Concurrent;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using Strongroom.Deployment.Clusters.Certificates;
+using Strongroom.Deployment.Machines.Etcd;
+
+namespace Strongroom.Deployment.Health.Status;
+
+/// <summary>The certificate of a member of an etcd that Strongroom does not run.</summary>
+internal static class MemberCertificate
+{
+    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(3);
+
+    /// <summary>Asks a member of etcd for its certificate. It sends nothing after the TLS handshake.</summary>
+    /// <param name="member">HOST:PORT.</param>
+    /// <param name="access">This machine's client certificate and the members' CA. Without them, etcd would log a refused client.</param>
+    /// <param name="cancel">Stops waiting. The result is then null.</param>
+    public static async Task<DateTimeOffset?> AskExpiryAsync(string member, EtcdAccess access, CancellationToken cancel)
+    {
+        DateTimeOffset? expires = null;
+        using var deadline = new AnswerDeadline(AnswerWithin, cancel);
+        try
+        {
+            var address = new Uri($"https://{member}/");
+            var trust = PrivateCa.Policy(EtcdCertificates.ReadAuthority(access), offline: true);
+            using var own = EtcdCertificates.LoadClient(access);
+            var options = new SslClientAuthenticationOptions
+            {
+                CertificateChainPolicy = trust,
+                ClientCertificateContext = SslStreamCertificateContext.Create(own, null, offline: true),
+                RemoteCertificateValidationCallback = (_, certificate, _, errors) =>
+                {
+                    expires = certificate is X509Certificate2 shown ? CertificateDates.EndOf(shown) : null;
+                    return errors == SslPolicyErrors.None;
+                },
+            };
+            await using var tls = await new Outgoing { ReadTls = () => options }.ConnectTlsAsync(new(address.DnsSafeHost, address.Port), deadline.Token);
+        }
+        catch (Exception failed)
+            when (CertificateDates.IsUnreadable(failed)
+                || failed is SocketException or AuthenticationException or OperationCanceledException or UriFormatException
+            )
+        {
+            // The handshake also fails if the certificate has expired. Its date is known by then.
+        }
+
+        return expires;
+    }
+}
