@@ -36,6 +36,7 @@ ANSWERS = {
     r"New password of (\w+).*: ": lambda user: last_line(path(user, True)),
     r"Password of (\w+).*: ": lambda user: last_line(path(user)),
     r"Passphrase of the roots' keys: |Enter pass phrase for .*:": lambda: last_line(path("roots")),
+    r"New passphrase of the roots' keys.*: ": lambda: last_line(path("roots", True)),
     r"New passphrase: |The same again: ": lambda: last_line(path("hsm", True)),
     r"Present passphrase: |Passphrase(?: of hsm-.*)?: ": lambda: last_line(path("hsm")),
     r"Share (?:\d of|of) (.*): ": lambda purpose: last_line(path("shares", "new set" in purpose) / next(holders)),

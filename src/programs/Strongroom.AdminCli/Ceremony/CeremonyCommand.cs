@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Strongroom.Deployment.Clusters.Certificates;
 using Strongroom.Deployment.Setup.Ceremony;
 
 namespace Strongroom.AdminCli.Ceremony;
@@ -42,12 +43,24 @@ internal static class CeremonyCommand
         HelpName = "FOLDER",
     };
 
+    private static readonly Option<string?> CustomerCa = new("--ca")
+    {
+        Description = "folder of your own CA, if `init` has created it with the same passphrase",
+        HelpName = "FOLDER",
+    };
+    private static readonly Option<string?> NewPassphraseFile = new("--new-passphrase-file")
+    {
+        Description = "file whose first line is the new passphrase (default: ask, or read the next line of standard input)",
+        HelpName = "FILE",
+    };
+
     public static Command Create() =>
         ExampleHelp.Add(
             new Command("ceremony", "Make the two identity CAs, certify HSMs under them, and create key shares.")
             {
                 MakeRoots,
                 Certify,
+                ChangePassphrase,
                 SharesCommand.Create(),
             },
             "strongroom ceremony create --out /media/vault/roots"
@@ -76,6 +89,18 @@ internal static class CeremonyCommand
             Request,
             IdentityOut,
             PassphraseFile
+        );
+
+    private static Command ChangePassphrase =>
+        CommandLineOptions.Command(
+            "change-passphrase",
+            "Change the passphrase of the identity CAs and of your CA. After an interruption, repeat the command with the same two passphrases.",
+            "strongroom ceremony change-passphrase --ceremony /media/vault/roots --ca /media/vault/ca",
+            ChangePassphraseAsync,
+            Folder,
+            CustomerCa,
+            PassphraseFile,
+            NewPassphraseFile
         );
 
     private static Task<int> MakeRootsAsync(ParseResult parsed, CancellationToken cancel)
@@ -119,5 +144,36 @@ internal static class CeremonyCommand
             default:
                 throw new RefusalException("ceremony certify takes either --hsm STATE, or --request FILE with --out FOLDER.");
         }
+    }
+
+    private static Task<int> ChangePassphraseAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        if (parsed.GetValue(Folder) is "" || parsed.GetValue(CustomerCa) is "")
+        {
+            throw new RefusalException("The name of a folder is empty.");
+        }
+
+        var customer = parsed.GetValue(CustomerCa) is { } ca ? new CustomerAuthority(Path.GetFullPath(ca)) : null;
+        var passphrase = new AuthorityPassphrase(Path.GetFullPath(parsed.GetValue(Folder)!), customer);
+        passphrase.RequireKeys();
+        var present = SecretInput.ReadExisting(parsed.GetValue(PassphraseFile), "Passphrase of the roots' keys");
+        byte[] next = [];
+        try
+        {
+            next = SecretInput.Read(parsed.GetValue(NewPassphraseFile), "New passphrase of the roots' keys", confirm: true);
+            passphrase.Change(present, next, Screen.Progress);
+        }
+        finally
+        {
+            Array.ForEach([next, .. present], secret => CryptographicOperations.ZeroMemory(secret));
+        }
+
+        if (customer is null)
+        {
+            Screen.Note("If `init` has created your own CA, its key has the old passphrase too. Repeat this command with --ca FOLDER.");
+        }
+
+        Screen.Note("The old passphrase still opens earlier copies of these files. Replace your own copies.");
+        return Task.FromResult(0);
     }
 }

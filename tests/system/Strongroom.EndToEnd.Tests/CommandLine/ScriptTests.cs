@@ -18,6 +18,7 @@ public sealed class ScriptTests : IDisposable
             "ceremony",
             "ceremony create",
             "ceremony certify",
+            "ceremony change-passphrase",
             "cluster",
             "cluster create",
             "cluster csr",

@@ -153,6 +153,13 @@ TRUST = Chain(
             seen_on="a",
             before="cp strongroom/hsms/*/identity.csr .",
         ),
+        Row(
+            "ceremony change-passphrase --ceremony locked --passphrase-file present.txt --new-passphrase-file next.txt",
+            succeeds("openssl pkey -in locked/owner-root.key -passin file:next.txt -noout"),
+            "--passphrase-file next.txt",
+            seen_on="a",
+            before="echo first-words >present.txt && echo second-words >next.txt && strongroom ceremony create --out locked --passphrase-file present.txt",
+        ),
     ],
 )
 

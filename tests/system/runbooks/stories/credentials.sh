@@ -55,6 +55,13 @@ refused password typed strongroom kms servers --as carol
 refused UnrecognizedClient with ./carol.keys decrypts
 typed strongroom kms servers --as dave
 
+entry "The passphrase of the CAs leaks"
+echo roots-secret-2 >secrets/roots.new
+block 1
+replace_secret roots
+block 2
+for file in vault/{roots,ca}/*.key; do refused 'decrypt|could not' openssl pkey -in "$file" -passin file:secrets/roots.old -noout; done
+
 entry "An access key leaks"
 with ./web.keys decrypts
 block 1

@@ -19,7 +19,7 @@ internal sealed class UnfinishedRoots : IDisposable
     /// <exception cref="RefusalException">Another command is creating roots there.</exception>
     public static UnfinishedRoots Begin(string folder, IReadOnlyCollection<string> files)
     {
-        var making = new UnfinishedRoots(MarkOf(folder), Hold(folder));
+        var making = new UnfinishedRoots(MarkOf(folder), Hold(folder, "creating"));
         if (making._held.Length > 0)
         {
             // Also deletes the temporary files of a killed process.
@@ -57,7 +57,10 @@ internal sealed class UnfinishedRoots : IDisposable
         _held.Dispose();
     }
 
-    private static FileStream Hold(string folder)
+    /// <summary>Keeps other commands from writing the folder's keys. It marks nothing.</summary>
+    public static UnfinishedRoots Lock(string folder) => new(MarkOf(folder), Hold(folder, "changing"));
+
+    private static FileStream Hold(string folder, string activity)
     {
         try
         {
@@ -65,7 +68,7 @@ internal sealed class UnfinishedRoots : IDisposable
         }
         catch (IOException error) when (File.Exists(MarkOf(folder)))
         {
-            throw new RefusalException($"Another command is creating identity CAs in {folder}. Wait until it has ended.", inner: error);
+            throw new RefusalException($"Another command is {activity} identity CAs in {folder}. Wait until it has ended.", inner: error);
         }
     }
 
