@@ -12,4 +12,7 @@ public sealed class AwsException(string code, string message) : Exception(messag
 
     /// <summary>Whether the API has logged the refused call itself.</summary>
     public bool IsLogged { get; set; }
+
+    /// <summary>The cause without AWS's words around it. Null if the message has only the cause.</summary>
+    public string? Cause { get; init; }
 }

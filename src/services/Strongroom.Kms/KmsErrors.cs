@@ -15,16 +15,14 @@ internal static class KmsErrors
         new("IncorrectKeyException", "The key ID in the request does not identify a CMK that can perform this operation.");
 
     /// <summary>The HSMs do not answer. Clients retry by themselves.</summary>
-    public static AwsException Unavailable(string cause) => new(UnavailableCode, $"The request was rejected because the key was not available: {cause}{Retry}");
+    public static AwsException Unavailable(string cause) =>
+        new(UnavailableCode, $"The request was rejected because the key was not available: {cause}{Retry}") { Cause = cause };
 
     public static AwsException Internal(string cause) =>
-        new("KMSInternalException", $"The request was rejected because an internal exception occurred: {cause}{Retry}");
+        new("KMSInternalException", $"The request was rejected because an internal exception occurred: {cause}{Retry}") { Cause = cause };
 
     /// <summary>Returns only the cause of <see cref="Unavailable"/> and <see cref="Internal"/>, for messages that are not answers of the KMS API.</summary>
-    public static string CauseOf(Exception failed) =>
-        failed is AwsException && failed.Message.EndsWith(Retry, StringComparison.Ordinal)
-            ? failed.Message[..^Retry.Length].Split(": ", 2)[^1]
-            : failed.Message;
+    public static string CauseOf(Exception failed) => (failed as AwsException)?.Cause ?? failed.Message;
 
     public static AwsException Invalid(string message) => new("ValidationException", message);
 

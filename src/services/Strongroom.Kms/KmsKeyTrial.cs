@@ -27,7 +27,7 @@ public static class KmsKeyTrial
     {
         var client = new HsmClient(hsms);
         await using var fleet = new KeyFleet(client);
-        var metadataKey = await fleet.GetMetadataKeyAsync(cancel) ?? throw new StoreException(KmsServer.NotEnrolled);
+        var metadataKey = await fleet.GetMetadataKeyAsync(cancel) ?? throw new KmsObstacleException(KmsObstacle.NotEnrolled, KmsServer.NotEnrolled);
         using var keys = new MetadataKeys(fleet, hsms.ClusterId!, metadataKey, cancel);
         var withoutKeyStores = new KmsSetup(folder, hsms) { FirstInstanceKey = firstInstanceKey, Clusters = null! };
         await using var records = await KmsServer.OpenRecordsAsync(withoutKeyStores, fleet, keys, time, cancel);

@@ -44,14 +44,14 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
     private static readonly RetryPause FirstPause = new(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(5));
     private static readonly TimeSpan CallsWait = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan BriefWait = TimeSpan.FromSeconds(0.5);
-    private const string Starting = "it is just starting";
-    private const string Reading = "it is reading its records";
+    private static readonly Outage Starting = new("it is just starting", KmsObstacle.Starting);
+    private static readonly Outage Reading = new("it is reading its records", KmsObstacle.Starting);
 
     private readonly SemaphoreSlim _wake = new(0);
 
     // Replaced when the KMS starts or stops serving. Calls await it.
     private volatile TaskCompletionSource<RunningKms> _serving = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private volatile string _trouble = Starting;
+    private volatile Outage _outage = Starting;
 
     // The last value of _serving for which a call has waited until its time was over.
     private volatile Task? _awaitedInVain;
@@ -95,7 +95,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
 
     public RotationProgress Rotation => Running is { Rotation: var rotation } ? rotation.Progress : new();
 
-    internal bool IsStarting => _sync is null && _trouble is Starting or Reading;
+    internal bool IsStarting => _sync is null && _outage.Obstacle == KmsObstacle.Starting;
 
     public ServiceModel Model => ServiceModel.Kms;
 
@@ -117,7 +117,10 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
                     (work.Keys == 1 ? "1 key" : $"{work.Keys} keys")
                         + string.Concat(new[] { api.Advice, _sync?.Advice }.OfType<string>().Select(advice => $"; {advice}"))
                 )
-            : (false, _trouble);
+            : (false, _outage.Text);
+
+    /// <summary>The code for the text of <see cref="Status"/>.</summary>
+    public KmsObstacle Obstacle => Running is null ? _outage.Obstacle : KmsObstacle.Other;
 
     /// <summary>Says which keys the HSMs can't use. Not for load balancers, because the other keys still work.</summary>
     public string? TroubleOfKeys => Running?.Work.Trouble;
@@ -132,7 +135,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
             return Running is { Health: var health }
                     ? await health.FindTroubleAsync(cancel) ?? (_keeper is null ? null : await _keeper.FindTroubleAsync(cancel))
                 : _isAbsent ? Trouble.Absent
-                : new Trouble("the KMS does not serve", _trouble);
+                : new Trouble("the KMS does not serve", _outage.Text);
         }
         catch (OperationCanceledException)
         {
@@ -141,7 +144,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
         catch (ObjectDisposedException)
         {
             // The KMS has just stopped.
-            return new Trouble("the KMS does not serve", _trouble);
+            return new Trouble("the KMS does not serve", _outage.Text);
         }
     }
 
@@ -162,7 +165,8 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
 
     public Task RequireServingAsync(CancellationToken cancel) => WaitAsync(cancel);
 
-    public string? RefuseCertificate(string fingerprint) => Running is { Api: var api } ? api.Kmip.Refuse(fingerprint) : $"the KMS does not serve: {_trouble}";
+    public string? RefuseCertificate(string fingerprint) =>
+        Running is { Api: var api } ? api.Kmip.Refuse(fingerprint) : $"the KMS does not serve: {_outage.Text}";
 
     /// <summary>Null if the keys of all KMIP clients can be used. Not for load balancers, because the other clients still work.</summary>
     public Trouble? FindTroubleOfClients(UserCalls? users) => Running?.Databases.FindTroubleOfClients(users);
@@ -182,7 +186,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
     internal ulong CountKeysAfter(ulong sequence) => Running is { Api: var api } ? api.State.CountKeysAfter(sequence) : 0;
 
     public void Forecast(AwsCall call) =>
-        (Running is { Api: var api } ? api : throw KmsErrors.Unavailable($"the KMS does not serve: {_trouble}")).Forecast.Check(call);
+        (Running is { Api: var api } ? api : throw KmsErrors.Unavailable($"the KMS does not serve: {_outage.Text}")).Forecast.Check(call);
 
     /// <summary>Returns the regions in which an account has keys. Empty while the KMS does not serve.</summary>
     public IEnumerable<string> RegionsOf(string account) => Running is { Api: var api } ? api.State.RegionsOf(account) : [];
@@ -203,7 +207,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
                 }
                 else
                 {
-                    _trouble = "the deployment has no KMS; strongroom kms create makes it";
+                    _outage = new("the deployment has no KMS; strongroom kms create makes it");
                 }
             }
             catch (OperationCanceledException) when (stop.IsCancellationRequested)
@@ -214,15 +218,18 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
             catch (Exception failed)
 #pragma warning restore CA1031
             {
-                // In the first seconds, the HSMs may still be starting too.
-                _trouble =
-                    failed is HsmUnreachableException && !pause.IsLongest ? Starting
-                    : failed is HsmRefusedException refusal ? refusal.Cause
-                    : failed is DamagedRecordsException ? $"{failed.Message} Run: strongroom kms set-aside"
-                    : failed.Message;
+                _outage = failed switch
+                {
+                    // In the first seconds, the HSMs may still be starting too.
+                    HsmUnreachableException when !pause.IsLongest => Starting,
+                    HsmRefusedException refusal => new(refusal.Cause),
+                    DamagedRecordsException => new($"{failed.Message} Run: strongroom kms set-aside"),
+                    KmsObstacleException known => new(known.Message, known.Obstacle),
+                    _ => new(failed.Message),
+                };
                 if (pause.IsLongest)
                 {
-                    log.CannotServe(_trouble, pause.Length.TotalSeconds);
+                    log.CannotServe(_outage.Text, pause.Length.TotalSeconds);
                 }
             }
 
@@ -257,7 +264,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
     internal async Task<RecordSync> AwaitSyncAsync(CancellationToken cancel)
     {
         await WaitAsync(cancel);
-        return _sync ?? throw KmsErrors.Unavailable($"the KMS does not serve: {_trouble}");
+        return _sync ?? throw KmsErrors.Unavailable($"the KMS does not serve: {_outage.Text}");
     }
 
     private async Task<JsonObject> WaitAndAnswerAsync(AwsCall call, CancellationToken cancel) => await (await WaitAsync(cancel)).AnswerAsync(call, cancel);
@@ -274,7 +281,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
             _awaitedInVain = serving.IsCompleted || cancel.IsCancellationRequested ? _awaitedInVain : serving;
         }
 
-        return serving.IsCompletedSuccessfully ? (await serving).Api : throw KmsErrors.Unavailable($"the KMS does not serve: {_trouble}");
+        return serving.IsCompletedSuccessfully ? (await serving).Api : throw KmsErrors.Unavailable($"the KMS does not serve: {_outage.Text}");
     }
 
     private async Task ServeAsync(KmsSetup known, CancellationToken stop)
@@ -289,12 +296,12 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
         if (await fleet.GetMetadataKeyAsync(stop) is not { } metadataKey)
         {
             _keeper?.Withdraw();
-            throw new StoreException(NotEnrolled);
+            throw new KmsObstacleException(KmsObstacle.NotEnrolled, NotEnrolled);
         }
 
         using var keys = new MetadataKeys(fleet, known.Hsms.ClusterId!, metadataKey, stop);
 
-        _trouble = Reading;
+        _outage = Reading;
         await using var records = await OpenRecordsAsync(known, fleet, keys, time, stop);
 
         var enrolment = new Enrolment(fleet, records.IsShared);
@@ -344,17 +351,17 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
 
             if (enrolment.Withdrawn.IsCompleted)
             {
-                _trouble = NotEnrolled;
+                _outage = new(NotEnrolled, KmsObstacle.NotEnrolled);
                 _keeper?.Withdraw();
                 return;
             }
 
             // The cluster has another TLS key or other HSMs now, the setup has changed, or the records must be checked again. So the KMS starts again.
-            _trouble = Starting;
+            _outage = Starting;
         }
         finally
         {
-            _trouble = stop.IsCancellationRequested ? "it is stopped" : _trouble;
+            _outage = stop.IsCancellationRequested ? new("it is stopped") : _outage;
             _sync = null;
             _serving = new TaskCompletionSource<RunningKms>(TaskCreationOptions.RunContinuationsAsynchronously);
             await ending.CancelAsync();
@@ -387,7 +394,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
             await ((Task)fleet.KeepFromAsync(1, stop)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (unread.GetBaseException() is UnknownEpochException)
             {
-                throw new StoreException(KeyMissing, unread);
+                throw new KmsObstacleException(KmsObstacle.KeyMissing, KeyMissing, unread);
             }
 
             throw;
@@ -396,4 +403,6 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
 
     // The HSMs that the deployment lists now. Null if it has no KMS any more.
     private async Task<HashSet<IPEndPoint>?> ListedHsmsAsync(CancellationToken stop) => (await setup(stop))?.Hsms.Hsms.ToHashSet();
+
+    private sealed record Outage(string Text, KmsObstacle Obstacle = KmsObstacle.Other);
 }

@@ -19,11 +19,11 @@ public static class ClientFiles
         var label = (DevelopmentMode.IsOf(cluster.Cluster) ? DevelopmentRecord.Read(layout).Label : null) ?? TokenLabel;
         var clusters = new ClusterControl(layout);
         using var certificate = X509Certificate2.CreateFromPem((await clusters.GetCertificatesAsync(cluster, cancel)).ClusterCertificate);
-        var trust = AuthorityFile(layout);
-        PrivateFile.Write(trust, await File.ReadAllTextAsync(clusters.TrustAnchorFile(cluster), cancel), PrivateFile.Everyone);
+        var folder = new ClientFolder(layout);
+        folder.CopyAuthority(clusters.TrustAnchorFile(cluster));
         var hsms = clusters.Hsms(cluster).Select(hsm => new ClientConfiguration.Hsm(hsm.Address, HsmAddress.Port)).ToArray();
         new ClientConfiguration(
-            [new ClientConfiguration.Cluster(cluster.Cluster, label, trust, ClusterTrust.KeySha256(certificate), hsms)],
+            [new ClientConfiguration.Cluster(cluster.Cluster, label, folder.Authority, ClusterTrust.KeySha256(certificate), hsms)],
             new ClientConfiguration.Logging(Path.Combine(layout.Client, "pkcs11.log"), "info")
         ).Write(layout);
         ShellEnvironment.Write(layout, label, pin);
@@ -33,18 +33,18 @@ public static class ClientFiles
     /// <returns>Whether the files are for this cluster.</returns>
     public static async Task<bool> WriteMissingAsync(Layout layout, DeployedCluster cluster, CancellationToken cancel)
     {
-        if (!File.Exists(ClientConfiguration.PathIn(layout)))
+        if (!new ClientFolder(layout).HasCluster)
         {
             await WriteAsync(layout, cluster, pin: null, cancel);
         }
 
-        return IsOf(layout, cluster);
+        return new ClientFolder(layout).IsOf(cluster);
     }
 
     /// <summary>Updates the addresses of the cluster's HSMs in DIR/client, if its files are for this cluster.</summary>
     public static void FollowHsms(Layout layout, DeployedCluster cluster)
     {
-        if (IsOf(layout, cluster))
+        if (new ClientFolder(layout).IsOf(cluster))
         {
             ClientConfiguration.SetHsms(
                 layout,
@@ -57,27 +57,20 @@ public static class ClientFiles
     /// <summary>Replaces the customer's CA in DIR/client, if its files are for this cluster.</summary>
     public static void FollowAuthority(Layout layout, DeployedCluster cluster, string trustAnchor)
     {
-        if (IsOf(layout, cluster))
+        if (new ClientFolder(layout).IsOf(cluster))
         {
-            PrivateFile.Write(AuthorityFile(layout), trustAnchor, PrivateFile.Everyone);
+            new ClientFolder(layout).WriteAuthority(trustAnchor);
         }
     }
 
     /// <summary>Deletes these files if they are for this cluster, which no longer exists.</summary>
     public static void Remove(Layout layout, DeployedCluster cluster)
     {
-        if (IsOf(layout, cluster))
+        if (new ClientFolder(layout).IsOf(cluster))
         {
-            File.Delete(ClientConfiguration.PathIn(layout));
-            File.Delete(layout.EnvironmentFile);
+            new ClientFolder(layout).DeleteCluster();
             EndpointEnvironment.Write(layout);
             ApplicationEnvironment.Write(layout);
         }
     }
-
-    private static string AuthorityFile(Layout layout) => Path.Combine(layout.Client, "customerCA.crt");
-
-    private static bool IsOf(Layout layout, DeployedCluster cluster) =>
-        File.Exists(ClientConfiguration.PathIn(layout))
-        && File.ReadAllText(ClientConfiguration.PathIn(layout)).Contains($"\"{cluster.Cluster}\"", StringComparison.Ordinal);
 }

@@ -72,8 +72,8 @@ public static class EndpointEnvironment
     internal static void Write(Layout layout, string url, string region, (string Id, string Secret)? key, bool onlyOwn = false)
     {
         var files = new EndpointFiles(layout);
-        string[] credentials = key is var (id, secret)
-            ? [$"export AWS_ACCESS_KEY_ID={ShellWord.Quote(id)}", $"export AWS_SECRET_ACCESS_KEY={ShellWord.Quote(secret)}"]
+        string[] credentials = key is { } given
+            ? [$"export AWS_ACCESS_KEY_ID={ShellWord.Quote(given.Id)}", $"export AWS_SECRET_ACCESS_KEY={ShellWord.Quote(given.Secret)}"]
             : ["unset AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY"];
         WriteChanged(
             files.Environment,

@@ -11,8 +11,15 @@ public sealed class IdentityRequests(Layout layout, TimeProvider time)
 
     /// <summary>Lets the servers run an operation, or runs it in this process if they are stopped. Returns its output.</summary>
     /// <exception cref="IdentityException">The operation is refused, or was not committed.</exception>
-    public async Task<Dictionary<string, string>> SendAsync(IdentityOperation operation, CancellationToken cancel) =>
-        !_files.Exist ? throw EndpointFiles.Missing(layout) : await new RecordSocket(layout.RecordsSocket).RunAsync(operation, cancel) ?? Run(operation);
+    public async Task<Dictionary<string, string>> SendAsync(IdentityOperation operation, CancellationToken cancel)
+    {
+        if (!_files.Exist)
+        {
+            throw EndpointFiles.Missing(layout);
+        }
+
+        return await new RecordSocket(layout.RecordsSocket).RunAsync(operation, cancel) ?? Run(operation);
+    }
 
     /// <summary>Runs an operation in this process. Then updates DIR/env, because the change may affect the access key that it exports.</summary>
     private Dictionary<string, string> Run(IdentityOperation operation)

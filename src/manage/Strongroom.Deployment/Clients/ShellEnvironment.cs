@@ -68,7 +68,8 @@ public static class ShellEnvironment
     /// <summary>Makes DIR/env stop sourcing a file that the servers' user will be able to write.</summary>
     internal static void LeaveSharedFolder(Layout layout)
     {
-        if (File.Exists(layout.EnvironmentFile) && File.ReadAllLines(layout.EnvironmentFile) is var lines && lines.Contains(SharedEndpointLine))
+        var lines = File.Exists(layout.EnvironmentFile) ? File.ReadAllLines(layout.EnvironmentFile) : [];
+        if (lines.Contains(SharedEndpointLine))
         {
             PrivateFile.Write(layout.EnvironmentFile, string.Join('\n', lines.Select(line => line == SharedEndpointLine ? OwnEndpointLine : line)) + "\n");
         }

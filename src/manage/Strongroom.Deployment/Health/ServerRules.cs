@@ -84,7 +84,7 @@ internal static class ServerRules
             yield return kms switch
             {
                 { IsServing: true } => Finding.Passed($"the KMS serves: {kms.Text}"),
-                { Text: KmsServer.NotEnrolled } => NotEnrolled(layout),
+                { Obstacle: KmsObstacle.NotEnrolled } => NotEnrolled(layout),
                 { Code: null } => new(FindingKind.KmsFailing, ChildReport.KmsName, $"the KMS does not serve: {kms.Text}"),
                 _ => new(FindingKind.Find(kms.Code) ?? FindingKind.KmsFailing, ChildReport.KmsName, $"the KMS: {kms.Text}"),
             };

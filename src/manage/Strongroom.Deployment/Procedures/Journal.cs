@@ -22,7 +22,7 @@ public sealed class Journal(Layout layout)
                 throw new JsonException($"it does not have format {JournalRecord.CurrentFormat}");
             }
 
-            return [.. record.Procedures.UnionBy(RestoreMarkers.Read(layout), entry => (entry.Command, entry.Cluster))];
+            return [.. record.Procedures.UnionBy(new EarlierReleases(layout).ReadProcedures(), entry => (entry.Command, entry.Cluster))];
         }
         catch (FileNotFoundException)
         {
@@ -50,7 +50,7 @@ public sealed class Journal(Layout layout)
             PrivateFile.Write(_file, JsonSerializer.Serialize(new(JournalRecord.CurrentFormat, changed), JournalJson.Default.JournalRecord) + "\n");
         }
 
-        RestoreMarkers.Delete(layout);
+        new EarlierReleases(layout).ForgetProcedures();
     }
 
     internal void End(string command, string cluster)

@@ -12,10 +12,10 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
     private const string Everything = """{"Version":"2012-10-17","Statement":[{"Effect":"Allow","Action":"*","Resource":"*"}]}""";
     private readonly EndpointFiles _files = new(layout);
 
-    private EndpointAuthority Authority => new(layout, _files);
+    private EndpointAuthority Authority => new(_files);
 
     /// <summary>Whether quickstart has created a customer's CA here. This CA then signs the endpoint's certificate.</summary>
-    public bool HasAuthority => File.Exists(Path.Combine(layout.Customer, "customerCA.key"));
+    public bool HasAuthority => _files.HasCustomerAuthority;
 
     /// <summary>Creates the endpoint, or returns the existing one. Continues an interrupted run.</summary>
     /// <param name="address">The endpoint's address; null for an unused loopback address.</param>
@@ -107,25 +107,22 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
             record is not null
             && HsmAddress.TryBind(record.Listens.Address, record.Port) is null
             && (record.Listens.Address.Equals(address) || (IPAddress.IsLoopback(record.Listens.Address) ? address is null : !isTrial));
-        var moved =
-            isWhereItWas ? record!
-            : record is null
-                ? new(
-                    EndpointRecord.CurrentFormat,
-                    AddressFor(EndpointRecord.DefaultPort),
-                    EndpointRecord.DefaultPort,
-                    EndpointRecord.DefaultRegion,
-                    PlainHttp: false
-                )
-            : record with { Address = AddressFor(record.Port) };
-
+        var moved = record
+            ?? new(
+                EndpointRecord.CurrentFormat,
+                AddressFor(EndpointRecord.DefaultPort),
+                EndpointRecord.DefaultPort,
+                EndpointRecord.DefaultRegion,
+                PlainHttp: false
+            );
         if (record is not null && !isWhereItWas)
         {
+            moved = record with { Address = AddressFor(record.Port) };
             new XksSetup(layout, time).Move(record.Listens.Address, moved.Listens.Address);
         }
 
         // If the backup has no copy of the records, the right certificate must wait for the KMS.
-        Directory.CreateDirectory(_files.Folder, PrivateFile.OwnerOnlyDirectory);
+        _files.CreateFolder();
         var hasAuthority = Authority.Text is not null;
         moved = moved with { AwaitsCertificate = moved.AwaitsCertificate || !hasAuthority, IsOfDrill = isTrial };
         using var turn = _files.TakeTurn();

@@ -62,10 +62,19 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
         var token = "hvs." + RandomNumberGenerator.GetString("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789", 43);
         var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(token)));
         Change(all =>
-            all.All(VaultToken.Kind).Any(other => other.Name == name) ? throw new RefusalException($"There is a token {name} already.")
-            : all.All(VaultToken.Kind).Count() >= MaxTokens ? throw new RefusalException($"There are {MaxTokens} tokens, which is the maximum.")
-            : all.With(VaultToken.Kind, new VaultToken(hash, userId, name, time.GetUtcNow(), Records.Machine))
-        );
+        {
+            if (all.All(VaultToken.Kind).Any(other => other.Name == name))
+            {
+                throw new RefusalException($"There is a token {name} already.");
+            }
+
+            if (all.All(VaultToken.Kind).Count() >= MaxTokens)
+            {
+                throw new RefusalException($"There are {MaxTokens} tokens, which is the maximum.");
+            }
+
+            return all.With(VaultToken.Kind, new VaultToken(hash, userId, name, time.GetUtcNow(), Records.Machine));
+        });
         return token;
     }
 
@@ -142,15 +151,23 @@ public sealed partial class VaultSetup(Layout layout, TimeProvider time)
     private static RecordSet Add(RecordSet all, VaultSecret secret)
     {
         RequirePath(secret.Mount, secret.Id);
-        return VaultSecret.At(all, secret.Path) is [{ Ciphertext: not null }, ..]
-            ? throw new RefusalException($"The secret {secret.Path} already exists. It is not replaced, because data that is encrypted under it would be lost.")
-            : all.Without(VaultSecret.Kind, other => other.Path == secret.Path).With(VaultSecret.Kind, secret);
+        if (VaultSecret.At(all, secret.Path) is [{ Ciphertext: not null }, ..])
+        {
+            throw new RefusalException($"The secret {secret.Path} already exists. It is not replaced, because data that is encrypted under it would be lost.");
+        }
+
+        return all.Without(VaultSecret.Kind, other => other.Path == secret.Path).With(VaultSecret.Kind, secret);
     }
 
-    private RecordSet Change(Func<RecordSet, RecordSet> change) =>
-        _endpoint.Exist
-            ? Records.Change(all => all.All(ServiceSettings.Kind).Any(one => one.Service == ServiceSettings.Vault) ? change(all) : throw NotServed())
-            : throw NotServed();
+    private RecordSet Change(Func<RecordSet, RecordSet> change)
+    {
+        if (!_endpoint.Exist)
+        {
+            throw NotServed();
+        }
+
+        return Records.Change(all => all.All(ServiceSettings.Kind).Any(one => one.Service == ServiceSettings.Vault) ? change(all) : throw NotServed());
+    }
 
     private RefusalException NotServed() => new($"{layout.Root} does not serve Vault's clients yet.", OwnCommand.In(layout, "vault serve"));
 

@@ -32,7 +32,7 @@ public sealed class XksSetup(Layout layout, TimeProvider time)
 
         var (certificate, key) = (Path.GetFullPath(wanted.Certificate), Path.GetFullPath(wanted.Key));
         var (authority, _) = ClientsOf(FileOf(layout).Read(), wanted.ClientAuthority, wanted.ClientName);
-        CheckCertificates(certificate, key, authority);
+        ServerInputs.CheckProxyCertificates(certificate, key, authority);
         ListenAddress.RequireFree(listens, FileOf(layout).Read()?.Listens);
         var user = wanted.User;
         var password = askPassword();
@@ -59,7 +59,8 @@ public sealed class XksSetup(Layout layout, TimeProvider time)
     /// <summary>Lets a proxy that listens on the endpoint's address follow a restored endpoint to its new one.</summary>
     internal void Move(IPAddress from, IPAddress to)
     {
-        if (FileOf(layout).Read() is { } proxy && IPEndPoint.Parse(proxy.Listens) is var listens && listens.Address.Equals(from))
+        var listens = FileOf(layout).Read() is { } proxy ? IPEndPoint.Parse(proxy.Listens) : null;
+        if (listens is not null && listens.Address.Equals(from))
         {
             Change(old => old! with { Listens = new IPEndPoint(to, listens.Port).ToString() });
         }
@@ -80,9 +81,12 @@ public sealed class XksSetup(Layout layout, TimeProvider time)
             },
             name ?? (authority is "" ? null : old?.ClientName)
         );
-        return kept is null && called is { Length: > 0 }
-            ? throw new RefusalException("--client-name needs --client-authority: without an authority, no client certificate is asked for.")
-            : (kept, called is "" ? null : called);
+        if (kept is null && called is { Length: > 0 })
+        {
+            throw new RefusalException("--client-name needs --client-authority: without an authority, no client certificate is asked for.");
+        }
+
+        return (kept, called is "" ? null : called);
     }
 
     private XksRecord Change(Func<XksRecord?, XksRecord> change)
@@ -90,23 +94,5 @@ public sealed class XksSetup(Layout layout, TimeProvider time)
         // In release 0.1, this file also has the key stores. They must be records before it is replaced.
         new EndpointFiles(layout).Records.Update(local => local);
         return FileOf(layout).Change(change);
-    }
-
-    private static void CheckCertificates(string certificate, string key, string? authority)
-    {
-        try
-        {
-            ServedCertificate.Check(certificate, key);
-            var authorities = new X509Certificate2Collection();
-            authorities.ImportFromPemFile(authority ?? certificate);
-            if (authorities.Count == 0)
-            {
-                throw new RefusalException($"{authority} has no certificate. It must be the PEM file of the CA for client certificates.");
-            }
-        }
-        catch (CryptographicException wrong)
-        {
-            throw new RefusalException($"The proxy was not changed. {wrong.Message}");
-        }
     }
 }

@@ -56,11 +56,14 @@ public sealed partial class XksStores(Layout layout, TimeProvider time)
         Change(path, (all, stores) =>
         {
             var owners = Array.FindAll(stores, store => store.Credentials.Any(credential => credential.AccessKeyId == id));
-            return owners is []
-                ? throw new RefusalException($"{path} has no credential {id}.")
-                : owners.Aggregate(all, (next, store) =>
-                    next.With(XksStore.Kind, changed = store with { Credentials = [.. store.Credentials.Where(one => one.AccessKeyId != id)] })
-                );
+            if (owners is [])
+            {
+                throw new RefusalException($"{path} has no credential {id}.");
+            }
+
+            return owners.Aggregate(all, (next, store) =>
+                next.With(XksStore.Kind, changed = store with { Credentials = [.. store.Credentials.Where(one => one.AccessKeyId != id)] })
+            );
         });
         return changed!;
     }

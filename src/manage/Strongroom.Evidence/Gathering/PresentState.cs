@@ -78,7 +78,7 @@ internal sealed record PresentState
             {
                 answers[key.Name] = await kms!.CallJsonAsync("DescribeKeyAccess", new() { ["KeyId"] = key.Name }, cancel);
             }
-            catch (KmsClientException refused) when (refused.Message.StartsWith("The KMS refused", StringComparison.Ordinal))
+            catch (KmsClientException refused) when (refused.IsRefusal)
             {
                 answers[key.Name] = null;
             }

@@ -53,7 +53,7 @@ internal sealed class Counterparts
                     found.Add(original, key);
                 }
             }
-            catch (KmsClientException refused) when (refused.Message.Contains("AccessDenied", StringComparison.Ordinal))
+            catch (KmsClientException refused) when (refused.IsDenial)
             {
                 found._unreadable.Add(listed.Field("KeyId"));
                 report.Warn($"You may not read the tags of {Printable.Text(arn)}. If an earlier run created this key, this run can create a second one.");

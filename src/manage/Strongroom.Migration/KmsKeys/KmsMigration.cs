@@ -10,7 +10,6 @@ internal sealed class KmsMigration(MigrationKms source, MigrationKms target, Mig
     [
         ("will not allow you to update", "Run the command as an administrator of this key, or add --bypass-policy-lockout-safety-check."),
         ("invalid principals", "The target needs an account with the same number, and the users and roles that the policy names."),
-        ("AccessDenied", "Run the command as a user who has this permission."),
     ];
 
     public async Task RunAsync()
@@ -34,11 +33,12 @@ internal sealed class KmsMigration(MigrationKms source, MigrationKms target, Mig
     }
 
     public static MoveResult Failure(KmsClientException refused) =>
-        MoveResult.Failed(
-            Array.Find(Remedies, row => refused.Message.Contains(row.Cause, StringComparison.Ordinal)).Remedy is { } remedy
-                ? $"{refused.Message.TrimEnd('.')}. {remedy}"
-                : refused.Message
-        );
+        MoveResult.Failed(RemedyFor(refused) is { } remedy ? $"{refused.Message.TrimEnd('.')}. {remedy}" : refused.Message);
+
+    private static string? RemedyFor(KmsClientException refused) =>
+        refused.IsDenial
+            ? "Run the command as a user who has this permission."
+            : Array.Find(Remedies, row => refused.Message.Contains(row.Cause, StringComparison.Ordinal)).Remedy;
 
     private static (string Spec, string Usage, bool IsImported) KindOf(JsonObject key) =>
         (ImportedMaterial.SpecOf(key), key.Field("KeyUsage"), key.Field("Origin") == ImportedMaterial.Imported);

@@ -1,3 +1,4 @@
+using System.Net;
 using Strongroom.Aws.Clients;
 
 namespace Strongroom.Migration.KmsKeys;
@@ -39,12 +40,9 @@ internal sealed class MigrationKms(KmsAccess access, TimeProvider time, Cancella
         {
             throw new KmsClientException("a key with its id was deleted in the target; --loosen creates a new copy with another id");
         }
-        catch (KmsClientException refused)
-            when (refused.Message.Contains("AlreadyExistsException", StringComparison.Ordinal)
-                || refused.Message.Contains("NewKeyId", StringComparison.OrdinalIgnoreCase)
-            )
+        catch (KmsClientException refused) when (refused.Code is "AlreadyExistsException" or "ValidationException")
         {
-            // The report names the new ARN.
+            // The id is taken, or has another form. CreateKey reports any other invalid member again. The report names the new ARN.
         }
 
         return (await CallAsync("CreateKey", request))["KeyMetadata"] as JsonObject ?? [];
@@ -94,9 +92,7 @@ internal sealed class MigrationKms(KmsAccess access, TimeProvider time, Cancella
             return await ListAsync("Grants", key);
         }
         catch (KmsClientException refused)
-            when (refused.Message.Contains("HTTP status 501", StringComparison.Ordinal)
-                || refused.Message.Contains("is not implemented", StringComparison.Ordinal)
-            )
+            when (refused.Status == HttpStatusCode.NotImplemented || refused.Message.Contains("is not implemented", StringComparison.Ordinal))
         {
             return [];
         }

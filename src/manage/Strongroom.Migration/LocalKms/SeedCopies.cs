@@ -38,7 +38,7 @@ internal sealed partial class SeedCopies(MigrationKms kms, MigrationReport repor
         {
             return await kms.DescribeAsync(IdOf(id)!);
         }
-        catch (KmsClientException missing) when (missing.Message.Contains("NotFoundException", StringComparison.Ordinal))
+        catch (KmsClientException missing) when (missing.Code == "NotFoundException")
         {
             return null;
         }

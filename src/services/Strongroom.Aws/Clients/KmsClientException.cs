@@ -1,3 +1,5 @@
+using System.Net;
+
 namespace Strongroom.Aws.Clients;
 
 /// <summary>A request to a KMS failed for a reason that the user can correct.</summary>
@@ -8,4 +10,16 @@ public sealed class KmsClientException(string message, string? remedy = null) : 
 
     /// <summary>Whether the same request may succeed a moment later. AWS's SDKs retry after such failures.</summary>
     public bool IsTransient { get; init; }
+
+    /// <summary>The error code of the KMS's refusal, such as NotFoundException. Empty if the refusal has none, and null for all other failures.</summary>
+    public string? Code { get; init; }
+
+    /// <summary>The status of an answer that reports an error. Null for all other failures.</summary>
+    public HttpStatusCode? Status { get; init; }
+
+    /// <summary>Whether a KMS has received the request, and has answered with an error.</summary>
+    public bool IsRefusal => Code is not null;
+
+    /// <summary>Whether the caller lacks a permission.</summary>
+    public bool IsDenial => Code is "AccessDeniedException" or "AccessDenied";
 }

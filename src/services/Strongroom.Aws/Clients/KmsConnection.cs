@@ -103,6 +103,8 @@ public sealed class KmsConnection(KmsAccess access, TimeProvider? time = null, K
             var code = error["__type"]?.GetValue<string>().Split('#')[^1];
             return new KmsClientException($"The KMS refused {operation}: {code}{(message.Length > 0 ? ": " : "")}{message}")
             {
+                Code = code ?? "",
+                Status = status,
                 IsTransient = isTransient || code == "ThrottlingException",
             };
         }
@@ -110,6 +112,7 @@ public sealed class KmsConnection(KmsAccess access, TimeProvider? time = null, K
         {
             return new KmsClientException($"The server at the KMS's address is not a KMS: it answered {operation} with HTTP status {(int)status}.")
             {
+                Status = status,
                 IsTransient = isTransient,
             };
         }

@@ -9,6 +9,5 @@ public sealed record KmsRetries(int Attempts, TimeSpan FirstPause, bool HasJitte
     public static KmsRetries Transient { get; } = new(3, TimeSpan.FromSeconds(1), HasJitter: true, failed => failed.IsTransient);
 
     /// <summary>Safe for all requests, because a throttled request has had no effect.</summary>
-    public static KmsRetries Throttled { get; } =
-        new(8, TimeSpan.FromMilliseconds(200), HasJitter: false, failed => failed.Message.Contains("ThrottlingException", StringComparison.Ordinal));
+    public static KmsRetries Throttled { get; } = new(8, TimeSpan.FromMilliseconds(200), HasJitter: false, failed => failed.Code == "ThrottlingException");
 }

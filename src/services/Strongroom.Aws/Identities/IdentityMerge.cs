@@ -37,14 +37,6 @@ public static class IdentityMerge
         };
     }
 
-    /// <summary>Serializes identities. Equal identities give equal bytes.</summary>
-    public static byte[] Write(IdentityRecord record) => JsonSerializer.SerializeToUtf8Bytes(record, IdentityJson.Default.IdentityRecord);
-
-    public static IdentityRecord Read(ReadOnlySpan<byte> written) =>
-        JsonSerializer.Deserialize(written, IdentityJson.Default.IdentityRecord) is { Format: IdentityRecord.CurrentFormat } record
-            ? record
-            : throw new IdentityException("The other servers store identities in a newer format. Upgrade this server.");
-
     private static User Join(User? old, User first, User second) =>
         second with
         {

@@ -9,9 +9,21 @@ internal static class StatementCheck
         Statement.RequireVersion(statements);
         foreach (var (statement, number) in statements.Select((statement, at) => (statement, at + 1)))
         {
-            if (FindFault(statement) is { } fault)
+            if (FindWrongName(statement) is { } wrong)
             {
-                throw new PolicyException(fault.StartsWith("OverlyPermissive", StringComparison.Ordinal) ? fault : $"Statement {number}: {fault}.");
+                throw new PolicyException($"Statement {number}: {wrong}.");
+            }
+
+            if (!statement.IsDenial && Array.Find(statement.Conditions, one => one.IsOverlyPermissive) is { } condition)
+            {
+                throw new PolicyException(
+                    $"OverlyPermissiveCondition: ForAllValues with the single-valued condition key {condition.Key} also matches requests that lack the key. Remove ForAllValues."
+                );
+            }
+
+            if (FindEmptyRestriction(statement) is { } empty)
+            {
+                throw new PolicyException($"Statement {number}: {empty}.");
             }
         }
     }
@@ -22,22 +34,41 @@ internal static class StatementCheck
         where numbered.Cause is not null
         select $"statement {numbered.Number} never applies, because {numbered.Cause}";
 
-    private static string? FindFault(Statement statement) =>
-        Array.Find(statement.Resources, IsNoArn) is { } resource ? $"Resource {resource} must be in ARN format or \"*\""
-        : statement.Principals?.OtherKinds.FirstOrDefault(kind => kind is not ("Service" or "Federated" or "CanonicalUser")) is { } kind
-            ? $"{kind} is not a kind of principal. Write AWS, in capitals"
-        : Array.Find(statement.Conditions, condition => condition.IsOverlyPermissive && !statement.IsDenial) is { } condition
-            ? $"OverlyPermissiveCondition: ForAllValues with the single-valued condition key {condition.Key} also matches requests that lack the key. Remove ForAllValues."
+    private static string? FindWrongName(Statement statement)
+    {
+        if (Array.Find(statement.Resources, IsNoArn) is { } resource)
+        {
+            return $"Resource {resource} must be in ARN format or \"*\"";
+        }
+
+        var unknown = statement.Principals?.OtherKinds.FirstOrDefault(kind => kind is not ("Service" or "Federated" or "CanonicalUser"));
+        return unknown is null ? null : $"{unknown} is not a kind of principal. Write AWS, in capitals";
+    }
+
+    private static string? FindEmptyRestriction(Statement statement)
+    {
         // A misspelt action is harmless only where it would allow something.
-        : statement.IsDenial != statement.ExceptActions && Array.Find(statement.Actions, PolicyAction.IsUnknown) is { } action
-            ? $"there is no action {action}, so the statement would not keep anybody from it{Suggest(action)}"
-        : statement is { IsDenial: true, Resources: not [] } && Actions(statement) is [_, ..] named && !named.Any(one => IsAbout(statement, one))
-            ? $"it would deny nothing, because {OtherResources(named[0])}"
-        : statement is { IsDenial: false, ExceptResources: true }
-        && Actions(statement) is [_, ..] allowed
-        && !allowed.Any(one => Array.Exists(statement.Resources, one.CanBeAbout))
-            ? $"its NotResource would except nothing, because {OtherResources(allowed[0])}"
-        : null;
+        if (statement.IsDenial != statement.ExceptActions && Array.Find(statement.Actions, PolicyAction.IsUnknown) is { } action)
+        {
+            return $"there is no action {action}, so the statement would not keep anybody from it{Suggest(action)}";
+        }
+
+        if (statement is { IsDenial: true, Resources: not [] } && Actions(statement) is [_, ..] named && !named.Any(one => IsAbout(statement, one)))
+        {
+            return $"it would deny nothing, because {OtherResources(named[0])}";
+        }
+
+        if (
+            statement is { IsDenial: false, ExceptResources: true }
+            && Actions(statement) is [_, ..] allowed
+            && !allowed.Any(one => Array.Exists(statement.Resources, one.CanBeAbout))
+        )
+        {
+            return $"its NotResource would except nothing, because {OtherResources(allowed[0])}";
+        }
+
+        return null;
+    }
 
     private static string? FindIdleCause(Statement statement, bool admitsProviders)
     {

@@ -1,6 +1,7 @@
 using System.Text;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
+using Strongroom.Aws.Upgrades;
 
 namespace Strongroom.Kms.Machines;
 
@@ -10,12 +11,6 @@ namespace Strongroom.Kms.Machines;
 /// </summary>
 internal static class RecordImport
 {
-    /// <summary>Returns the identities and the CA that the servers of release 0.1 have shared, and the servers whose own records are still to come.</summary>
-    public static RecordSet Of(IdentitiesRecord shared) =>
-        Setting
-            .Write(RecordSet.Empty.WithIdentities(IdentityMerge.Read(shared.Content)), Setting.EndpointAuthority, shared.Authority)
-            .WithOnly(Receipt.AwaitedImports, [.. (shared.Upgraded ?? []).Select(server => new Receipt(server, default))]);
-
     /// <summary>Returns the store's records together with those of a machine.</summary>
     public static RecordSet Join(RecordSet stored, LocalRecords local, string machine, bool isUnused, DateTimeOffset now)
     {
@@ -32,14 +27,20 @@ internal static class RecordImport
 
         // The machine's key stays valid until its sessions have expired. Every machine has a copy of the current key, so that one is new.
         var current = stored.Find(SessionKey.Kind, SessionKey.Current);
-        if (own.Find(SessionKey.Kind, SessionKey.Current) is { EndedOthers: true } ending && current is not { EndedOthers: true } && CommonOf(own) is not null)
+        if (
+            own.Find(SessionKey.Kind, SessionKey.Current) is { EndedOthers: true } ending
+            && current is not { EndedOthers: true }
+            && EarlierIdentities.CommonOf(own) is not null
+        )
         {
             // An admin has ended all sessions while the import waited.
             return joined.WithOnly(SessionKey.Kind, [ending]);
         }
 
         return
-            own.Find(SessionKey.Kind, SessionKey.Current) is { } key && current is not { EndedOthers: true } && (current is null || CommonOf(own) is not null)
+            own.Find(SessionKey.Kind, SessionKey.Current) is { } key
+            && current is not { EndedOthers: true }
+            && (current is null || EarlierIdentities.CommonOf(own) is not null)
             ? joined
                 .With(SessionKey.Kind, current ?? SessionKey.New())
                 .With(SessionKey.Kind, new SessionKey(machine, key.Key) { Expires = now + SessionKey.LongestSession })
@@ -49,7 +50,7 @@ internal static class RecordImport
     /// <summary>Returns the store's records with the machine's own changes of the identities and of the CA.</summary>
     public static RecordSet JoinShared(RecordSet stored, RecordSet own, bool isUnused)
     {
-        var common = CommonOf(own);
+        var common = EarlierIdentities.CommonOf(own);
         var identities = (own.Identities(), stored.Identities()) switch
         {
             ({ } ours, { } theirs) => common is null && isUnused ? theirs : IdentityMerge.Join(common, ours, theirs),
@@ -62,7 +63,4 @@ internal static class RecordImport
         };
         return Setting.Write(stored.WithIdentities(identities), Setting.EndpointAuthority, authority);
     }
-
-    private static IdentityRecord? CommonOf(RecordSet own) =>
-        Setting.Read(own, Setting.CommonIdentities) is { } common ? IdentityMerge.Read(Encoding.UTF8.GetBytes(common)) : null;
 }

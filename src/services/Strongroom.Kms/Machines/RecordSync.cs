@@ -3,6 +3,7 @@ using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Files;
 using Strongroom.Kms.Trail;
+using Strongroom.Kms.Upgrades;
 
 namespace Strongroom.Kms.Machines;
 
@@ -73,7 +74,7 @@ internal sealed class RecordSync(
             ("following the setting approve-rights", stop =>
                 Background.RepeatAsync(PrepareEvery, TimeProvider.System, cancel => RunStepAsync(FollowRightsAsync, cancel), stop)
             ),
-            ("preparing the import", stop => Background.RepeatAfterPauseAsync(PrepareEvery, TimeProvider.System, PrepareImportAsync, stop)),
+            ("preparing the import", PrepareUntilImportedAsync),
         ];
 
     /// <summary>Null if the KMS runs without the other servers.</summary>
@@ -214,7 +215,7 @@ internal sealed class RecordSync(
 
                 return null;
             case null or DeploymentStage.Importing or DeploymentStage.WentBack:
-                var shared = stored.Identities is null ? [] : stored.Records.WritesTo(RecordImport.Of(stored.Identities));
+                var shared = stored.Identities is null ? [] : stored.Records.WritesTo(EarlierServers.RecordsOf(stored.Identities));
                 await _writer.WriteAsync(stored, shared, stored.Head?.Stage ?? DeploymentStage.Importing, 0, cancel);
                 return null;
         }
@@ -359,6 +360,16 @@ internal sealed class RecordSync(
         _servers = servers ?? _servers;
         var isAlone = !machine.HasOtherMachines && (servers is null ? ReadCopy()?.Home == RecordHome.OwnKms : servers.Length <= 1);
         _home = isAlone ? RecordHome.OwnKms : RecordHome.SharedKms;
+    }
+
+    // The import writes the head. Only a store that is opened again can lack it afterwards, and that store gets new loops.
+    private async Task PrepareUntilImportedAsync(CancellationToken stop)
+    {
+        while (store.State.Deployment.Head is null)
+        {
+            await Background.PauseAsync(PrepareEvery, TimeProvider.System, stop);
+            await PrepareImportAsync(stop);
+        }
     }
 
     private Task PrepareImportAsync(CancellationToken stop) =>

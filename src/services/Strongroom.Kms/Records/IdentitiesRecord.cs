@@ -1,7 +1,7 @@
 namespace Strongroom.Kms.Records;
 
 /// <summary>The record in which the servers of release 0.1 share their accounts, users, roles and groups. The import deletes it.</summary>
-/// <param name="Content">The identities in the format of <see cref="Aws.Identities.IdentityMerge.Write"/>.</param>
+/// <param name="Content">The identities in the format of <see cref="Aws.Upgrades.EarlierIdentities.Write"/>.</param>
 internal sealed record IdentitiesRecord(byte[] Content)
 {
     public const string Path = "identities/all";

@@ -5,6 +5,7 @@ using Strongroom.Aws.Records;
 using Strongroom.Deployment.Servers;
 using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Deployment.Servers.Kms;
+using Strongroom.Deployment.Upgrades;
 using Strongroom.Files;
 using Strongroom.Kms.Machines;
 
@@ -17,7 +18,7 @@ internal sealed class RecordFollower(Layout layout, TimeProvider time, ILogger l
         RetryAfter = TimeSpan.FromSeconds(5);
 
     private readonly DeploymentRecords _records = new EndpointFiles(layout).Records;
-    private readonly EarlierFiles _earlier = new(layout);
+    private readonly EarlierReleases _earlier = new(layout);
     private LocalRecords? _followed;
 
     public Task RunAsync(CancellationToken stop) => Background.RepeatAsync(Interval, TimeProvider.System, FollowAsync, stop);
@@ -50,11 +51,7 @@ internal sealed class RecordFollower(Layout layout, TimeProvider time, ILogger l
         new EndpointSetup(layout, time).Follow();
         var kms = new KmsFiles(layout).Read();
 
-        // With a KMS, its backup before the import must contain these files.
-        if (_earlier.Exist && (local.Revision > 0 || (kms is null && local.Version > 0)))
-        {
-            _earlier.Retire();
-        }
+        _earlier.RetireIfImported(local, hasKms: kms is not null);
 
         if (kms is not null && local is { Revision: > 0, Home: RecordHome.SharedKms, IsWithdrawn: false })
         {

@@ -101,7 +101,7 @@ public sealed class WithdrawnServerTests(KmsWorld world) : IDisposable
 
         // Without an approval, these two only return the statement to approve.
         Assert.DoesNotContain(answers, one => one.Answer.Status == 200 && one.Key is not ("ReplaceKeyPolicy" or "RestoreRecords"));
-        await Waiting.UntilAsync(() => server.Kms.Status == (false, KmsServer.NotEnrolled));
+        await Waiting.UntilAsync(() => server.Kms.Status == (false, KmsServer.NotEnrolled) && server.Kms.Obstacle == KmsObstacle.NotEnrolled);
         await server.StopAsync();
         Assert.Throws<IdentityException>(() => server.AddUser("later"));
         Assert.Equal(head, await HeadAsync());

@@ -40,9 +40,8 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, HsmCl
 
     private async Task RunAsync(string name, string file, TimeSpan? overlap, Func<byte[], Task> setPassword, CancellationToken cancel)
     {
-        var draft = file + ".new";
-        var begun =
-            File.Exists(draft) && Bundle.Read(draft) is var earlier && earlier.Pin?.StartsWith(name + ":", StringComparison.Ordinal) == true ? earlier : null;
+        var draft = BundleFiles.ReadDraft(file);
+        var begun = draft?.Pin?.StartsWith(name + ":", StringComparison.Ordinal) == true ? draft : null;
         var isUser = (await admin.ListUsersAsync(cancel)).Any(user => user.Name == name && user.Role == (ulong)Role.CryptoUser);
         var isSet = begun is not null && isUser && await WorksAsync(begun, cancel);
         if (!isSet)
@@ -51,10 +50,12 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, HsmCl
         }
 
         var clocks = await MachineClocks.ReadAsync(MachineList.Find(layout), cancel);
-        var now =
-            clocks.Latest - clocks.Earliest <= MachineClocks.MaxSkew
-                ? time.GetUtcNow() + clocks.Latest
-                : throw new RefusalException("The machines' clocks differ, so nothing was changed. Correct the wrong one:", OwnCommand.In(layout, "status"));
+        if (clocks.Latest - clocks.Earliest > MachineClocks.MaxSkew)
+        {
+            throw new RefusalException("The machines' clocks differ, so nothing was changed. Correct the wrong one:", OwnCommand.In(layout, "status"));
+        }
+
+        var now = time.GetUtcNow() + clocks.Latest;
         var key = UniqueId.AccessKey(now);
 
         // An IAM user that an admin has deleted stays deleted.
@@ -66,7 +67,7 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, HsmCl
             AccessKeyId = hasKey ? begun?.AccessKeyId ?? key.Id : null,
             SecretAccessKey = hasKey ? begun?.SecretAccessKey ?? key.Secret : null,
         };
-        bundle.Write(draft);
+        BundleFiles.WriteDraft(file, bundle);
         try
         {
             var change = overlap is { TotalSeconds: var seconds }
@@ -77,7 +78,7 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, HsmCl
         catch (Exception refused) when (refused is RefusalException or HsmRefusedException { Rv: Ckr.FunctionRejected or Ckr.ArgumentsBad })
         {
             // The next run would try this password, and wrong passwords lock the application.
-            File.Delete(draft);
+            BundleFiles.DeleteDraft(file);
             throw;
         }
 
@@ -97,8 +98,7 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, HsmCl
             }
         }
 
-        File.Move(draft, file);
-        DiskSync.DirectoryOf(file);
+        BundleFiles.FinishDraft(file);
     }
 
     private void Check(string name, bool isUser, bool isNew)

@@ -20,8 +20,7 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
     /// <summary>The name of the file without credentials that `init` writes beside the admins' keys.</summary>
     public const string OfAdmins = "cluster.bundle";
 
-    private const int CurrentFormat = 1,
-        MaxFileBytes = 256 << 10;
+    internal const int CurrentFormat = 1;
 
     /// <summary>The URL for AWS's clients. Null if the deployment has no endpoint.</summary>
     public string? Endpoint { get; init; }
@@ -54,33 +53,13 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
         {
             Endpoint = endpoint is null ? null : UrlOf(endpoint),
             Region = endpoint?.Region,
-            EndpointCa = endpoint is not null && File.Exists(files.Authority) ? await File.ReadAllTextAsync(files.Authority, cancel) : null,
+            EndpointCa = endpoint is not null && files.HasAuthority ? files.ReadAuthority() : null,
         };
     }
 
-    public static Bundle Read(string file)
-    {
-        try
-        {
-            var bundle =
-                new FileInfo(file).Length > MaxFileBytes ? throw new JsonException("it is too large") : SavedJson.Read(file, BundleJson.Default.Bundle);
-            return bundle switch
-            {
-                { Format: > CurrentFormat } => throw new RefusalException(
-                    $"{file} has format {bundle.Format}; this version knows {CurrentFormat}.",
-                    "Upgrade Strongroom on this machine."
-                ),
-                null => throw new JsonException("it is empty"),
-                _ => bundle.FindInvalidMember() is { } member ? throw new JsonException($"{member} is missing or not valid") : bundle,
-            };
-        }
-        catch (Exception broken) when (broken is JsonException or CryptographicException)
-        {
-            throw new RefusalException($"{file} is not a bundle: {broken.Message.TrimEnd('.')}.", "`strongroom app create` writes one.", broken);
-        }
-    }
+    public static Bundle Read(string file) => BundleFiles.Read(file);
 
-    public void Write(string file) => PrivateFile.Write(file, JsonSerializer.Serialize(this, BundleJson.Default.Bundle) + "\n");
+    public void Write(string file) => BundleFiles.Write(file, this);
 
     /// <summary>Connects without a login, and returns this bundle with the cluster's present HSMs.</summary>
     /// <param name="only">The only address to use. Null: those in the bundle, and the HSMs that these list.</param>
@@ -152,25 +131,66 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
         }
     }
 
-    private string? FindInvalidMember() =>
-        Format != CurrentFormat ? "format"
-        : !ResourceName.IsOf(Cluster, "cluster-") ? "cluster"
-        : ClusterKey.Length != 64 || !ClusterKey.All(char.IsAsciiHexDigit) ? "cluster_key"
-        : Parse(ClusterCa).Count == 0 ? "cluster_ca"
-        : Hsms.Length is 0 or > ClusterLimits.MaxHsms || !Hsms.All(hsm => IPEndPoint.TryParse(hsm ?? "", out var place) && place.Port > 0)
-            ? "hsms (a list of IP:PORT)"
-        : Pin?.Contains(':', StringComparison.Ordinal) == false ? "pin"
-        : !HasValidEndpoint() ? "endpoint, endpoint_ca or region"
-        : (AccessKeyId is null) != (SecretAccessKey is null) ? "access_key_id or secret_access_key"
-        : null;
+    internal string? FindInvalidMember()
+    {
+        if (Format != CurrentFormat)
+        {
+            return "format";
+        }
 
-    private bool HasValidEndpoint() =>
-        Endpoint is null
-            ? Region is null
-            : Uri.IsWellFormedUriString(Endpoint, UriKind.Absolute)
-                && RegionName.IsValid(Region ?? "")
-                && new Uri(Endpoint).Scheme is var scheme
-                && (scheme == Uri.UriSchemeHttp || (scheme == Uri.UriSchemeHttps && Parse(EndpointCa ?? "").Count > 0));
+        if (!ResourceName.IsOf(Cluster, "cluster-"))
+        {
+            return "cluster";
+        }
+
+        if (ClusterKey.Length != 64 || !ClusterKey.All(char.IsAsciiHexDigit))
+        {
+            return "cluster_key";
+        }
+
+        if (Parse(ClusterCa).Count == 0)
+        {
+            return "cluster_ca";
+        }
+
+        if (Hsms.Length is 0 or > ClusterLimits.MaxHsms || !Hsms.All(hsm => IPEndPoint.TryParse(hsm ?? "", out var place) && place.Port > 0))
+        {
+            return "hsms (a list of IP:PORT)";
+        }
+
+        if (Pin?.Contains(':', StringComparison.Ordinal) == false)
+        {
+            return "pin";
+        }
+
+        if (!HasValidEndpoint())
+        {
+            return "endpoint, endpoint_ca or region";
+        }
+
+        if ((AccessKeyId is null) != (SecretAccessKey is null))
+        {
+            return "access_key_id or secret_access_key";
+        }
+
+        return null;
+    }
+
+    private bool HasValidEndpoint()
+    {
+        if (Endpoint is null)
+        {
+            return Region is null;
+        }
+
+        if (!Uri.IsWellFormedUriString(Endpoint, UriKind.Absolute) || !RegionName.IsValid(Region ?? ""))
+        {
+            return false;
+        }
+
+        var scheme = new Uri(Endpoint).Scheme;
+        return scheme == Uri.UriSchemeHttp || (scheme == Uri.UriSchemeHttps && Parse(EndpointCa ?? "").Count > 0);
+    }
 }
 
 [JsonSourceGenerationOptions(

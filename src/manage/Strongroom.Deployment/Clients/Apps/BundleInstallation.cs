@@ -12,7 +12,8 @@ public static class BundleInstallation
     /// <returns>The bundle with the present HSMs. Its PIN has worked.</returns>
     public static async Task<Bundle> RunAsync(Layout layout, Bundle given, IPAddress? only, CancellationToken cancel)
     {
-        if (File.Exists(layout.DeploymentFile))
+        var folder = new ClientFolder(layout);
+        if (folder.IsInDeployment)
         {
             throw new RefusalException($"{layout.Root} is the folder of a deployment.", "Choose another --dir.");
         }
@@ -26,29 +27,26 @@ public static class BundleInstallation
                     : Task.CompletedTask,
             cancel
         );
-        Directory.CreateDirectory(layout.Client);
+        folder.Create();
         InstalledPrograms.Link(layout);
-        var authority = Path.Combine(layout.Client, "customerCA.crt");
-        PrivateFile.Write(authority, bundle.ClusterCa, PrivateFile.Everyone);
+        folder.WriteAuthority(bundle.ClusterCa);
         ClientConfiguration.Hsm[] hsms = [.. bundle.Hsms.Select(IPEndPoint.Parse).Select(hsm => new ClientConfiguration.Hsm(hsm.Address.ToString(), hsm.Port))];
         new ClientConfiguration(
-            [new(bundle.Cluster, ClientFiles.TokenLabel, authority, bundle.ClusterKey, hsms)],
+            [new(bundle.Cluster, ClientFiles.TokenLabel, folder.Authority, bundle.ClusterKey, hsms)],
             new(Path.Combine(layout.Client, "pkcs11.log"), "info")
         ).Write(layout);
         if (bundle is { Endpoint: { } url, Region: { } region })
         {
-            PrivateFile.Write(new EndpointFiles(layout).Authority, bundle.EndpointCa ?? "", PrivateFile.Everyone);
-            Directory.CreateDirectory(new EndpointFiles(layout).Folder, PrivateFile.OwnerOnlyDirectory);
+            var endpoint = new EndpointFiles(layout);
+            endpoint.WriteAuthority(bundle.EndpointCa ?? "");
+            endpoint.CreateFolder();
             EndpointEnvironment.Write(layout, url, region, bundle.AccessKeyId is { } id ? (id, bundle.SecretAccessKey!) : null);
         }
 
         ShellEnvironment.Write(layout, ClientFiles.TokenLabel, bundle.Pin);
-        (bundle with { Pin = bundle.Pin is null ? null : UserOf(bundle) + ":", AccessKeyId = null, SecretAccessKey = null }).Write(InstalledFile(layout));
+        BundleFiles.WriteInstalled(layout, bundle with { Pin = bundle.Pin is null ? null : UserOf(bundle) + ":", AccessKeyId = null, SecretAccessKey = null });
         return bundle;
     }
-
-    // Describes the credentials in DIR/env, without their secrets.
-    private static string InstalledFile(Layout layout) => Path.Combine(layout.Root, "installed.json");
 
     private static string? UserOf(Bundle bundle) => bundle.Pin?.Split(':')[0];
 
@@ -56,9 +54,7 @@ public static class BundleInstallation
     private static void RefuseOlderBundle(Layout layout, Bundle given)
     {
         if (
-            File.Exists(layout.EnvironmentFile)
-            && File.Exists(InstalledFile(layout))
-            && Bundle.Read(InstalledFile(layout)) is { Pin: not null } installed
+            BundleFiles.ReadInstalled(layout) is { Pin: not null } installed
             && installed.Cluster == given.Cluster
             && (given.Pin is null || (UserOf(given) == UserOf(installed) && (given.Issued ?? DateTimeOffset.MinValue) < installed.Issued))
         )

@@ -25,9 +25,12 @@ public sealed partial record KeyRuleFile(IReadOnlyDictionary<string, KeyRule> Cl
         try
         {
             var file = Members(SavedJson.ReadNode(path), "the file", ["format", "clusters", "accounts"]);
-            return file.TryGetPropertyValue("format", out var format) && Value<int>(format) != 1
-                ? throw new JsonException("this version reads only format 1")
-                : new KeyRuleFile(Rules(file, "clusters", ClusterName()), Rules(file, "accounts", AccountName()));
+            if (file.TryGetPropertyValue("format", out var format) && Value<int>(format) != 1)
+            {
+                throw new JsonException("this version reads only format 1");
+            }
+
+            return new KeyRuleFile(Rules(file, "clusters", ClusterName()), Rules(file, "accounts", AccountName()));
         }
         catch (Exception error) when (error is JsonException or ArgumentException) // ArgumentException: an object has a name twice
         {
@@ -84,9 +87,12 @@ public sealed partial record KeyRuleFile(IReadOnlyDictionary<string, KeyRule> Cl
     private static JsonObject Members(JsonNode? node, string place, string[]? known)
     {
         var members = node as JsonObject ?? throw new JsonException($"{place} must be a JSON object");
-        return members.Select(member => member.Key).FirstOrDefault(name => known?.Contains(name) == false) is { } unknown
-            ? throw new JsonException($"unknown name \"{unknown}\" in {place}. Known names: {string.Join(", ", known!)}")
-            : members;
+        if (members.Select(member => member.Key).FirstOrDefault(name => known?.Contains(name) == false) is { } unknown)
+        {
+            throw new JsonException($"unknown name \"{unknown}\" in {place}. Known names: {string.Join(", ", known!)}");
+        }
+
+        return members;
     }
 
     private static bool Flag(JsonNode? node, string place) => Value<bool>(node) ?? throw new JsonException($"{place} must be true or false");

@@ -25,7 +25,7 @@ public static class KmsKeyList
                         : [];
                 keys.Add(FactsOf(metadata, rotations.Select(rotation => (double?)rotation["RotationDate"]).Max()));
             }
-            catch (KmsClientException refused) when (refused.Message.StartsWith("The KMS refused", StringComparison.Ordinal))
+            catch (KmsClientException refused) when (refused.IsRefusal)
             {
                 keys.Add(key with { Refusal = refused.Message });
             }
@@ -41,7 +41,12 @@ public static class KmsKeyList
         new((string)metadata["AWSAccountId"]!, (string)metadata["KeyId"]!, (string)metadata["Arn"]!)
         {
             Kind = (string?)metadata["KeySpec"],
-            IsExtractable = (string?)metadata["Origin"] is var origin && origin == "EXTERNAL_KEY_STORE" ? null : origin == "EXTERNAL",
+            IsExtractable = (string?)metadata["Origin"] switch
+            {
+                "EXTERNAL_KEY_STORE" => null,
+                "EXTERNAL" => true,
+                _ => false,
+            },
             IsRetired = (string?)metadata["KeyState"] is "Disabled" or "PendingDeletion" or "PendingReplicaDeletion",
             MaterialSince = DateTimeOffset.UnixEpoch.AddSeconds(rotated ?? (double)metadata["CreationDate"]!),
         };

@@ -54,11 +54,17 @@ public static class RuleCheck
             }
         }
 
-        if (rule.NonExtractable && key.IsExtractable != false)
+        if (rule.NonExtractable && key.IsExtractable is null)
         {
-            yield return key.IsExtractable is null
-                ? Unknown(KeyRule.NonExtractableName, "it is stored in an external key store")
-                : Violation(KeyRule.NonExtractableName, key.Owner is null ? "its material was imported, so a copy can exist elsewhere" : "it is extractable");
+            yield return Unknown(KeyRule.NonExtractableName, "it is stored in an external key store");
+        }
+
+        if (rule.NonExtractable && key.IsExtractable == true)
+        {
+            yield return Violation(
+                KeyRule.NonExtractableName,
+                key.Owner is null ? "its material was imported, so a copy can exist elsewhere" : "it is extractable"
+            );
         }
 
         if (rule.SecondApprover && key.Approvals < TwoApprovers)

@@ -1,3 +1,5 @@
+using Strongroom.Kms;
+
 namespace Strongroom.Deployment.Health.Status;
 
 /// <summary>The state of the KMS at one moment.</summary>
@@ -11,4 +13,7 @@ public sealed record KmsStatus(string Cluster, bool IsServing, string Text)
 
     /// <summary>The name under which it is enrolled.</summary>
     internal string? Server { get; init; }
+
+    /// <summary>The code for <see cref="Text"/>, if it does not serve.</summary>
+    internal KmsObstacle Obstacle { get; init; }
 }

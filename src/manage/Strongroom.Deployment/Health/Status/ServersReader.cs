@@ -3,6 +3,8 @@ using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Deployment.Servers.Kms;
+using Strongroom.Deployment.Upgrades;
+using Strongroom.Kms;
 
 namespace Strongroom.Deployment.Health.Status;
 
@@ -49,6 +51,8 @@ internal sealed class ServersReader(Layout layout)
     // A running server continues with the settings that it has read.
     private static string? CodeIfRunning(ChildReport? report) => report?.State == ChildState.Running ? FindingKind.KeyFileMissing.Code : null;
 
+    private static KmsObstacle ObstacleOf(ChildReport? report) => EarlierReleases.KmsObstacleIn(report?.Cause ?? "");
+
     private EndpointStatus? ReadEndpoint(Dictionary<string, ChildReport> reports, string? trouble)
     {
         try
@@ -64,7 +68,7 @@ internal sealed class ServersReader(Layout layout)
             // Until the KMS serves, its own state names the cause.
             if (endpoint.AwaitsCertificate && reports.GetValueOrDefault(ChildReport.KmsName)?.State == ChildState.Running)
             {
-                return new EndpointStatus(endpoint.Url, endpoint.Region, false, EndpointStatus.AwaitsCertificate);
+                return new EndpointStatus(endpoint.Url, endpoint.Region, false, EndpointStatus.AwaitsCertificate) { IsAwaitingCertificate = true };
             }
 
             return new EndpointStatus(endpoint.Url, endpoint.Region, report?.State == ChildState.Running, report?.Cause ?? trouble ?? "");
@@ -80,22 +84,23 @@ internal sealed class ServersReader(Layout layout)
         try
         {
             var files = new KmsFiles(layout);
-            if (files.HasServed && !File.Exists(files.RecordFile))
+            if (files.HasServed && !files.HasRecord)
             {
                 return new KmsStatus("", false, $"{files.RecordFile} is missing. Put back a copy, or restore a backup") { Code = CodeIfRunning(report) };
             }
 
-            return files.Read() is { } kms
-                ? new KmsStatus(
-                    kms.Cluster,
-                    report?.State == ChildState.Running,
-                    report?.Cause ?? (trouble is { Length: > 0 } ? trouble : "it is just starting")
-                )
-                {
-                    Code = report?.Code,
-                    Server = kms.Server,
-                }
-                : null;
+            if (files.Read() is not { } kms)
+            {
+                return null;
+            }
+
+            var text = report?.Cause ?? (trouble is { Length: > 0 } ? trouble : "it is just starting");
+            return new KmsStatus(kms.Cluster, report?.State == ChildState.Running, text)
+            {
+                Code = report?.Code,
+                Obstacle = ObstacleOf(report),
+                Server = kms.Server,
+            };
         }
         catch (Exception broken) when (broken is RefusalException or IOException or UnauthorizedAccessException)
         {

@@ -10,7 +10,7 @@ namespace Strongroom.Deployment.Servers.Endpoint;
 /// <summary>
 /// The CA that signs the endpoint's certificate. It is a record of the deployment, so clients trust the endpoints of all machines with the same file.
 /// </summary>
-internal sealed class EndpointAuthority(Layout layout, EndpointFiles files)
+internal sealed class EndpointAuthority(EndpointFiles files)
 {
     private const int Years = 10;
 
@@ -23,7 +23,7 @@ internal sealed class EndpointAuthority(Layout layout, EndpointFiles files)
         get
         {
             using var own = X509Certificate2.CreateFromPem(Text);
-            using var trusted = X509Certificate2.CreateFromPem(File.ReadAllText(files.Authority));
+            using var trusted = X509Certificate2.CreateFromPem(files.ReadAuthority());
             return own.GetPublicKey().AsSpan().SequenceEqual(trusted.GetPublicKey());
         }
     }
@@ -35,23 +35,12 @@ internal sealed class EndpointAuthority(Layout layout, EndpointFiles files)
         return BitConverter.ToString(certificate.GetCertHash(HashAlgorithmName.SHA256)).Replace('-', ':');
     }
 
-    /// <summary>Returns two files in the form of <see cref="Text"/>, or null if one is missing.</summary>
-    public static string? ReadPair(string certificate, string key) =>
-        File.Exists(certificate) && File.Exists(key) ? File.ReadAllText(certificate).Trim() + "\n" + File.ReadAllText(key).Trim() + "\n" : null;
-
-    /// <summary>A deployment that quickstart created uses the CA of DIR/customer, because its clients already know that CA.</summary>
-    /// <returns>Null if there is none, or if the servers' user can write the records. It could otherwise make the owner put this key there.</returns>
-    public static string? OfCustomer(Layout layout) =>
-        SharedFolder.IsShared(new EndpointFiles(layout).Folder)
-            ? null
-            : ReadPair(Path.Combine(layout.Customer, "customerCA.crt"), Path.Combine(layout.Customer, "customerCA.key"));
-
     /// <summary>Creates the CA if there is none, and renews one that ends within a year. The endpoint's certificate can't outlast its CA.</summary>
     public void Prepare(DateTimeOffset now)
     {
         if (IfUsable(Text) is not { } present || Renewed(present, now) != present)
         {
-            Change(text => Renewed(IfUsable(text) ?? IfUsable(OfCustomer(layout)) ?? New(AuthorityGeneration.FirstName, now), now));
+            Change(text => Renewed(IfUsable(text) ?? IfUsable(files.ReadCustomerAuthority()) ?? New(AuthorityGeneration.FirstName, now), now));
         }
     }
 
@@ -77,11 +66,8 @@ internal sealed class EndpointAuthority(Layout layout, EndpointFiles files)
         var text = Text ?? New(AuthorityGeneration.FirstName, now);
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var certificate = Sign(text, key, address, names, now);
-        PrivateFile.Write(files.Authority, text[..StartOfKey(text)], PrivateFile.Everyone);
-        PrivateFile.Write(files.Key, key.ExportPkcs8PrivateKeyPem() + "\n");
-        PrivateFile.Write(files.Certificate, certificate, PrivateFile.Everyone);
-        File.Delete(files.InstalledAuthority);
-        if (File.Exists(files.RsaCertificate) || ServiceSettings.Find(files.Records, ServiceSettings.Kmip) is not null)
+        files.WriteIssued(text[..StartOfKey(text)], key.ExportPkcs8PrivateKeyPem() + "\n", certificate);
+        if (files.HasRsaCertificate || ServiceSettings.Find(files.Records, ServiceSettings.Kmip) is not null)
         {
             IssueRsa(text, address, names, now);
         }
@@ -90,13 +76,7 @@ internal sealed class EndpointAuthority(Layout layout, EndpointFiles files)
     /// <summary>Issues KMIP's second certificate, if KMIP is on and lacks it.</summary>
     public void AddRsa(EndpointRecord endpoint, DateTimeOffset now)
     {
-        if (
-            !File.Exists(files.RsaCertificate)
-            && !File.Exists(files.InstalledAuthority)
-            && files.AddressOf(ServiceSettings.Kmip) is not null
-            && File.Exists(files.Authority)
-            && IsInUse
-        )
+        if (!files.HasRsaCertificate && !files.HasInstalledCertificate && files.AddressOf(ServiceSettings.Kmip) is not null && files.HasAuthority && IsInUse)
         {
             using var authority = X509Certificate2.CreateFromPem(Text);
             if (authority.NotBefore <= now && now < authority.NotAfter)
@@ -109,7 +89,7 @@ internal sealed class EndpointAuthority(Layout layout, EndpointFiles files)
     /// <summary>Whether an operator has installed a certificate for this address.</summary>
     public bool HasInstalled(string address)
     {
-        using var present = File.Exists(files.InstalledAuthority) ? X509Certificate2.CreateFromPem(File.ReadAllText(files.Certificate)) : null;
+        using var present = files.HasInstalledCertificate ? X509Certificate2.CreateFromPem(files.ReadCertificate()) : null;
         return present?.MatchesHostname(address) == true;
     }
 
@@ -117,17 +97,13 @@ internal sealed class EndpointAuthority(Layout layout, EndpointFiles files)
     public void Install(OwnCertificate own)
     {
         // Clients keep trusting this CA too, because other machines may still have its certificates.
-        PrivateFile.Write(files.InstalledAuthority, own.Authority, PrivateFile.Everyone);
-        PrivateFile.Write(files.Authority, own.Authority + (Text is { } text ? text[..StartOfKey(text)] : ""), PrivateFile.Everyone);
-        File.Delete(files.RsaCertificate);
-        PrivateFile.Write(files.Key, own.Key);
-        PrivateFile.Write(files.Certificate, own.Chain, PrivateFile.Everyone);
+        files.WriteInstalled(own, alsoTrusted: Text is { } text ? text[..StartOfKey(text)] : "");
     }
 
     private void IssueRsa(string text, IPAddress address, IEnumerable<string> names, DateTimeOffset now)
     {
         using var key = RSA.Create(2048);
-        PrivateFile.Write(files.RsaCertificate, Sign(text, key, address, names, now) + key.ExportPkcs8PrivateKeyPem() + "\n");
+        files.WriteRsaCertificate(Sign(text, key, address, names, now) + key.ExportPkcs8PrivateKeyPem() + "\n");
     }
 
     private static string Sign(string text, AsymmetricAlgorithm key, IPAddress address, IEnumerable<string> names, DateTimeOffset now)

@@ -4,6 +4,7 @@ using System.Text.Json;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Upgrades;
 
 namespace Strongroom.Deployment.Servers.Endpoint;
 
@@ -24,7 +25,7 @@ public sealed class EndpointFiles(Layout layout)
     public DeploymentRecords Records => RecordsOfLayouts.GetValue(layout, _ => new(Folder)
             {
                 Keeper = new RecordSocket(() => layout.RecordsSocket),
-                Earlier = new EarlierFiles(layout),
+                Earlier = new EarlierReleases(layout),
                 HasKms = () => Exist && File.Exists(layout.KmsFile),
             });
 
@@ -55,25 +56,39 @@ public sealed class EndpointFiles(Layout layout)
     /// <summary>Whether <see cref="Delete"/> has removed the last endpoint. Otherwise, a missing endpoint.json may be a lost one.</summary>
     internal bool IsRemoved => File.Exists(RemovedFile);
 
+    internal bool HasAuthority => File.Exists(Authority);
+
+    internal bool HasRsaCertificate => File.Exists(RsaCertificate);
+
+    /// <summary>Whether the endpoint's certificate is one that an operator has installed.</summary>
+    internal bool HasInstalledCertificate => File.Exists(InstalledAuthority);
+
+    internal bool HasCustomerAuthority => File.Exists(CustomerKey);
+
+    private string CustomerKey => Path.Combine(layout.Customer, "customerCA.key");
+
     private string RemovedFile => Path.Combine(Folder, "endpoint.removed");
 
     /// <returns>Null if the deployment has no endpoint.</returns>
     /// <exception cref="RefusalException">The endpoint's record can't be read.</exception>
     public EndpointRecord? Read()
     {
+        if (!Exist)
+        {
+            return null;
+        }
+
         try
         {
-            return !Exist
-                ? null
-                : Parsed.Read(new(RecordFile)) switch
-                {
-                    { Format: EndpointRecord.CurrentFormat, Address: not null, Region: not null } record => record,
-                    { Format: > EndpointRecord.CurrentFormat } record => throw new RefusalException(
-                        $"{RecordFile} has format {record.Format}; this version knows {EndpointRecord.CurrentFormat}.",
-                        Problem.NewerFormat
-                    ),
-                    _ => throw new RefusalException($"{RecordFile} is incomplete."),
-                };
+            return Parsed.Read(new(RecordFile)) switch
+            {
+                { Format: EndpointRecord.CurrentFormat, Address: not null, Region: not null } record => record,
+                { Format: > EndpointRecord.CurrentFormat } record => throw new RefusalException(
+                    $"{RecordFile} has format {record.Format}; this version knows {EndpointRecord.CurrentFormat}.",
+                    Problem.NewerFormat
+                ),
+                _ => throw new RefusalException($"{RecordFile} is incomplete."),
+            };
         }
         catch (JsonException error)
         {
@@ -106,4 +121,41 @@ public sealed class EndpointFiles(Layout layout)
         PrivateFile.Write(RecordFile, JsonSerializer.Serialize(record, EndpointJson.Default.EndpointRecord) + "\n");
         File.Delete(RemovedFile);
     }
+
+    internal void CreateFolder() => Directory.CreateDirectory(Folder, PrivateFile.OwnerOnlyDirectory);
+
+    internal string ReadAuthority() => File.ReadAllText(Authority);
+
+    internal string ReadCertificate() => File.ReadAllText(Certificate);
+
+    internal void WriteAuthority(string pem) => PrivateFile.Write(Authority, pem, PrivateFile.Everyone);
+
+    internal void WriteRsaCertificate(string certificateAndKey) => PrivateFile.Write(RsaCertificate, certificateAndKey);
+
+    /// <summary>Stores a certificate from the deployment's CA. All texts are in PEM.</summary>
+    internal void WriteIssued(string authority, string key, string certificate)
+    {
+        WriteAuthority(authority);
+        PrivateFile.Write(Key, key);
+        PrivateFile.Write(Certificate, certificate, PrivateFile.Everyone);
+        File.Delete(InstalledAuthority);
+    }
+
+    /// <summary>Stores a certificate from another CA.</summary>
+    internal void WriteInstalled(OwnCertificate own, string alsoTrusted)
+    {
+        PrivateFile.Write(InstalledAuthority, own.Authority, PrivateFile.Everyone);
+        WriteAuthority(own.Authority + alsoTrusted);
+        File.Delete(RsaCertificate);
+        PrivateFile.Write(Key, own.Key);
+        PrivateFile.Write(Certificate, own.Chain, PrivateFile.Everyone);
+    }
+
+    /// <summary>A deployment that quickstart created uses the CA of DIR/customer, because its clients already know that CA.</summary>
+    /// <returns>Null if there is none, or if the servers' user can write the records. It could otherwise make the owner put this key there.</returns>
+    internal string? ReadCustomerAuthority() => SharedFolder.IsShared(Folder) ? null : ReadPair(Path.Combine(layout.Customer, "customerCA.crt"), CustomerKey);
+
+    /// <summary>Returns a CA's certificate and its key as one text. Null if a file is missing.</summary>
+    internal static string? ReadPair(string certificate, string key) =>
+        File.Exists(certificate) && File.Exists(key) ? File.ReadAllText(certificate).Trim() + "\n" + File.ReadAllText(key).Trim() + "\n" : null;
 }

@@ -11,4 +11,7 @@ public sealed record EndpointStatus(string Url, string Region, bool IsServing, s
 
     /// <inheritdoc cref="Processes.ChildReport.Code"/>
     internal string? Code { get; init; }
+
+    /// <summary>Whether the cause is <see cref="AwaitsCertificate"/>.</summary>
+    internal bool IsAwaitingCertificate { get; init; }
 }

@@ -8,6 +8,11 @@ internal sealed class KmipClientFolder(string path)
 {
     private const string ClientAuthentication = "1.3.6.1.5.5.7.3.2";
 
+    // What this object has created. Discard deletes nothing else.
+    private bool _isFolderNew,
+        _isAuthorityNew,
+        _isKeyNew;
+
     public string Root { get; } = Path.GetFullPath(path, Environment.CurrentDirectory);
 
     public string Certificate => Path.Combine(Root, "client.crt");
@@ -25,6 +30,10 @@ internal sealed class KmipClientFolder(string path)
     /// <summary>Whether the certificate still waits for its registration. This distinguishes an interrupted command from a revoked certificate.</summary>
     internal bool IsPending => File.Exists(PendingFile);
 
+    internal bool HasKey => File.Exists(Both);
+
+    private string LockFile => Path.Combine(Root, ".lock");
+
     private string PendingFile => Path.Combine(Root, ".unregistered");
 
     /// <summary>Reads the first certificate of a file in PEM or DER.</summary>
@@ -32,9 +41,8 @@ internal sealed class KmipClientFolder(string path)
     {
         try
         {
-            return SavedText.ReadPemFile(file) is var text && PemEncoding.TryFind(text, out _)
-                ? X509Certificate2.CreateFromPem(text)
-                : X509CertificateLoader.LoadCertificateFromFile(file);
+            var text = SavedText.ReadPemFile(file);
+            return PemEncoding.TryFind(text, out _) ? X509Certificate2.CreateFromPem(text) : X509CertificateLoader.LoadCertificateFromFile(file);
         }
         catch (CryptographicException unreadable)
         {
@@ -46,9 +54,10 @@ internal sealed class KmipClientFolder(string path)
 
     internal IDisposable Lock()
     {
+        _isFolderNew = !Directory.Exists(Root);
         Directory.CreateDirectory(Root, PrivateFile.OwnerOnlyDirectory);
         DiskSync.DirectoryOf(Path.TrimEndingDirectorySeparator(Root));
-        return FileLock.Take(Path.Combine(Root, ".lock"));
+        return FileLock.Take(LockFile);
     }
 
     /// <summary>Returns the folder's certificate. Generates it with its key if the folder has none.</summary>
@@ -63,6 +72,7 @@ internal sealed class KmipClientFolder(string path)
 
             PrivateFile.Write(PendingFile, "");
             PrivateFile.Write(Both, Generate(name, days, now));
+            _isKeyNew = true;
         }
 
         if (IsPending)
@@ -83,7 +93,34 @@ internal sealed class KmipClientFolder(string path)
             throw new RefusalException($"{Authority} contains another CA, and is not overwritten.", "Name another folder with --out.");
         }
 
+        _isAuthorityNew = !File.Exists(Authority);
         PrivateFile.Write(Authority, pem, PrivateFile.Everyone);
+    }
+
+    internal void WritePolicy(string policy) => PrivateFile.Write(Policy, policy + "\n", PrivateFile.Everyone);
+
+    /// <summary>Deletes the files that this object has created. The key of an earlier run stays, because it may be registered. The caller has the lock.</summary>
+    internal void Discard()
+    {
+        if (_isKeyNew)
+        {
+            // In this order, the next run can continue after an interruption.
+            File.Delete(Key);
+            File.Delete(Certificate);
+            File.Delete(Both);
+            File.Delete(PendingFile);
+        }
+
+        if (_isAuthorityNew)
+        {
+            File.Delete(Authority);
+        }
+
+        if (_isFolderNew && Directory.GetFileSystemEntries(Root).All(file => file == LockFile))
+        {
+            File.Delete(LockFile);
+            Directory.Delete(Root);
+        }
     }
 
     internal void MarkRegistered()

@@ -29,7 +29,7 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
     {
         var folder = new KmipClientFolder(Folder ?? $"kmip-{name}");
         var old = await FindAsync(cancel);
-        if (old is not null && OwnCertificate is null && !File.Exists(folder.Both))
+        if (old is not null && OwnCertificate is null && !folder.HasKey)
         {
             throw new RefusalException(
                 $"The KMIP client {name} already exists. Choose another --name, or give it a new certificate.",
@@ -53,15 +53,16 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
         return await RegisterAsync(Members.Compact(request), folder, isRenewal: false, cancel);
     }
 
-    public async Task<EnrolledKmipClient> RenewAsync(CancellationToken cancel) =>
-        await FindAsync(cancel) is null
-            ? throw new RefusalException($"There is no KMIP client {name}.", OwnCommand.In(layout, "kmip list-clients"))
-            : await RegisterAsync(
-                [],
-                new KmipClientFolder(Folder ?? FormattableString.Invariant($"kmip-{name}-{time.GetUtcNow():yyyy-MM-dd}")),
-                isRenewal: true,
-                cancel
-            );
+    public async Task<EnrolledKmipClient> RenewAsync(CancellationToken cancel)
+    {
+        if (await FindAsync(cancel) is null)
+        {
+            throw new RefusalException($"There is no KMIP client {name}.", OwnCommand.In(layout, "kmip list-clients"));
+        }
+
+        var folder = new KmipClientFolder(Folder ?? FormattableString.Invariant($"kmip-{name}-{time.GetUtcNow():yyyy-MM-dd}"));
+        return await RegisterAsync([], folder, isRenewal: true, cancel);
+    }
 
     private static string[] Fingerprints(JsonObject? client) => [.. client?["Certificates"]!.AsArray().Select(one => $"{one!["Fingerprint"]}") ?? []];
 
@@ -82,7 +83,7 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
         }
 
         using var held = folder.Lock();
-        folder.WriteAuthority(await File.ReadAllTextAsync(endpoint.Authority, cancel));
+        folder.WriteAuthority(endpoint.ReadAuthority());
         using var certificate = OwnCertificate is null ? folder.Prepare(name, Days ?? DefaultDays, time.GetUtcNow()) : KmipClientFolder.Read(OwnCertificate);
         if (OwnCertificate is null && !folder.IsPending)
         {
@@ -100,7 +101,7 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
         }
 
         (request["ClientName"], request["Certificate"]) = (name, Convert.ToBase64String(certificate.RawData));
-        var client = await kms.CallJsonAsync(isRenewal ? "RenewKmipClient" : "CreateKmipClient", request, cancel);
+        var client = await SendAsync(isRenewal ? "RenewKmipClient" : "CreateKmipClient", request, folder, cancel);
         folder.MarkRegistered();
         var fingerprint = KmipPeer.FingerprintOf(certificate.RawData);
         var host = endpoint.Read()!.AllNames.FirstOrDefault(other => !other.StartsWith('*')) ?? listens.Address.ToString();
@@ -123,6 +124,30 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
                 ),
             PolicyCommand(client, folder)
         );
+    }
+
+    // After other failures the key must stay: the KMS may have registered it, or admins may be about to approve its certificate.
+    private static bool IsOfBadValue(KmsClientException refused) =>
+        refused.Code
+            is "ValidationException"
+                or "NotFoundException"
+                or "InvalidArnException"
+                or "InvalidKeyUsageException"
+                or "DisabledException"
+                or "KMSInvalidStateException"
+                or "UnsupportedOperationException";
+
+    private async Task<JsonObject> SendAsync(string operation, JsonObject request, KmipClientFolder folder, CancellationToken cancel)
+    {
+        try
+        {
+            return await kms.CallJsonAsync(operation, request, cancel);
+        }
+        catch (KmsClientException refused) when (IsOfBadValue(refused))
+        {
+            folder.Discard();
+            throw;
+        }
     }
 
     private static int Lifetime(X509Certificate2 certificate) => (certificate.NotAfter.ToUniversalTime() - KmipClientFolder.CreationOf(certificate)).Days;
@@ -156,7 +181,7 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
         }
 
         var policy = $$"""{"Version":"2012-10-17","Statement":[{"Effect":"Allow","Action":"kmip:*","Resource":"{{objects}}"}]}""";
-        PrivateFile.Write(folder.Policy, policy + "\n", PrivateFile.Everyone);
+        folder.WritePolicy(policy);
         return OwnCommand.In(layout, "iam policy put", "--account", key[4], "--user", user.Name, "--name", $"kmip-{scope}", "--file", folder.Policy);
     }
 

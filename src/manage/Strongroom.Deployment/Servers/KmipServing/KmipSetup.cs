@@ -8,6 +8,7 @@ using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Processes.Supervision;
 using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Deployment.Servers.Kms;
+using Strongroom.Deployment.Upgrades;
 
 namespace Strongroom.Deployment.Servers.KmipServing;
 
@@ -38,8 +39,8 @@ public sealed class KmipSetup(Layout layout, TimeProvider time)
         }
 
         await new SupervisorControl(layout, time).StartAsync(cancel);
-        await WaitAsync(ChildReport.EndpointName, "", cancel);
-        await WaitAsync(ChildReport.KmsName, "", cancel);
+        await WaitAsync(ChildReport.EndpointName, address: null, cancel);
+        await WaitAsync(ChildReport.KmsName, address: null, cancel);
         var listens = new IPEndPoint(endpoint.Listens.Address, port.Value);
         ListenAddress.RequireFree(listens, old?.Listens.ToString());
         key ??= old?.Key ?? await CreateDefaultKeyAsync(kms, cancel);
@@ -61,7 +62,7 @@ public sealed class KmipSetup(Layout layout, TimeProvider time)
         );
         using (_endpoint.TakeTurn())
         {
-            new EndpointAuthority(layout, _endpoint).AddRsa(endpoint, time.GetUtcNow());
+            new EndpointAuthority(_endpoint).AddRsa(endpoint, time.GetUtcNow());
         }
 
         await WaitAsync(ChildReport.KmipName, listens.ToString(), cancel);
@@ -86,12 +87,12 @@ public sealed class KmipSetup(Layout layout, TimeProvider time)
     }
 
     // After a change of its port, a server still reports its old address for a moment.
-    private async Task WaitAsync(string server, string address, CancellationToken cancel)
+    private async Task WaitAsync(string server, string? address, CancellationToken cancel)
     {
         for (var poll = new PollTimer(Within, time); ; await poll.PauseAsync(cancel))
         {
             var report = Array.Find(await SupervisorSocket.AskAsync(layout.ServersSocket, SupervisorVerb.Report, cancel) ?? [], one => one.Name == server);
-            if (report is { State: ChildState.Running } && report.Cause.EndsWith(address, StringComparison.Ordinal))
+            if (report is { State: ChildState.Running } && (address is null || address == EarlierReleases.KmipAddressIn(report.Cause)))
             {
                 return;
             }

@@ -35,10 +35,18 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
     /// <summary>The files that a new KMS lacks. Once they exist, the KMS needs them to open its records.</summary>
     internal string[] LateFiles => [Anchor, FirstIdentityFile];
 
-    /// <summary>Releases before 0.8.0 kept a copy of the last seed in this file.</summary>
+    /// <summary>Names the lock of seeding. Releases before 0.8.0 kept a copy of the last seed in this file.</summary>
     public string SeedFile => Path.Combine(Folder, "seed.json");
 
     internal string RecordFile => layout.KmsFile;
+
+    internal Layout Layout => layout;
+
+    internal bool HasFolder => Directory.Exists(Folder);
+
+    internal bool HasRecord => File.Exists(RecordFile);
+
+    internal bool HasStore => File.Exists(Store);
 
     /// <summary>Whether a KMS has opened its records here. No command removes kms.json after that.</summary>
     internal bool HasServed => File.Exists(Path.Combine(Folder, "had-records.json")) || File.Exists(AnchorCopy);
@@ -59,29 +67,32 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
     /// <exception cref="RefusalException">The KMS's record can't be read.</exception>
     public KmsRecord? Read()
     {
+        if (!HasRecord)
+        {
+            return null;
+        }
+
         try
         {
-            return !File.Exists(RecordFile)
-                ? null
-                : Parsed.Read(new(RecordFile)) switch
-                {
-                    { Format: KmsRecord.CurrentFormat, ProxyTimeoutMs: < 1 or > MaxProxyTimeout } record => throw new RefusalException(
-                        $"{RecordFile}: proxy_timeout_ms must be between 1 and {MaxProxyTimeout}, not {record.ProxyTimeoutMs}."
-                    ),
-                    { Format: KmsRecord.CurrentFormat, TrailDays: < 1 or > 36500 } record => throw new RefusalException(
-                        $"{RecordFile}: trail_days must be between 1 and 36500, not {record.TrailDays}."
-                    ),
-                    { Format: KmsRecord.CurrentFormat, Cluster: { } cluster, Server: { } server } record => (cluster + server).All(letter =>
-                        letter is > ' ' and <= '~'
-                    )
-                        ? record
-                        : throw new RefusalException($"{RecordFile}: cluster and server must be names without spaces."),
-                    { Format: > KmsRecord.CurrentFormat } record => throw new RefusalException(
-                        $"{RecordFile} has format {record.Format}; this version knows {KmsRecord.CurrentFormat}.",
-                        Problem.NewerFormat
-                    ),
-                    _ => throw new RefusalException($"{RecordFile} is incomplete."),
-                };
+            return Parsed.Read(new(RecordFile)) switch
+            {
+                { Format: KmsRecord.CurrentFormat, ProxyTimeoutMs: < 1 or > MaxProxyTimeout } record => throw new RefusalException(
+                    $"{RecordFile}: proxy_timeout_ms must be between 1 and {MaxProxyTimeout}, not {record.ProxyTimeoutMs}."
+                ),
+                { Format: KmsRecord.CurrentFormat, TrailDays: < 1 or > 36500 } record => throw new RefusalException(
+                    $"{RecordFile}: trail_days must be between 1 and 36500, not {record.TrailDays}."
+                ),
+                { Format: KmsRecord.CurrentFormat, Cluster: { } cluster, Server: { } server } record => (cluster + server).All(letter =>
+                    letter is > ' ' and <= '~'
+                )
+                    ? record
+                    : throw new RefusalException($"{RecordFile}: cluster and server must be names without spaces."),
+                { Format: > KmsRecord.CurrentFormat } record => throw new RefusalException(
+                    $"{RecordFile} has format {record.Format}; this version knows {KmsRecord.CurrentFormat}.",
+                    Problem.NewerFormat
+                ),
+                _ => throw new RefusalException($"{RecordFile} is incomplete."),
+            };
         }
         catch (JsonException error)
         {
@@ -89,26 +100,18 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
         }
     }
 
-    /// <summary>Creates the deployment's KMS, or returns the existing one. Continues an interrupted run.</summary>
-    /// <param name="cluster">The cluster that makes and uses the KMS's keys.</param>
-    /// <param name="admin">A client that is logged in as an admin of this cluster.</param>
-    public async Task<KmsRecord> CreateAsync(DeployedCluster cluster, HsmClient admin, CancellationToken cancel)
+    /// <summary>Creates the identity of a server that will join others, unless it exists. Returns its name and its public key.</summary>
+    internal (string Name, byte[] PublicKey) Prepare(HsmRecord hsm)
     {
-        if (Read() is { } made)
-        {
-            return made;
-        }
-
-        var publicKey = MakeIdentity(IdentityFile);
-        var name = await ServerNameAsync(cluster, admin, cancel);
-        var record = new KmsRecord(KmsRecord.CurrentFormat, cluster.Cluster, name) { IsShared = new ClusterStore(layout, cluster).IsEtcd };
-        await admin.EnrolKmsServerAsync(record.Server, publicKey, cancel);
-        Write(record);
-        return record;
+        var key = PrepareIdentity();
+        return ($"{NameOf(key)}.{hsm.Hsm}", key);
     }
 
-    /// <summary>Creates the identity of a server that will join others, unless it exists. Returns its name and its public key.</summary>
-    internal (string Name, byte[] PublicKey) Prepare(HsmRecord hsm) => MakeIdentity(IdentityFile) is var key ? ($"{NameOf(key)}.{hsm.Hsm}", key) : default;
+    /// <summary>Creates the server's identity, unless it exists. Returns its public key.</summary>
+    internal byte[] PrepareIdentity() => MakeIdentity(IdentityFile);
+
+    /// <summary>Creates the identity that will replace the present one, unless it exists. Returns its public key.</summary>
+    internal byte[] PrepareNextIdentity() => MakeIdentity(NextIdentityFile);
 
     /// <summary>Puts the prepared server into use, after admins have enrolled it.</summary>
     internal void Join(HsmRecord hsm) => Write(new KmsRecord(KmsRecord.CurrentFormat, hsm.Cluster, Prepare(hsm).Name) { IsShared = true });
@@ -141,17 +144,6 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
         return enrolled.Any(server => server.PublicKey.Span.SequenceEqual(publicKey));
     }
 
-    /// <summary>Enrols a withdrawn server with a new identity. Its records and settings stay. Continues an interrupted run.</summary>
-    /// <param name="cluster">The cluster that makes and uses the KMS's keys.</param>
-    /// <param name="admin">A client that is logged in as an admin of this cluster.</param>
-    public async Task ReplaceIdentityAsync(DeployedCluster cluster, HsmClient admin, CancellationToken cancel)
-    {
-        var name = await ServerNameAsync(cluster, admin, cancel);
-        await admin.EnrolKmsServerAsync(name, MakeIdentity(NextIdentityFile), cancel);
-        Write(Read()! with { Server = name });
-        await UseNextIdentityAsync(cancel);
-    }
-
     public async Task RotateAsync(Func<byte[], Task> enrol, CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(enrol);
@@ -174,23 +166,6 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
         // A command may have been interrupted just after it renamed the file.
         DiskSync.DirectoryOf(IdentityFile);
         return publicKey.Span.SequenceEqual(PublicKeyIn(IdentityFile)) ? InstanceKey() : null;
-    }
-
-    /// <summary>
-    /// The name by which the cluster's admins know this server, or will know it. If several machines can have a KMS server, the name contains the id of an HSM
-    /// of this machine. Creates the server's identity if there is none. If the deployment already has a KMS, this is the name of its next identity.
-    /// </summary>
-    public async Task<string> ServerNameAsync(DeployedCluster cluster, HsmClient admin, CancellationToken cancel)
-    {
-        var publicKey = MakeIdentity(Read() is null ? IdentityFile : NextIdentityFile);
-        var enrolled = await admin.ListKmsServersAsync(cancel); // an interrupted run may have done this
-        if (enrolled.FirstOrDefault(server => server.PublicKey.Span.SequenceEqual(publicKey)) is { Name: { } known })
-        {
-            return known;
-        }
-
-        var name = NameOf(publicKey);
-        return new ClusterStore(layout, cluster).IsEtcd && new ClusterControl(layout).Hsms(cluster) is [var hsm, ..] ? $"{name}.{hsm.Hsm}" : name;
     }
 
     /// <summary>Records whether the KMS's records are in the cluster's etcd.</summary>
@@ -225,9 +200,9 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
         }
     }
 
-    private static string NameOf(byte[] publicKey) => $"kms-{Convert.ToHexStringLower(publicKey)[..8]}";
+    internal static string NameOf(byte[] publicKey) => $"kms-{Convert.ToHexStringLower(publicKey)[..8]}";
 
-    private async Task UseNextIdentityAsync(CancellationToken cancel)
+    internal async Task UseNextIdentityAsync(CancellationToken cancel)
     {
         if (!File.Exists(FirstIdentityFile))
         {
@@ -269,5 +244,5 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
         return PublicKeyIn(file);
     }
 
-    private void Write(KmsRecord record) => PrivateFile.Write(RecordFile, JsonSerializer.Serialize(record, KmsJson.Default.KmsRecord) + "\n");
+    internal void Write(KmsRecord record) => PrivateFile.Write(RecordFile, JsonSerializer.Serialize(record, KmsJson.Default.KmsRecord) + "\n");
 }

@@ -16,9 +16,12 @@ public sealed class KmsMaintenance(Layout layout, TimeProvider time)
         {
             if (await MaintenanceSocket.AskAsync(layout.KmsSocket, request, cancel) is { } report)
             {
-                return report.Failure is { } cause
-                    ? throw new RefusalException($"The KMS server has failed: {cause}", OwnCommand.In(layout, "status"))
-                    : report;
+                if (report.Failure is { } cause)
+                {
+                    throw new RefusalException($"The KMS server has failed: {cause}", OwnCommand.In(layout, "status"));
+                }
+
+                return report;
             }
 
             if (!isStarted)

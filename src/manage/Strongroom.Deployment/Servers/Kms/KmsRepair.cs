@@ -190,7 +190,7 @@ public sealed class KmsRepair(
         var request = new JsonObject { ["KeyId"] = key };
         if (policyFile is not null)
         {
-            request["Policy"] = await SavedText.ReadFileAsync(policyFile, cancel);
+            request["Policy"] = await ServerInputs.ReadKeyPolicyAsync(policyFile, cancel);
         }
 
         var wanted = await callKms("ReplaceKeyPolicy", (JsonObject)request.DeepClone(), cancel);
@@ -205,14 +205,14 @@ public sealed class KmsRepair(
     // The records stay encrypted, because only the KMS can decrypt them.
     private static async Task<List<StoredRecord>> ReadAsync(Layout rescue, IReadOnlyList<string> paths, CancellationToken cancel)
     {
-        var database = Path.Combine(new KmsFiles(rescue).Folder, "records", "kms.db");
-        if (!File.Exists(database))
+        var files = new KmsFiles(rescue);
+        if (!files.HasStore)
         {
             throw new RefusalException($"{rescue.Root} has no records of a KMS.", "Restore a backup there first, with its KMS: strongroom restore --dir");
         }
 
         var found = new List<StoredRecord>();
-        await using var store = await SqliteStore.OpenAsync(database, new SqliteStoreOptions(), cancel);
+        await using var store = await SqliteStore.OpenAsync(files.Store, new SqliteStoreOptions(), cancel);
         foreach (var path in paths)
         {
             found.AddRange(((await store.ReadAsync(new(path, Limit: 1), cancel)).Records ?? []).Where(record => record.Path == path));

@@ -2,6 +2,7 @@ using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Setup.Development;
+using Strongroom.Deployment.Upgrades;
 using Strongroom.Kms.Maintenance;
 
 namespace Strongroom.Deployment.Servers.Kms;
@@ -29,7 +30,7 @@ public static class KmsSeeding
     {
         if (labels.Select(Printable.Text).ToArray() is [_, ..] added && !DevelopmentMode.IsOn(layout))
         {
-            PrivateFile.Write(HsmKeysFile(layout), string.Concat(ReadHsmKeys(layout).Union(added).Select(label => label + "\n")));
+            SeededKeysFile.Add(layout, added);
         }
     }
 
@@ -42,17 +43,17 @@ public static class KmsSeeding
             yield return new(kind, arn, $"{arn} comes from a seed file, so its material is not secret");
         }
 
-        foreach (var label in ReadHsmKeys(layout))
+        foreach (var label in SeededKeysFile.Read(layout))
         {
             yield return new(
                 kind,
                 label,
                 $"the HSM key {label} comes from a seed file, so its material is not secret",
-                $"{kind.Step} Then remove its line from {HsmKeysFile(layout)}."
+                $"{kind.Step} Then remove its line from {SeededKeysFile.PathIn(layout)}."
             );
         }
 
-        if (new KmsFiles(layout).SeedFile is var file && File.Exists(file))
+        if (new EarlierReleases(layout).FindSeedCopy() is { } file)
         {
             yield return new(
                 kind,
@@ -69,9 +70,4 @@ public static class KmsSeeding
         var cluster = clusters.Find(kms.Cluster);
         return clusters.Hsms(cluster) is not [] && clusters.RootOfTrust(cluster) == "file";
     }
-
-    private static string HsmKeysFile(Layout layout) => Path.Combine(layout.Root, "seeded-hsm-keys");
-
-    private static string[] ReadHsmKeys(Layout layout) =>
-        File.Exists(HsmKeysFile(layout)) ? Array.FindAll(File.ReadAllLines(HsmKeysFile(layout)), line => line is not "") : [];
 }

@@ -55,7 +55,7 @@ public sealed class EndpointChanges(Layout layout, IProgress<ProgressReport> pro
         var files = new EndpointFiles(layout);
         var own = new OwnCertificate(certificate, key, authority, files.Read() ?? throw EndpointFiles.Missing(layout), time.GetUtcNow());
         using var turn = files.TakeTurn();
-        new EndpointAuthority(layout, files).Install(own);
+        new EndpointAuthority(files).Install(own);
         progress.Done("this machine's endpoint, console, Vault API and KMIP use the certificate for new connections");
         progress.Line($"Clients verify it with {files.Authority}.");
     }
@@ -63,7 +63,7 @@ public sealed class EndpointChanges(Layout layout, IProgress<ProgressReport> pro
     /// <summary>Keeps a routine renewal from replacing an installed certificate with one that clients may not trust.</summary>
     public void RequireBuiltIn()
     {
-        if (File.Exists(new EndpointFiles(layout).InstalledAuthority))
+        if (new EndpointFiles(layout).HasInstalledCertificate)
         {
             throw new RefusalException(
                 "The endpoint has a certificate from your own CA.",
@@ -76,24 +76,25 @@ public sealed class EndpointChanges(Layout layout, IProgress<ProgressReport> pro
     /// <param name="replacesAuthority">Whether a new CA, with a new key, signs it.</param>
     public async Task CertifyAsync(string[] names, bool replacesAuthority, CancellationToken cancel)
     {
-        if (!new EndpointFiles(layout).Exist)
+        var files = new EndpointFiles(layout);
+        if (!files.Exist)
         {
             throw EndpointFiles.Missing(layout);
         }
 
-        var authority = new EndpointFiles(layout).Authority;
-        var (trusted, joined) = (File.Exists(authority) ? await File.ReadAllTextAsync(authority, cancel) : "", JoinNames(names));
+        var trusted = files.HasAuthority ? files.ReadAuthority() : "";
+        var joined = JoinNames(names);
         if (replacesAuthority)
         {
-            new EndpointAuthority(layout, new EndpointFiles(layout)).Create(time.GetUtcNow());
+            new EndpointAuthority(files).Create(time.GetUtcNow());
         }
 
         var record = new EndpointSetup(layout, time).Certify(joined);
         await new SupervisorControl(layout, time).StartAsync(cancel);
         progress.Done($"the endpoint has a new certificate for {string.Join(", ", record.AllNames.Prepend(record.Address))}");
-        var present = await File.ReadAllTextAsync(authority, cancel);
+        var present = files.ReadAuthority();
         var fingerprint = EndpointAuthority.FingerprintOf(present);
-        progress.Line($"Clients verify it with {authority}.");
+        progress.Line($"Clients verify it with {files.Authority}.");
         progress.Line($"SHA-256 fingerprint of the CA: {fingerprint}");
         if (present.Trim() != trusted.Trim())
         {
@@ -111,10 +112,17 @@ public sealed class EndpointChanges(Layout layout, IProgress<ProgressReport> pro
     }
 
     // Returns null if no name was given.
-    private static string? JoinNames(string[] names) =>
-        names.FirstOrDefault(name => Uri.CheckHostName(name.StartsWith("*.", StringComparison.Ordinal) ? name[2..] : name) == UriHostNameType.Unknown)
-            is { } wrong
-            ? throw new RefusalException($"'{wrong}' is neither a DNS name nor an IP address.")
-        : names.Length == 0 ? null
-        : string.Join(',', names);
+    private static string? JoinNames(string[] names)
+    {
+        foreach (var name in names)
+        {
+            var host = name.StartsWith("*.", StringComparison.Ordinal) ? name[2..] : name;
+            if (Uri.CheckHostName(host) == UriHostNameType.Unknown)
+            {
+                throw new RefusalException($"'{name}' is neither a DNS name nor an IP address.");
+            }
+        }
+
+        return names.Length == 0 ? null : string.Join(',', names);
+    }
 }

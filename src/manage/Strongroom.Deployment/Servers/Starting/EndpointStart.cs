@@ -22,7 +22,7 @@ public static class EndpointStart
                     progress.Done($"AWS's clients reach it at {endpoint.Url}, region {endpoint.Region}");
                     return;
 
-                case { Cause: not ("" or EndpointStatus.AwaitsCertificate) } endpoint:
+                case { Cause: not "", IsAwaitingCertificate: false } endpoint:
                     progress.Warning($"AWS's clients can't reach {endpoint.Url}: {endpoint.Cause}");
                     return;
 

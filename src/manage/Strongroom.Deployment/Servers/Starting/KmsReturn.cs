@@ -25,9 +25,9 @@ internal static class KmsReturn
     public static OlderRecords? Announce(Layout layout, DeployedCluster cluster)
     {
         var isInUse = new KmsFiles(layout).Read()?.Cluster == cluster.Cluster;
-        var folder = new KmsFiles(isInUse ? layout : layout.RestoredKms).Folder;
-        var records = new OlderRecords(folder);
-        if ((!isInUse && new KmsInBackups(layout).WaitingCluster != cluster.Cluster) || !Directory.Exists(folder) || records.WentBack)
+        var files = new KmsFiles(isInUse ? layout : layout.RestoredKms);
+        var records = new OlderRecords(files.Folder);
+        if ((!isInUse && new KmsInBackups(layout).WaitingCluster != cluster.Cluster) || !files.HasFolder || records.WentBack)
         {
             return null;
         }
@@ -85,7 +85,7 @@ internal static class KmsReturn
                 return;
             }
 
-            var needsAdmins = status.Text is KmsServer.NotEnrolled or KmsServer.KeyMissing || report.Damaged is not null || asked is not null;
+            var needsAdmins = status.Obstacle is KmsObstacle.NotEnrolled or KmsObstacle.KeyMissing || report.Damaged is not null || asked is not null;
             if (poll.IsOver || (retry.IsOver && needsAdmins))
             {
                 throw status.IsServing
@@ -99,10 +99,10 @@ internal static class KmsReturn
     }
 
     private static Problem ProblemOf(KmsStatus status, MaintenanceReport report) =>
-        status.Text switch
+        status.Obstacle switch
         {
-            KmsServer.NotEnrolled => Problem.KmsNotEnrolled,
-            KmsServer.KeyMissing => Problem.KmsKeysMissing,
+            KmsObstacle.NotEnrolled => Problem.KmsNotEnrolled,
+            KmsObstacle.KeyMissing => Problem.KmsKeysMissing,
             _ => report.Older is null ? Problem.Other : Problem.KmsRecordsOlder,
         };
 

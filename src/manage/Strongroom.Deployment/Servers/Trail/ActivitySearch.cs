@@ -58,10 +58,7 @@ public sealed class ActivitySearch(string account, string firstAccount)
         [
             IsKnownUser || IsArn(User) ? [TrailTerms.Of(User)] : [],
             IsId(Request) ? [TrailTerms.Of(Request)] : [],
-            // The index lacks the parameter aliasName, which only changes have.
-            IsAlias(Target) ? [.. KeysOfAlias.Append(Target).Select(TrailTerms.Of), TrailTerms.Change]
-            : IsId(Target) || Target.Split(':') is ["arn", _, "kms" or "kmip", _, _, [.., not '/']] ? [TrailTerms.Of(Target)]
-            : [],
+            TermsOfTarget(),
             Show is "changes" ? [TrailTerms.Change] : [],
             Show is "refused" ? [TrailTerms.Failure] : [],
         ];
@@ -71,6 +68,18 @@ public sealed class ActivitySearch(string account, string firstAccount)
             Since = Since,
             Until = Until,
         };
+
+        ulong[] TermsOfTarget()
+        {
+            if (IsAlias(Target))
+            {
+                // The index lacks the parameter aliasName, which only changes have.
+                return [.. KeysOfAlias.Append(Target).Select(TrailTerms.Of), TrailTerms.Change];
+            }
+
+            var isWholeArn = Target.Split(':') is ["arn", _, "kms" or "kmip", _, _, [.., not '/']];
+            return IsId(Target) || isWholeArn ? [TrailTerms.Of(Target)] : [];
+        }
 
         static bool IsId(string text) => Guid.TryParseExact(text, "D", out _) || (text.StartsWith("mrk-", StringComparison.Ordinal) && text.Length == 36);
     }

@@ -94,8 +94,6 @@ public sealed record CallFilter
     private bool IsKey(LoggedCall call, string key) =>
         call.NamedKey == key
         || call.NamedAlias == key
-        || call.Keys.Any(arn =>
-            arn == key
-            || (LoggedCall.IdIn(arn) is var id && (id == KeyOfAlias || (key.Length >= ShortId && id.StartsWith(key, StringComparison.OrdinalIgnoreCase))))
-        );
+        || call.Keys.Contains(key)
+        || call.Keys.Select(LoggedCall.IdIn).Any(id => id == KeyOfAlias || (key.Length >= ShortId && id.StartsWith(key, StringComparison.OrdinalIgnoreCase)));
 }

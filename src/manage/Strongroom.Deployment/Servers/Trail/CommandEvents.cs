@@ -81,11 +81,8 @@ public sealed class CommandEvents(Layout layout)
     private static JsonObject Dated(JsonObject logged, DateTimeOffset since, DateTimeOffset now)
     {
         var claimed = DateTimeOffset.TryParse($"{logged["eventTime"]}", CultureInfo.InvariantCulture, out var parsed) ? parsed : now;
-        logged["eventTime"] = CallLog.TimeText(
-            claimed > now || since > now ? now
-            : claimed < since ? since
-            : claimed
-        );
+        var notTooEarly = claimed < since ? since : claimed;
+        logged["eventTime"] = CallLog.TimeText(notTooEarly > now ? now : notTooEarly);
         return logged;
     }
 

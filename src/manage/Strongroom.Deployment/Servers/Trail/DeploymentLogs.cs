@@ -52,14 +52,7 @@ public sealed class DeploymentLogs
     public string? Unanchored => _anchors is null ? _anchoring.Cause : null;
 
     /// <summary>This machine's log is first.</summary>
-    public string[] Folders =>
-        [
-            _folders.Own,
-            .. Directory.Exists(_folders.Copies)
-                ? Directory.GetDirectories(_folders.Copies, TrailLink.IdPrefix + "*").Order(StringComparer.Ordinal).ToArray()
-                : [],
-            .. Directory.Exists(_folders.OfConsole) ? [_folders.OfConsole] : Array.Empty<string>(),
-        ];
+    public string[] Folders => _folders.ListLogs();
 
     /// <summary>Updates this machine's copies of the other logs.</summary>
     /// <param name="patience">How long to wait for marks that the cluster knows, but that have not reached the store yet.</param>
@@ -115,7 +108,7 @@ public sealed class DeploymentLogs
         // A copy that is behind is a gap, and not a break.
         var branches = BranchesOf(newest?.Mark.Log);
         var isDue = folder == _folders.Own || (folder == branches.LastOrDefault() && anchor?.Sequence <= newest?.Signature!.Head.Sequence);
-        var trust = new TrailTrust(_anchoring.ReadTrusted())
+        var trust = new TrailTrust(_anchoring.Certificates.ReadTrusted())
         {
             Anchor =
                 anchor is { } known && isDue && (ulong)Math.Max(0, since.ToUnixTimeSeconds()) <= known.Time
@@ -146,7 +139,7 @@ public sealed class DeploymentLogs
 
     private async Task CatchUpAsync(TimeSpan patience, CancellationToken cancel)
     {
-        var own = _own = FindSigned(_folders.Own)?.Mark.Log ?? TrailPart.In(_folders.Own).Select(FirstLogOf).FirstOrDefault();
+        var own = _own = FindSigned(_folders.Own)?.Mark.Log ?? TrailPart.In(_folders.Own).Select(LocalLogs.ReadLogId).FirstOrDefault();
         var others = Array.FindAll(_anchors ?? [], anchor => anchor.Log != own);
 
         // A cluster that was restored from a backup has no anchors of logs that began after it. So the store is always asked.
@@ -175,9 +168,6 @@ public sealed class DeploymentLogs
         {
             _gaps.Add(new($"Calls to the servers of other machines may be missing: {cause ?? _anchoring.Cause}.", DateTimeOffset.MaxValue));
         }
-
-        static string? FirstLogOf(TrailPart part) =>
-            File.Exists(part.Marks) && File.ReadLines(part.Marks).FirstOrDefault()?.Split('"') is [_, "log", _, var id, ..] ? id : null;
     }
 
     private bool IsBehind(WireTrailAnchor anchor) => !(CopyOf(anchor)?.Sequence >= anchor.Sequence);

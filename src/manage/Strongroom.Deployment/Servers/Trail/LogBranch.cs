@@ -42,20 +42,6 @@ internal readonly record struct LogBranch(string Log, int Number)
 
     private static bool HasRecords(string file) => Path.GetExtension(file) is not (".crt" or ".index");
 
-    private static async Task<byte[]> ReadAsync(string path, bool decompresses, LogPiece piece, CancellationToken cancel)
-    {
-        await using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
-        await using Stream content = decompresses ? new GZipStream(file, CompressionMode.Decompress) : file;
-        var buffer = new byte[Math.Max(piece.Length, 1 << 16)];
-        for (var left = piece.Offset; left > 0; )
-        {
-            var skipped = await content.ReadAsync(buffer.AsMemory(0, (int)Math.Min(left, buffer.Length)), cancel);
-            left = skipped == 0 ? 0 : left - skipped;
-        }
-
-        return buffer[..await content.ReadAtLeastAsync(buffer.AsMemory(0, piece.Length), piece.Length, throwOnEndOfStream: false, cancel)];
-    }
-
     // Both logs are hash chains, so the last pieces of the newest part stand for the whole branch.
     private async Task<LogPiece[]> ListEndsAsync(LogStore store, CancellationToken cancel)
     {
@@ -80,7 +66,7 @@ internal readonly record struct LogBranch(string Log, int Number)
         try
         {
             var stored = await store.GetAsync(Source, piece, cancel);
-            var local = await ReadAsync(path, decompresses: !own.ContainsKey(piece.File), piece, cancel);
+            var local = await LocalLogs.ReadPieceAsync(path, decompresses: !own.ContainsKey(piece.File), piece, cancel);
             return stored.AsSpan().SequenceEqual(local);
         }
         catch (Exception damaged)

@@ -8,42 +8,19 @@ internal sealed class LogFetcher(LogStore store, string copies)
     /// <exception cref="IOException">The store or this machine's disk has failed. The copy is then older, but whole.</exception>
     public async Task FetchAsync(string source, CancellationToken cancel)
     {
-        Directory.CreateDirectory(copies, PrivateFile.OwnerOnlyDirectory);
-        var folder = Directory.CreateDirectory(Path.Combine(copies, source), PrivateFile.OwnerOnlyDirectory).FullName;
-        using var turn = await Task.Run(() => FileLock.Take(folder + ".lock"), cancel);
+        var copy = LogCopy.Create(copies, source);
+        using var turn = await Task.Run(copy.TakeTurn, cancel);
         for (var attempts = 5; ; attempts--)
         {
             try
             {
-                await CopyAsync(source, folder, cancel);
-                DeleteEarlierForms(folder);
+                await CopyAsync(source, copy, cancel);
+                copy.DeleteEarlierForms();
                 return;
             }
             catch (FileNotFoundException) when (attempts > 1)
             {
                 // The writer has replaced a file meanwhile.
-            }
-        }
-    }
-
-    /// <summary>Deletes the parts of the copied logs of calls whose retention has ended. Deletions in the store never reach a copy.</summary>
-    public static void Expire(string copies, Func<DateTimeOffset, bool> isExpired)
-    {
-        foreach (var folder in Directory.Exists(copies) ? Directory.GetDirectories(copies) : [])
-        {
-            using var turn = FileLock.Take(folder + ".lock");
-            new TrailKeeping(folder, isExpired, _ => { }).Expire();
-        }
-    }
-
-    // A form that does not match the marks must not cost a good copy.
-    private static void DeleteEarlierForms(string folder)
-    {
-        foreach (var file in Directory.GetFiles(folder).Order(StringComparer.Ordinal).Where(File.Exists))
-        {
-            if (LogPiece.LaterForms(Path.GetFileName(file)).Select(name => Path.Combine(folder, name)).LastOrDefault(File.Exists) is { } later)
-            {
-                File.Delete(TrailPart.Parse(later) is { } part && !TrailVerifier.IsWhole(part) ? later : file);
             }
         }
     }
@@ -57,14 +34,13 @@ internal sealed class LogFetcher(LogStore store, string copies)
             .GroupBy(piece => piece.Total, (_, same) => LogPiece.From(0, same).ToArray())
             .FirstOrDefault(chain => chain is [.., var last] && last.Offset + last.Length == last.Total);
 
-    private async Task CopyAsync(string source, string folder, CancellationToken cancel)
+    private async Task CopyAsync(string source, LogCopy copy, CancellationToken cancel)
     {
         var (pieces, growing) = await store.ListFilesAsync(source, cancel);
         var whole = pieces.GroupBy(piece => piece.File, (_, same) => Whole(same)).OfType<LogPiece[]>().ToDictionary(chain => chain[0].File);
-        var expired = TrailPart.In(folder).TakeWhile(part => part.Form == PartForm.Gone).LastOrDefault()?.Name ?? "";
+        var expired = copy.FindLastExpired();
         bool IsNeeded(string name) =>
-            string.CompareOrdinal(LogPiece.StemOf(name), expired) > 0
-            && !LogPiece.LaterForms(name).Any(later => whole.ContainsKey(later) || File.Exists(Path.Combine(folder, later)));
+            string.CompareOrdinal(LogPiece.StemOf(name), expired) > 0 && !LogPiece.LaterForms(name).Any(later => whole.ContainsKey(later) || copy.Has(later));
 
         // Marks are listed first and written last, so that a reader never finds a mark without its lines.
         Dictionary<string, List<LogPiece>> open = [];
@@ -81,41 +57,16 @@ internal sealed class LogFetcher(LogStore store, string copies)
 
         foreach (var name in whole.Keys.Where(IsNeeded).Concat(open.Keys).OrderBy(IsMarks).ThenBy(name => name, StringComparer.Ordinal).ToArray())
         {
-            var path = Path.Combine(folder, name);
-            if (open.TryGetValue(name, out var added) || (IsMarks(name) && File.Exists(path)))
+            if (open.TryGetValue(name, out var added) || (IsMarks(name) && copy.Has(name)))
             {
-                await AppendAsync(source, path, added ?? [.. whole[name]], cancel);
+                await copy.AppendAsync(name, added ?? [.. whole[name]], DownloadAsync, cancel);
             }
-            else if (!File.Exists(path))
+            else if (!copy.Has(name))
             {
-                File.Delete(path + ".draft");
-                await AppendAsync(source, path + ".draft", whole[name], cancel);
-                DurableFile.Rename(path + ".draft", path);
+                await copy.AddAsync(name, whole[name], DownloadAsync, cancel);
             }
         }
-    }
 
-    private async Task AppendAsync(string source, string path, IEnumerable<LogPiece> pieces, CancellationToken cancel)
-    {
-        if (LogPiece.From(File.Exists(path) ? new FileInfo(path).Length : 0, pieces).ToArray() is not [_, ..] missing)
-        {
-            return;
-        }
-
-        var options = new FileStreamOptions
-        {
-            Mode = FileMode.OpenOrCreate,
-            Access = FileAccess.Write,
-            Share = FileShare.ReadWrite | FileShare.Delete,
-            UnixCreateMode = PrivateFile.OwnerOnly,
-        };
-        await using var file = new FileStream(path, options);
-        foreach (var piece in missing)
-        {
-            var known = (int)(RandomAccess.GetLength(file.SafeFileHandle) - piece.Offset);
-            await RandomAccess.WriteAsync(file.SafeFileHandle, (await store.GetAsync(source, piece, cancel)).AsMemory(known), piece.Offset + known, cancel);
-        }
-
-        DiskSync.File(file.SafeFileHandle, path);
+        Task<byte[]> DownloadAsync(LogPiece piece) => store.GetAsync(source, piece, cancel);
     }
 }

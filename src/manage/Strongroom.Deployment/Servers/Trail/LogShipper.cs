@@ -54,7 +54,7 @@ internal sealed class LogShipper(LogStore store, string log)
 
     private async Task SendFinishedAsync(string path, CancellationToken cancel)
     {
-        var (name, total) = (Path.GetFileName(path), new FileInfo(path).Length);
+        var (name, total) = (Path.GetFileName(path), LocalLogs.CountWritten(path));
         var pieces = _finished!.GetValueOrDefault(name) ?? [];
         var sent = LogPiece.EndOf(pieces.Where(piece => piece.Total == total));
         if (!(sent >= total))
@@ -73,7 +73,13 @@ internal sealed class LogShipper(LogStore store, string log)
             _growing[name] = LogPiece.EndOf(await store.ListPiecesAsync(_source, name, cancel)) ?? 0;
         }
 
-        if (_growing.GetValueOrDefault(name) is { } sent && Math.Min(final, new FileInfo(path).Length) is var end && sent < end)
+        if (_growing.GetValueOrDefault(name) is not { } sent)
+        {
+            return;
+        }
+
+        var end = Math.Min(final, LocalLogs.CountWritten(path));
+        if (sent < end)
         {
             await PutAsync(path, sent, end, total: 0, cancel);
             _growing[name] = end;
@@ -83,7 +89,7 @@ internal sealed class LogShipper(LogStore store, string log)
     private async Task<List<LogPiece>> PutAsync(string path, long start, long end, long total, CancellationToken cancel)
     {
         List<LogPiece> pieces = [];
-        await using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete) { Position = start };
+        await using var file = LocalLogs.OpenAt(path, start);
         do
         {
             pieces.Add(

@@ -24,7 +24,7 @@ internal sealed class LogShipping(Layout layout, Func<DateTimeOffset, bool> isEx
             return;
         }
 
-        await SendAsync(store, id, FilesOf(folder), cancel);
+        await SendAsync(store, id, LocalLogs.ListCallFiles(folder), cancel);
     }
 
     public async Task SendAuditLogsAsync(CancellationToken cancel)
@@ -32,36 +32,14 @@ internal sealed class LogShipping(Layout layout, Func<DateTimeOffset, bool> isEx
         var deployment = DeploymentFile.Read(layout);
         foreach (var hsm in deployment.Hsms)
         {
-            var folder = Path.Combine(layout.Hsm(hsm.Id), "audit");
-            var certificates = Path.Combine(folder, LogFiles.Certificates);
-            if (File.Exists(certificates) && LogStore.Of(layout, Array.Find(deployment.Clusters, cluster => cluster.Cluster == hsm.Cluster)) is { } store)
+            if (
+                LocalLogs.HasAuditLog(layout, hsm)
+                && LogStore.Of(layout, Array.Find(deployment.Clusters, cluster => cluster.Cluster == hsm.Cluster)) is { } store
+            )
             {
-                var segments = LogFiles
-                    .Segments(folder)
-                    .Select(segment => (segment.Path, segment.Compressed ? (long?)null : new FileInfo(segment.Path).Length));
-                await SendAsync(store, hsm.Hsm, [(certificates, null), .. segments], cancel);
+                await SendAsync(store, hsm.Hsm, LocalLogs.ListAuditFiles(layout, hsm), cancel);
             }
         }
-    }
-
-    internal static List<(string, long?)> FilesOf(string folder)
-    {
-        List<(string, long?)> files = [.. Directory.GetFiles(folder, "*.crt").Select(file => (file, (long?)null))];
-        var marked = Array.FindAll(TrailPart.In(folder), part => File.Exists(part.Marks));
-        foreach (var part in marked)
-        {
-            // This length is read first, so that it includes no mark of lines that are not sent.
-            var marks = MarkFile.FinalLength(part);
-            files.AddRange(
-                part.Form == PartForm.Plain ? [(part.File, MarkFile.TryReadLast(part)?.Mark.Bytes ?? 0)]
-                : part.Form == PartForm.Gone ? []
-                : File.Exists(part.Index) ? [(part.File, null), (part.Index, null)]
-                : [(part.File, null)]
-            );
-            files.Add((part.Marks, part == marked[^1] ? marks : null));
-        }
-
-        return files;
     }
 
     private async Task SendAsync(LogStore store, string source, List<(string, long?)> files, CancellationToken cancel)

@@ -19,17 +19,28 @@ internal sealed class LogStore(RegionRecord record, byte[] regionKey, string clu
 
     public RegionRecord Record => record;
 
+    private ShippedLogFolders Folders => new(record.Store, cluster);
+
     /// <returns>Null if the deployment has no store.</returns>
-    public static LogStore? Of(Layout layout, DeployedCluster? cluster) =>
-        new RegionFiles(layout) is var regions && cluster is not null && regions.TargetOf(regions.RegionOf(cluster)) is { } region
-            ? new(regions.Read(region)!, regions.ReadKey(region), cluster.Cluster)
-            : null;
+    public static LogStore? Of(Layout layout, DeployedCluster? cluster)
+    {
+        var regions = new RegionFiles(layout);
+        if (cluster is null || regions.TargetOf(regions.RegionOf(cluster)) is not { } region)
+        {
+            return null;
+        }
+
+        return new(regions.Read(region)!, regions.ReadKey(region), cluster.Cluster);
+    }
 
     public async Task<string[]> ListSourcesAsync(CancellationToken cancel) => FoldersIn(await ListAsync("", cancel));
 
     /// <summary>Returns the pieces of the finished files, and the names of the files that have a folder.</summary>
-    public async Task<(List<LogPiece> Pieces, string[] Growing)> ListFilesAsync(string source, CancellationToken cancel) =>
-        await ListAsync(source, cancel) is var files ? (PiecesIn(files), FoldersIn(files)) : default;
+    public async Task<(List<LogPiece> Pieces, string[] Growing)> ListFilesAsync(string source, CancellationToken cancel)
+    {
+        var files = await ListAsync(source, cancel);
+        return (PiecesIn(files), FoldersIn(files));
+    }
 
     public async Task<List<LogPiece>> ListPiecesAsync(string source, string growing, CancellationToken cancel) =>
         PiecesIn(await ListAsync($"{source}/{growing}", cancel)).FindAll(piece => piece.File == growing && piece.IsOfGrowingFile);
@@ -56,9 +67,9 @@ internal sealed class LogStore(RegionRecord record, byte[] regionKey, string clu
 
         using var store = Open(source);
         await store.DeleteAsync(growing + FolderEnding, cancel);
-        if (record.Bucket is null && Path.Combine(record.Store, "logs", cluster, source, growing) is var folder && Directory.Exists(folder))
+        if (record.Bucket is null)
         {
-            Directory.Delete(folder, recursive: true);
+            Folders.DeleteGrowing(source, growing);
         }
     }
 
@@ -134,7 +145,7 @@ internal sealed class LogStore(RegionRecord record, byte[] regionKey, string clu
         {
             return await store.ListAsync(withVersions: false, cancel);
         }
-        catch (DirectoryNotFoundException) when (Directory.Exists(record.Store))
+        catch (DirectoryNotFoundException) when (Folders.HasRepository)
         {
             return [];
         }

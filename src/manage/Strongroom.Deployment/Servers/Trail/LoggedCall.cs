@@ -31,7 +31,7 @@ public sealed record LoggedCall(
     public bool IsSession => Caller.Contains(":assumed-role/", StringComparison.Ordinal);
 
     /// <summary>The alias by which the request names the key. Null if it does not use an alias.</summary>
-    public string? NamedAlias => ResourceOf(NamedKey) is var name && name.StartsWith(AliasPrefix, StringComparison.Ordinal) ? name : null;
+    public string? NamedAlias => ResourceOf(NamedKey).StartsWith(AliasPrefix, StringComparison.Ordinal) ? ResourceOf(NamedKey) : null;
 
     /// <exception cref="RefusalException">The line is not an event.</exception>
     public static LoggedCall Parse(string line)

@@ -18,36 +18,34 @@ internal sealed class TrailAnchoring(Layout layout)
     /// <summary>Why the last question got no answer.</summary>
     public string Cause { get; private set; } = "this machine has no HSM";
 
-    public DeployedCluster? Cluster =>
-        DeploymentFile.Read(layout).Clusters is var all && new KmsFiles(layout).Read() is { } kms
-            ? Array.Find(all, cluster => cluster.Cluster == kms.Cluster)
-            : all.FirstOrDefault();
+    public DeployedCluster? Cluster
+    {
+        get
+        {
+            var all = DeploymentFile.Read(layout).Clusters;
+            return new KmsFiles(layout).Read() is { } kms ? Array.Find(all, cluster => cluster.Cluster == kms.Cluster) : all.FirstOrDefault();
+        }
+    }
+
+    public TrailCertificates Certificates => new(layout, Hsms);
 
     public bool HasOtherMachines => KnownCluster.ElsewhereOf(layout, Hsms) is not [];
 
     private HsmRecord[] Hsms => Cluster is { } cluster ? new ClusterControl(layout).Hsms(cluster) : [];
 
     /// <summary>Returns the HSMs on other machines, if none of them has signed a log. Nothing says which of them share a machine and so a log.</summary>
-    public IEnumerable<string> FindSilent(WireTrailAnchor[]? anchors) =>
-        KnownCluster.ElsewhereOf(layout, Hsms).Select(place => place.Hsm).ToArray() is var others
-        && anchors?.Any(anchor => others.Contains(anchor.Hsm)) == false
-            ? others
-            : [];
+    public IEnumerable<string> FindSilent(WireTrailAnchor[]? anchors)
+    {
+        var others = KnownCluster.ElsewhereOf(layout, Hsms).Select(place => place.Hsm).ToArray();
+        return anchors is null || anchors.Any(anchor => others.Contains(anchor.Hsm)) ? [] : others;
+    }
 
     /// <returns>Null if no HSM can sign now.</returns>
     public Task<MarkSignature?> SignAsync(string folder, TrailMark mark, CancellationToken cancel) =>
         AskAsync(
             async (hsm, control, limit) =>
             {
-                if (Path.Combine(folder, $"{hsm.Hsm}.crt") is var copy && !File.Exists(copy))
-                {
-                    PrivateFile.Write(copy, await File.ReadAllTextAsync(CertificateOf(hsm), limit));
-                }
-
-                if (CeremonyRoots.RootCertificateFile(folder, RootKind.Owner) is var shared && !File.Exists(shared) && FindRoot() is { } root)
-                {
-                    PrivateFile.Write(shared, root);
-                }
+                Certificates.AddTo(folder, hsm);
 
                 var reply = await control.AnchorTrailAsync(new(mark.Log, mark.Machine, mark.Hash().ToArray()), limit);
                 return (
@@ -61,58 +59,13 @@ internal sealed class TrailAnchoring(Layout layout)
     /// <returns>Null if no HSM can tell.</returns>
     public Task<WireTrailAnchor[]?> ListAsync(CancellationToken cancel) =>
         AskAsync(
-            async (_, control, limit) => await control.ListTrailsAsync(limit) is var reply && reply.Cause is "" ? ("", reply.Anchors) : (reply.Cause, null),
+            async (_, control, limit) =>
+            {
+                var reply = await control.ListTrailsAsync(limit);
+                return (reply.Cause, reply.Cause is "" ? reply.Anchors : null);
+            },
             cancel
         );
-
-    /// <summary>Returns the certificates of this machine's HSMs, and the owner's root if it is known.</summary>
-    public X509Certificate2Collection ReadTrusted()
-    {
-        var trusted = new X509Certificate2Collection();
-        foreach (
-            var file in DeploymentFile
-                .Read(layout)
-                .Hsms.Select(CertificateOf)
-                .Append(CeremonyRoots.RootCertificateFile(layout.Ceremony, RootKind.Owner))
-                .Where(File.Exists)
-        )
-        {
-            trusted.ImportFromPemFile(file);
-        }
-
-        trusted.ImportFromPem(FindRoot());
-        return trusted;
-    }
-
-    // Returns PEM. Machines that have joined find the root only in the others' logs, which the servers can write. So it must be the issuer of an HSM's certificate.
-    private string? FindRoot()
-    {
-        var (hsms, folders) = (Hsms, new TrailFolders(layout));
-        string[] logs = hsms is [] ? [] : [folders.Own, .. Directory.Exists(folders.Copies) ? Directory.GetDirectories(folders.Copies) : []];
-        string[] places = [.. hsms.Select(hsm => layout.Hsm(hsm.Id)), layout.Ceremony, layout.Customer, .. logs];
-        return places.Select(folder => ReadIssuer(CeremonyRoots.RootCertificateFile(folder, RootKind.Owner), hsms)).FirstOrDefault(root => root is not null);
-    }
-
-    private string? ReadIssuer(string file, HsmRecord[] hsms)
-    {
-        try
-        {
-            using var root = X509Certificate2.CreateFromPem(SavedText.ReadPemFile(file));
-            return hsms is [] || hsms.Any(hsm => IsIssuer(root, CertificateOf(hsm))) ? root.ExportCertificatePem() + "\n" : null;
-        }
-        catch (Exception unusable) when (unusable is IOException or CryptographicException)
-        {
-            return null;
-        }
-    }
-
-    private static bool IsIssuer(X509Certificate2 root, string file)
-    {
-        using var certificate = File.Exists(file) ? X509Certificate2.CreateFromPem(File.ReadAllText(file)) : null;
-        return certificate is not null && root.Subject != certificate.Subject && new TrailTrust([root]).Accepts(certificate);
-    }
-
-    private string CertificateOf(HsmRecord hsm) => Path.Combine(layout.Hsm(hsm.Id), "owner-hardware.crt");
 
     private async Task<T?> AskAsync<T>(Func<HsmRecord, ControlClient, CancellationToken, Task<(string Cause, T? Answer)>> ask, CancellationToken cancel)
         where T : class

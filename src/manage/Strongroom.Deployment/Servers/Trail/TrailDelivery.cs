@@ -64,16 +64,22 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
         var signature = await _anchoring.SignAsync(_folders.Present, mark, cancel);
         Interlocked.Add(ref _signed, signature is null ? 0 : 1);
         _silence = signature is null ? _silence ?? new PollTimer(TimeSpan.FromMinutes(1)) : null;
-        return _silence is { IsOver: true } ? throw new IOException(_anchoring.Cause) : signature?.Text;
+        if (_silence is { IsOver: true })
+        {
+            throw new IOException(_anchoring.Cause);
+        }
+
+        return signature?.Text;
     }
 
     private Task LinkAsync(CancellationToken stop) =>
         _jobs.RepeatAsync("linking the log of calls", Second / 2, cancel => Task.Run(_folders.Link, cancel), stop);
 
-    private bool IsExpired(DateTimeOffset written) =>
-        _folders.Retention is var retention
-        && written + retention <= time.GetUtcNow()
-        && PassedTime.Read(layout.TimeFile)?.IsOver(written + retention, retention) == true;
+    private bool IsExpired(DateTimeOffset written)
+    {
+        var retention = _folders.Retention;
+        return written + retention <= time.GetUtcNow() && PassedTime.Read(layout.TimeFile)?.IsOver(written + retention, retention) == true;
+    }
 
     private async Task ShipAsync(CancellationToken stop)
     {
@@ -112,7 +118,7 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
                 if (DeploymentLogs.FindSigned(_folders.Own) is { Mark.Log: var own })
                 {
                     await DeploymentLogs.TryFetchAsync(layout, own, cancel);
-                    await _jobs.TryAsync("deleting old copies of logs", _ => Task.Run(() => LogFetcher.Expire(_folders.Copies, IsExpired), cancel), cancel);
+                    await _jobs.TryAsync("deleting old copies of logs", _ => Task.Run(() => LogCopy.Expire(_folders.Copies, IsExpired), cancel), cancel);
                 }
             },
             stop
@@ -132,7 +138,7 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
         {
             ForwardSettings[] wanted =
             [
-                .. DeploymentFile.Read(layout).Hsms.SelectMany(hsm => TrailForwarder.SettingsOf(layout, hsm)).DistinctBy(one => one.Name),
+                .. DeploymentFile.Read(layout).Hsms.SelectMany(hsm => ForwardingFiles.ReadReceivers(layout, hsm)).DistinctBy(one => one.Name),
             ];
             foreach (var (settings, (forwarder, _)) in running.Where(one => one.Value.Sending.IsCompleted && !wanted.Contains(one.Key)).ToArray())
             {

@@ -1,3 +1,4 @@
+using Strongroom.Audit;
 using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Kms;
 using Strongroom.Trail;
@@ -30,6 +31,17 @@ public sealed class TrailFolders(Layout layout)
     public TimeSpan Retention => TimeSpan.FromDays(new KmsFiles(layout).Read()?.TrailDays ?? TrailKeeping.DefaultDays);
 
     public long MaxBytes => (long)(new KmsFiles(layout).Read()?.TrailGigabytes ?? DefaultGigabytes) << 30;
+
+    /// <summary>False after DIR was removed.</summary>
+    internal bool HasDeployment => File.Exists(layout.DeploymentFile);
+
+    /// <summary>Returns the folders of all logs of calls. This machine's log is first.</summary>
+    internal string[] ListLogs()
+    {
+        var copies = Directory.Exists(Copies) ? Directory.GetDirectories(Copies, TrailLink.IdPrefix + "*") : [];
+        string[] ofConsole = Directory.Exists(OfConsole) ? [OfConsole] : [];
+        return [Own, .. copies.Order(StringComparer.Ordinal), .. ofConsole];
+    }
 
     /// <summary>For the servers: takes over the log of an earlier release, and returns <see cref="Own"/>.</summary>
     public string Prepare()

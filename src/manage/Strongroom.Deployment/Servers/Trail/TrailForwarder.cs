@@ -13,33 +13,12 @@ internal sealed class TrailForwarder(string folder, string machine, ForwardSetti
 
     private readonly IReceiver _receiver = settings.Connect(("strongroom", InstalledPrograms.Version));
 
-    // The name of a part, and the number of its bytes that the receiver has.
-    private readonly string _positionFile = Path.Combine(folder, $"forwarded-{settings.Name}");
+    private readonly ForwardingFiles _files = new(folder, settings.Name);
     private ulong _head;
-
-    /// <summary>Returns the receivers of an HSM's audit log that also want the calls.</summary>
-    public static ForwardSettings[] SettingsOf(Layout layout, HsmRecord hsm) =>
-        [
-            .. from receiver in SavedJson.ReadNode(layout.HsmSettings(hsm.Id))?["audit"]?["forward"] as JsonArray ?? []
-            where (bool?)receiver?["calls"] == true
-            let read = new ForwardSettings
-            {
-                Name = $"{receiver["name"]}",
-                Kind = Enum.Parse<ForwardKind>($"{receiver["kind"]}", ignoreCase: true),
-                To = $"{receiver["to"]}",
-                Ca = (string?)receiver["ca"],
-            }
-            select read.Check() is { } fault ? throw new RefusalException($"{layout.HsmSettings(hsm.Id)}: {fault}") : read,
-        ];
 
     public async Task SendAsync(CancellationToken cancel)
     {
-        var (name, offset) =
-            File.Exists(_positionFile)
-            && (await File.ReadAllTextAsync(_positionFile, cancel)).Split(' ') is [var saved, var text]
-            && long.TryParse(text, out var bytes)
-                ? (saved, bytes)
-                : ("", 0);
+        var (name, offset) = _files.ReadPosition();
         var parts = TrailPart.In(folder);
         foreach (var part in parts[Math.Max(0, Array.FindIndex(parts, one => one.Name == name))..])
         {
@@ -68,7 +47,7 @@ internal sealed class TrailForwarder(string folder, string machine, ForwardSetti
             // After a power failure, the position must not be behind the part's end.
             part.Sync();
             offset += lines.Sum(line => line.Length + 1L);
-            PrivateFile.Write(_positionFile, string.Create(CultureInfo.InvariantCulture, $"{part.Name} {offset}"));
+            _files.WritePosition(part.Name, offset);
         }
     }
 

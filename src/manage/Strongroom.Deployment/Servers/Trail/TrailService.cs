@@ -39,7 +39,7 @@ public sealed class TrailService(Layout layout, CallLog calls, ControlPlaneClien
         async Task StepAsync(bool isLast, CancellationToken cancel)
         {
             // Creating the log would bring back a DIR that was just removed.
-            if (File.Exists(layout.DeploymentFile))
+            if (_folders.HasDeployment)
             {
                 marker ??= new(calls.Open(), SignMarkAsync, TimeProvider.System)
                 {

@@ -4,6 +4,7 @@ using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Upgrades;
 using Strongroom.Files;
 using Strongroom.WebConsole.Logins;
 
@@ -61,7 +62,7 @@ public sealed class EarlierFilesTests : IDisposable
     [Fact]
     public void Copy_is_needless_only_while_the_files_have_all_of_it()
     {
-        var earlier = new EarlierFiles(_layout);
+        var earlier = new EarlierReleases(_layout);
         Assert.True(earlier.HaveAllOf(_files.Records.Update(local => local)));
 
         _files.Identities.Change(record => record.WithAccount(out _));

@@ -1,4 +1,5 @@
 using Strongroom.Aws.Identities;
+using Strongroom.Aws.Upgrades;
 
 namespace Strongroom.Aws.Tests.Identities;
 
@@ -122,8 +123,8 @@ public sealed class IdentityMergeTests
     {
         var (one, other) = (Common.WithoutKey(First.Id), Common.WithUser(Account, "carol", Now));
         var joined = IdentityMerge.Join(Common, one, other);
-        Assert.Equal(IdentityMerge.Write(joined), IdentityMerge.Write(IdentityMerge.Join(one, one, joined)));
-        Assert.Equal(IdentityMerge.Write(joined), IdentityMerge.Write(IdentityMerge.Join(joined, joined, joined)));
+        Assert.Equal(EarlierIdentities.Write(joined), EarlierIdentities.Write(IdentityMerge.Join(one, one, joined)));
+        Assert.Equal(EarlierIdentities.Write(joined), EarlierIdentities.Write(IdentityMerge.Join(joined, joined, joined)));
     }
 
     private static void BothWays(Func<IdentityRecord, IdentityRecord> one, Func<IdentityRecord, IdentityRecord> other, Action<IdentityRecord> check)

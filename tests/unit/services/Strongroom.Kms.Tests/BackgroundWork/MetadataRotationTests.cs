@@ -175,7 +175,7 @@ public sealed class MetadataRotationTests : IAsyncLifetime
         await Waiting.UntilAsync(() => server.Kms.Status.IsServing);
         Assert.Equal("OK", (await server.CallAsync(server.Admin, "Decrypt", decrypt)).Result);
         await RestartAsync(() => OlderRecordsTests.CopyDatabase(_folder.File("older"), Shared));
-        await Waiting.UntilAsync(() => server.Kms.Status.Text == KmsServer.KeyMissing);
+        await Waiting.UntilAsync(() => server.Kms is { Obstacle: KmsObstacle.KeyMissing, Status.Text: KmsServer.KeyMissing });
         Assert.Equal([2UL], await StoredEpochsAsync());
 
         async Task RestartAsync(Action meanwhile)

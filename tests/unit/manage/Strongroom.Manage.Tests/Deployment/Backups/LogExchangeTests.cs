@@ -115,7 +115,7 @@ public sealed class LogExchangeTests : IDisposable
 
         for (var restart = 0; restart < 2; restart++)
         {
-            await new LogShipper(_store, Source).RunAsync(LogShipping.FilesOf(snapshot), _ => false, CancellationToken.None);
+            await new LogShipper(_store, Source).RunAsync(LocalLogs.ListCallFiles(snapshot), _ => false, CancellationToken.None);
         }
 
         Assert.Equal(stored, Directory.GetFiles(Stored, "*", SearchOption.AllDirectories).ToDictionary(file => file, File.ReadAllBytes));
@@ -144,7 +144,7 @@ public sealed class LogExchangeTests : IDisposable
     // A new shipper each time stands for a restart.
     private async Task ExchangeAsync()
     {
-        await new LogShipper(_store, Source).RunAsync(LogShipping.FilesOf(_log.Folder), _ => false, CancellationToken.None);
+        await new LogShipper(_store, Source).RunAsync(LocalLogs.ListCallFiles(_log.Folder), _ => false, CancellationToken.None);
         await FetchAsync();
     }
 

@@ -19,7 +19,7 @@ public sealed class EndpointAuthorityTests
         using var bare = new CertificateRequest("CN=bare", key, HashAlgorithmName.SHA256).CreateSelfSigned(now, now.AddYears(5));
         File.WriteAllText(Path.Combine(layout.Customer, "customerCA.crt"), bare.ExportCertificatePem());
         File.WriteAllText(Path.Combine(layout.Customer, "customerCA.key"), key.ExportPkcs8PrivateKeyPem());
-        var authority = new EndpointAuthority(layout, files);
+        var authority = new EndpointAuthority(files);
 
         authority.Prepare(now);
         authority.Issue(IPAddress.Loopback, [], now);

@@ -1,13 +1,15 @@
 using System.Text;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
+using Strongroom.Aws.Upgrades;
+using Strongroom.Kms.Machines;
 using Strongroom.Store;
 
-namespace Strongroom.Kms.Machines;
+namespace Strongroom.Kms.Upgrades;
 
 /// <summary>
 /// Serves beside servers of release 0.1, which stop at a record that they don't know. Until all are upgraded, identities and the CA stay in the
-/// <see cref="IdentitiesRecord"/>, and the other records stay on each machine.
+/// <see cref="IdentitiesRecord"/>, and the other records stay on each machine. This class is the only entrance to its folder.
 /// </summary>
 internal sealed class EarlierServers(RecordStore store, DeploymentRecords records, IMachine? machine)
 {
@@ -20,6 +22,12 @@ internal sealed class EarlierServers(RecordStore store, DeploymentRecords record
         get => Volatile.Read(ref field);
         private set => Volatile.Write(ref field, value);
     } = machine is null ? null : "a backup";
+
+    /// <summary>Returns the identities and the CA that the servers of release 0.1 have shared, and the servers whose own records are still to come.</summary>
+    public static RecordSet RecordsOf(IdentitiesRecord shared) =>
+        Setting
+            .Write(RecordSet.Empty.WithIdentities(EarlierIdentities.Read(shared.Content)), Setting.EndpointAuthority, shared.Authority)
+            .WithOnly(Receipt.AwaitedImports, [.. (shared.Upgraded ?? []).Select(server => new Receipt(server, default))]);
 
     /// <summary>Makes the backup, announces that this server is ready, and checks whether the others are. This takes as long as a backup.</summary>
     public async Task PrepareAsync(CancellationToken cancel)
@@ -78,14 +86,9 @@ internal sealed class EarlierServers(RecordStore store, DeploymentRecords record
     public async Task<bool> SendAsync(StoredDeployment basis, LocalRecords local, RecordWrite[] writes, CancellationToken cancel)
     {
         var own = local.Committed.Apply(writes);
-        if (
-            store.IsShared
-            && basis.Identities is { } shared
-            && RecordImport.Of(shared) is var stored
-            && stored.WritesTo(RecordImport.JoinShared(stored, own, false)) is not []
-        )
+        if (store.IsShared && basis.Identities is { } shared && HasNews(own, shared))
         {
-            var next = shared with { Content = IdentityMerge.Write(own.Identities()!), Authority = Setting.Read(own, Setting.EndpointAuthority) };
+            var next = shared with { Content = EarlierIdentities.Write(own.Identities()!), Authority = Setting.Read(own, Setting.EndpointAuthority) };
             if (next.Content.Length <= MaxIdentityBytes)
             {
                 if (!await store.ChangeAsync(set => Put(set, shared, next), cancel))
@@ -105,6 +108,12 @@ internal sealed class EarlierServers(RecordStore store, DeploymentRecords record
         return true;
     }
 
+    private static bool HasNews(RecordSet own, IdentitiesRecord shared)
+    {
+        var stored = RecordsOf(shared);
+        return stored.WritesTo(RecordImport.JoinShared(stored, own, isUnused: false)) is not [];
+    }
+
     private static bool Put(ChangeSet set, IdentitiesRecord expected, IdentitiesRecord next)
     {
         if (set.Deployment() is not { Head: null } now || now.Identities != expected)
@@ -118,7 +127,7 @@ internal sealed class EarlierServers(RecordStore store, DeploymentRecords record
 
     private RecordSet Receive(RecordSet own, IdentitiesRecord shared)
     {
-        var joined = RecordImport.JoinShared(RecordImport.Of(shared), own, machine?.IsUnused(own) == true);
+        var joined = RecordImport.JoinShared(RecordsOf(shared), own, machine?.IsUnused(own) == true);
         own = Setting.Write(own.WithIdentities(joined.Identities()), Setting.EndpointAuthority, Setting.Read(joined, Setting.EndpointAuthority));
         return Setting.Write(own, Setting.CommonIdentities, Encoding.UTF8.GetString(shared.Content));
     }

@@ -4,13 +4,14 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
+using Strongroom.Aws.Upgrades;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Xks;
 
 namespace Strongroom.Deployment.Servers.Endpoint;
 
 /// <summary>Reads the files of release 0.1 as records, after an upgrade or the restore of an old backup.</summary>
-public sealed class EarlierFiles(Layout layout) : IEarlierFiles
+public sealed class EarlierFiles(Layout layout)
 {
     /// <summary>The kind of the console's passwords.</summary>
     public const string ConsoleLogins = "console-logins";
@@ -57,9 +58,12 @@ public sealed class EarlierFiles(Layout layout) : IEarlierFiles
         Directory.CreateDirectory(Path.GetDirectoryName(PathOf(Root))!, PrivateFile.OwnerOnlyDirectory);
         using var root = Exist ? ServerRoot.Open(PathOf(Root)) : ServerRoot.OpenOrCreate(PathOf(Root));
         var records = Add(RecordSet.Empty, XksStore.Kind, xks, root.Id);
-        return !Exist
-            ? new(records, RecordHome.File)
-            : new(WithServices(WithEndpoint(records), root.Id), Has(Common) ? RecordHome.SharedKms : RecordHome.File) { IsWithdrawn = Has(Frozen) };
+        if (!Exist)
+        {
+            return new(records, RecordHome.File);
+        }
+
+        return new(WithServices(WithEndpoint(records), root.Id), Has(Common) ? RecordHome.SharedKms : RecordHome.File) { IsWithdrawn = Has(Frozen) };
     }
 
     /// <summary>
@@ -99,13 +103,13 @@ public sealed class EarlierFiles(Layout layout) : IEarlierFiles
     {
         // A withdrawn server loses the changes that the others did not receive.
         var common = Open(Common, "common identities");
-        records = records.WithIdentities(IdentityMerge.Read(Has(Frozen) && common is not null ? common : Open(Identities, "identities")));
+        records = records.WithIdentities(EarlierIdentities.Read(Has(Frozen) && common is not null ? common : Open(Identities, "identities")));
         records = records.With(SessionKey.Kind, new SessionKey(SessionKey.Current, File.ReadAllBytes(PathOf(Has(Sessions) ? Sessions : Root))));
         var endpoint = new EndpointFiles(layout).Read();
         (string Name, string? Value)[] settings =
         [
             (Setting.CommonIdentities, common is null ? null : Encoding.UTF8.GetString(common)),
-            (Setting.EndpointAuthority, EndpointAuthority.ReadPair(PathOf(Authority), PathOf(AuthorityKey)) ?? EndpointAuthority.OfCustomer(layout)),
+            (Setting.EndpointAuthority, EndpointFiles.ReadPair(PathOf(Authority), PathOf(AuthorityKey)) ?? new EndpointFiles(layout).ReadCustomerAuthority()),
             (Setting.EndpointNames, endpoint?.Names),
             (Setting.EndpointOrigins, endpoint?.Origins),
         ];

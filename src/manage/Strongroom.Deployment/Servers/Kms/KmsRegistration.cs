@@ -1,0 +1,61 @@
+using System.Security.Cryptography;
+using System.Text.Json;
+using Strongroom.Aws.Identities;
+using Strongroom.Client;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Kms;
+using Strongroom.Kms.Records;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Servers.Kms;
+
+/// <summary>Enrols the identity of this machine's KMS server in its cluster.</summary>
+public static class KmsRegistration
+{
+    /// <summary>Creates the deployment's KMS, or returns the existing one. Continues an interrupted run.</summary>
+    /// <param name="cluster">The cluster that makes and uses the KMS's keys.</param>
+    /// <param name="admin">A client that is logged in as an admin of this cluster.</param>
+    public static async Task<KmsRecord> CreateAsync(this KmsFiles files, DeployedCluster cluster, HsmClient admin, CancellationToken cancel)
+    {
+        if (files.Read() is { } made)
+        {
+            return made;
+        }
+
+        var publicKey = files.PrepareIdentity();
+        var name = await files.ServerNameAsync(cluster, admin, cancel);
+        var record = new KmsRecord(KmsRecord.CurrentFormat, cluster.Cluster, name) { IsShared = new ClusterStore(files.Layout, cluster).IsEtcd };
+        await admin.EnrolKmsServerAsync(record.Server, publicKey, cancel);
+        files.Write(record);
+        return record;
+    }
+
+    /// <summary>Enrols a withdrawn server with a new identity. Its records and settings stay. Continues an interrupted run.</summary>
+    /// <param name="cluster">The cluster that makes and uses the KMS's keys.</param>
+    /// <param name="admin">A client that is logged in as an admin of this cluster.</param>
+    public static async Task ReplaceIdentityAsync(this KmsFiles files, DeployedCluster cluster, HsmClient admin, CancellationToken cancel)
+    {
+        var name = await files.ServerNameAsync(cluster, admin, cancel);
+        await admin.EnrolKmsServerAsync(name, files.PrepareNextIdentity(), cancel);
+        files.Write(files.Read()! with { Server = name });
+        await files.UseNextIdentityAsync(cancel);
+    }
+
+    /// <summary>
+    /// The name by which the cluster's admins know this server, or will know it. If several machines can have a KMS server, the name contains the id of an HSM
+    /// of this machine. Creates the server's identity if there is none. If the deployment already has a KMS, this is the name of its next identity.
+    /// </summary>
+    public static async Task<string> ServerNameAsync(this KmsFiles files, DeployedCluster cluster, HsmClient admin, CancellationToken cancel)
+    {
+        var publicKey = files.Read() is null ? files.PrepareIdentity() : files.PrepareNextIdentity();
+        var enrolled = await admin.ListKmsServersAsync(cancel); // an interrupted run may have done this
+        if (enrolled.FirstOrDefault(server => server.PublicKey.Span.SequenceEqual(publicKey)) is { Name: { } known })
+        {
+            return known;
+        }
+
+        var name = KmsFiles.NameOf(publicKey);
+        return new ClusterStore(files.Layout, cluster).IsEtcd && new ClusterControl(files.Layout).Hsms(cluster) is [var hsm, ..] ? $"{name}.{hsm.Hsm}" : name;
+    }
+}

@@ -1,0 +1,59 @@
+using Strongroom.Aws.Records;
+using Strongroom.Deployment.Procedures;
+using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Servers.Kms;
+using Strongroom.Kms;
+
+namespace Strongroom.Deployment.Upgrades;
+
+/// <summary>The only entrance to this folder, which reads the files and reports of earlier releases.</summary>
+public sealed class EarlierReleases(Layout layout) : IEarlierFiles
+{
+    /// <inheritdoc cref="EarlierFiles.ConsoleLogins"/>
+    public const string ConsoleLogins = EarlierFiles.ConsoleLogins;
+
+    private readonly EarlierFiles _files = new(layout);
+    private readonly ImportBackup _backup = new(layout);
+
+    /// <summary>Whether the endpoint still has its files of release 0.1.</summary>
+    public bool HasEndpointFiles => _files.Exist;
+
+    public LocalRecords? Read() => _files.Read();
+
+    public void RequireUnused() => _files.RequireUnused();
+
+    /// <inheritdoc cref="EarlierFiles.HaveAllOf"/>
+    public bool HaveAllOf(LocalRecords copy) => _files.HaveAllOf(copy);
+
+    /// <summary>Retires the files of release 0.1 if the records have replaced them. With a KMS, they stay for its backup before the import.</summary>
+    public void RetireIfImported(LocalRecords local, bool hasKms)
+    {
+        if (_files.Exist && (local.Revision > 0 || (!hasKms && local.Version > 0)))
+        {
+            _files.Retire();
+        }
+    }
+
+    /// <summary>Returns why the KMS does not serve, from a report without a code.</summary>
+    internal static KmsObstacle KmsObstacleIn(string cause) => EarlierReports.ObstacleIn(cause);
+
+    /// <summary>Returns where the KMIP server listens, from a report without an address.</summary>
+    internal static string KmipAddressIn(string cause) => EarlierReports.AddressIn(cause);
+
+    /// <summary>Makes a backup that release 0.1 can restore, if its files are still in use. Repeat it with the same object, which remembers the backup.</summary>
+    /// <returns>Null if the import can begin. Otherwise, why there is no backup.</returns>
+    internal Task<string?> BackUpBeforeImportAsync(DeployedCluster cluster, CancellationToken cancel) => _backup.RunAsync(cluster, cancel);
+
+    /// <summary>Returns the restores that releases up to 0.9.0 have left unfinished.</summary>
+    internal IEnumerable<JournalEntry> ReadProcedures() => RestoreMarkers.Read(layout);
+
+    /// <summary>Call this when the journal has the entries of <see cref="ReadProcedures"/>.</summary>
+    internal void ForgetProcedures() => RestoreMarkers.Delete(layout);
+
+    /// <summary>Returns the file in which releases before 0.8.0 kept the last seed in plaintext. Null if there is none.</summary>
+    internal string? FindSeedCopy()
+    {
+        var file = new KmsFiles(layout).SeedFile;
+        return File.Exists(file) ? file : null;
+    }
+}

@@ -1,0 +1,63 @@
+using System.Globalization;
+using Strongroom.Aws.Identities;
+using Strongroom.Client;
+using Strongroom.Deployment.Backups.Creation;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Servers.Endpoint;
+
+namespace Strongroom.Deployment.Upgrades;
+
+/// <summary>Makes the last backup that release 0.1 can restore, and then retires that release's files. Only the KMS's loop for the import calls it.</summary>
+internal sealed class ImportBackup(Layout layout)
+{
+    private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(15);
+
+    private (long When, string Cause)? _failure;
+    private bool _isBackedUp;
+
+    public async Task<string?> RunAsync(DeployedCluster cluster, CancellationToken cancel)
+    {
+        var earlier = new EarlierFiles(layout);
+        if (!earlier.Exist)
+        {
+            return null;
+        }
+
+        if (_failure is { } failure && TimeProvider.System.GetElapsedTime(failure.When) < RetryAfter)
+        {
+            return failure.Cause;
+        }
+
+        try
+        {
+            if (!_isBackedUp)
+            {
+                Directory.CreateDirectory(layout.Backups, PrivateFile.OwnerOnlyDirectory);
+                var name = string.Create(CultureInfo.InvariantCulture, $"{cluster.Cluster}-{DateTime.UtcNow:yyyyMMdd'T'HHmmss'Z'}-before-import.backup");
+                var file = Path.Combine(layout.Backups, name);
+                var made = await new ClusterBackup(layout, new ClusterControl(layout)).WriteAsync(cluster, file, withKms: true, report: null, cancel);
+                _isBackedUp = true;
+                made.ToPosition().Record(layout, file);
+            }
+
+            // From now on, only the backup leads back. If release 0.1 ran with these files again, each release would miss the other one's changes.
+            new EndpointFiles(layout).Records.Update(local => local);
+            earlier.Retire();
+            return null;
+        }
+        catch (Exception failed)
+            when (failed
+                    is RefusalException
+                        or HsmRefusedException
+                        or HsmUnreachableException
+                        or IdentityException
+                        or IOException
+                        or UnauthorizedAccessException
+            )
+        {
+            _failure = (TimeProvider.System.GetTimestamp(), failed.Message);
+            return failed.Message;
+        }
+    }
+}

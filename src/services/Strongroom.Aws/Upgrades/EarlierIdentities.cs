@@ -1,0 +1,22 @@
+using System.Text;
+using System.Text.Json;
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Records;
+
+namespace Strongroom.Aws.Upgrades;
+
+/// <summary>The single document in which release 0.1 stored all identities. This class is the only entrance to its folder.</summary>
+public static class EarlierIdentities
+{
+    /// <summary>Serializes identities. Equal identities give equal bytes.</summary>
+    public static byte[] Write(IdentityRecord record) => JsonSerializer.SerializeToUtf8Bytes(record, IdentityJson.Default.IdentityRecord);
+
+    public static IdentityRecord Read(ReadOnlySpan<byte> written) =>
+        JsonSerializer.Deserialize(written, IdentityJson.Default.IdentityRecord) is { Format: IdentityRecord.CurrentFormat } record
+            ? record
+            : throw new IdentityException("The other servers store identities in a newer format. Upgrade this server.");
+
+    /// <summary>Returns the last identities that a machine of release 0.1 had in common with the others. Null for all other machines.</summary>
+    public static IdentityRecord? CommonOf(RecordSet own) =>
+        Setting.Read(own, Setting.CommonIdentities) is { } common ? Read(Encoding.UTF8.GetBytes(common)) : null;
+}
