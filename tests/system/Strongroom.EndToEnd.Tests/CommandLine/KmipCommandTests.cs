@@ -80,8 +80,12 @@ public sealed class KmipCommandTests : IDisposable
         Kmip(create).MustFail("iam user create");
         _first.Strongroom("iam", "user", "create", "--user", "db").MustSucceed();
 
-        // The first attempt ends between the files and the registration.
         Kmip($"{create} --key alias/missing").MustFail("NotFoundException");
+        Assert.False(Directory.Exists(_files["a"]));
+
+        // The first attempt ends before it learns of the registration. KmipEnrolmentTests has the attempts that end earlier.
+        Kmip(create).MustSucceed();
+        File.WriteAllText(_files["a/.unregistered"], "");
         var key = File.ReadAllText(_files["a/client.key"]);
         File.Delete(_files["a/client.crt"]);
         Programs.Run("sh", ["-c", Kmip(create).MustSucceed().Errors.Split("$ ")[1]]).MustSucceed();
