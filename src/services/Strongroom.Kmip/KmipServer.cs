@@ -21,6 +21,9 @@ public sealed class KmipServer(DeploymentRecords records, Func<IPEndPoint?> addr
 
     public ServingState State { get; } = new();
 
+    /// <summary>The address at which it has last begun to listen.</summary>
+    public IPEndPoint? Listens { get; private set; }
+
     /// <summary>Null until the server has started.</summary>
     public UserCalls? Users { get; private set; }
 
@@ -51,6 +54,7 @@ public sealed class KmipServer(DeploymentRecords records, Func<IPEndPoint?> addr
         };
         using var listener = new TcpListener(listens);
         listener.Start();
+        Listens = listens;
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
         var serving = AcceptLoop.ServeAsync(listener.AcceptSocketAsync, connections.ServeAsync, KmipConnections.MaxSockets, log.Failed, ending.Token);
         try

@@ -139,7 +139,7 @@ internal sealed class NetworkServers : IDisposable
         switch (verb)
         {
             case SupervisorVerb.ReportKms:
-                return [ServersHealth.Report(ChildReport.KmsName, _kms.Status)];
+                return [ServersHealth.Report(ChildReport.KmsName, _kms.Status) with { Obstacle = _kms.Obstacle.ToString() }];
             case SupervisorVerb.RestartKms:
                 _kms.Restart();
                 return [];

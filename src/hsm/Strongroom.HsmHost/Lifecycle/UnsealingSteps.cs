@@ -260,6 +260,8 @@ internal sealed class UnsealingSteps(
         await running.OpenAsync(root, cancel);
         interrupted.DiscardDrafts();
         state.Used.Change(RootOfTrust.Items, trust.Current.RemoveEarlierFiles);
+        state.Used.Add(MemberKey.Item); // Only a start after a new epoch reads it.
+
         counting.Begin();
     }
 

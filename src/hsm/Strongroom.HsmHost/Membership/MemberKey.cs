@@ -8,7 +8,7 @@ namespace Strongroom.HsmHost.Membership;
 /// </summary>
 internal static class MemberKey
 {
-    private const string Item = "wrapping-key.sealed";
+    public const string Item = "wrapping-key.sealed";
 
     /// <summary>Returns the key pair. The first call generates it.</summary>
     public static EvpKey Open(StateDirectory state, RootKey root)

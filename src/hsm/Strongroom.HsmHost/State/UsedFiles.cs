@@ -64,7 +64,8 @@ internal sealed class UsedFiles(string directory)
         }
     }
 
-    private static bool IsKeyOrCertificate(string item) => Path.GetExtension(item) is ".sealed" or ".crt" || Path.GetFileNameWithoutExtension(item) == "root";
+    private static bool IsKeyOrCertificate(string item) =>
+        Path.GetExtension(item) is ".sealed" or ".crt" or ".csr" || Path.GetFileNameWithoutExtension(item) == "root";
 
     // The buffer is pinned and cleared, because root.key is not encrypted.
     private string? HashOf(string item)

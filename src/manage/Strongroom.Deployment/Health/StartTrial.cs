@@ -18,7 +18,7 @@ public sealed record StartTrial(string? ExternalKey = null, string? ExternalKeyF
             var (fips, fipsFault) = (FipsFiles.Of(layout, hsm.Id), await FipsTrial.FindObstacleAsync(layout, hsm, cancel));
 
             // A sealed HSM tries its key by itself, and its state has the cause.
-            var key = hsm.State is HsmRunState.Sealed or HsmRunState.Starting ? null : RootsOfTrust.ExternalKeyOf(layout.Hsm(hsm.Id));
+            var key = hsm.State is HsmRunState.Sealed or HsmRunState.Starting ? null : RootOfTrustFiles.ExternalKeyOf(layout.Hsm(hsm.Id));
             trials[hsm.Hsm] = new(key, key is null ? null : await ExternalKeyTrial.FindFaultAsync(layout, hsm, cancel, isUnattended), fips?.Module, fipsFault)
             {
                 Mark = fips is null || fipsFault is not null ? null : FipsMark.Of(fips.Module, fips.Config, fips.Certificate),

@@ -11,7 +11,7 @@ internal static class ExternalKeyTrial
     /// <param name="isUnattended">Whether a timer or a script may be the caller. A device then gets no unproven PIN.</param>
     public static async Task<string?> FindFaultAsync(Layout layout, HsmStatus hsm, CancellationToken cancel, bool isUnattended = false)
     {
-        if (RootsOfTrust.ExternalKeyOf(layout.Hsm(hsm.Id)) is null)
+        if (RootOfTrustFiles.ExternalKeyOf(layout.Hsm(hsm.Id)) is null)
         {
             return null;
         }

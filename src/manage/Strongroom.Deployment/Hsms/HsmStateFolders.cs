@@ -1,7 +1,7 @@
 namespace Strongroom.Deployment.Hsms;
 
 /// <summary>DIR/hsms, which has a state directory for each HSM, and for each draft of one. The HSMs write the content themselves.</summary>
-internal sealed class HsmStateFolders(Layout layout)
+public sealed class HsmStateFolders(Layout layout)
 {
     /// <summary>Returns the state directories that have an hsm.json.</summary>
     public IEnumerable<string> ListConfigured() => Directory.Exists(layout.Hsms) ? List().Where(folder => File.Exists(Path.Combine(folder, "hsm.json"))) : [];
@@ -51,4 +51,20 @@ internal sealed class HsmStateFolders(Layout layout)
     public static void DeleteDraft(string folder) => Directory.Delete(folder, recursive: true);
 
     private static string MarkIn(string folder) => Path.Combine(folder, "unfinished");
+
+    /// <summary>Deletes what an interrupted creation has left. Call this only for an HSM that strongroom.json does not list.</summary>
+    public void DeleteUnfinished(HsmId hsm)
+    {
+        if (Directory.Exists(layout.Hsm(hsm)))
+        {
+            Directory.Delete(layout.Hsm(hsm), recursive: true);
+        }
+    }
+
+    /// <summary>Returns the certificate of the audit log's key in PEM. Returns null if the HSM has none yet.</summary>
+    internal string? ReadAuditCertificate(HsmId hsm)
+    {
+        var file = Path.Combine(layout.Hsm(hsm), "audit", "hsm.crt");
+        return File.Exists(file) ? File.ReadAllText(file) : null;
+    }
 }

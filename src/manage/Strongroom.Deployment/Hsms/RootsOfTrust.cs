@@ -7,8 +7,7 @@ using Strongroom.Store.Trust;
 namespace Strongroom.Deployment.Hsms;
 
 /// <summary>
-/// The names of the roots of trust, and the public facts in an HSM's root.json. Only HSMs that use shares or a TPM, or whose root of trust was
-/// changed, have that file. Only the HSM verifies it.
+/// The names of the roots of trust, what each of them needs, and how one is destroyed.
 /// </summary>
 public static class RootsOfTrust
 {
@@ -40,56 +39,13 @@ public static class RootsOfTrust
     /// <summary>Whether an HSM's counters show that recovery shares opened it, or that its TPM has failed since.</summary>
     public static bool IsTpmUnused(IReadOnlyDictionary<string, ulong> counters) => counters.GetValueOrDefault("strongroom_tpm_unused") != 0;
 
-    /// <summary>Returns the id of the set of shares that opens an HSM, or null if it has none.</summary>
-    public static string? SetOf(string stateDirectory) => Read(stateDirectory, file => file["shares"]?["set"]?["id"]);
-
-    /// <summary>Returns the ARN of an HSM's external key, or its URI without the paths. Returns null if it has none.</summary>
-    public static string? ExternalKeyOf(string stateDirectory) => Read(stateDirectory, file => file["external"]?["key"]?["name"])?.Split('?')[0];
-
-    /// <summary>Returns the share-set.json of an HSM's shares, or null if it has none.</summary>
-    internal static string? SetFileOf(string stateDirectory) => ReadAs(stateDirectory, file => file["shares"]?["set"]?.ToJsonString());
-
-    /// <summary>Returns the names of all holders of an HSM's shares and the number that is needed, or null if it has no shares.</summary>
-    public static (string[] Holders, int Threshold)? HoldersOf(string stateDirectory) =>
-        ReadAs(stateDirectory, file =>
-            file["shares"]?["set"] is { } set && set["holders"] is JsonArray holders
-                ? Tuple.Create(holders.Select(holder => (string?)holder?["name"] ?? "").ToArray(), (int?)set["threshold"] ?? 0)
-                : null
-        )
-            ?.ToValueTuple();
-
-    /// <summary>
-    /// Returns the PCRs to which an HSM's key is bound, and for each whether the machine has measured anything into it. Returns null if the HSM
-    /// uses no TPM.
-    /// </summary>
-    public static IReadOnlyDictionary<string, bool>? PcrsOf(string stateDirectory) =>
-        ReadAs(stateDirectory, file =>
-            file["tpm"]?["pcrs"]?.AsObject().ToDictionary(pcr => pcr.Key, pcr => Convert.FromBase64String((string?)pcr.Value ?? "").Distinct().Count() > 1)
-        );
-
-    /// <summary>Whether an HSM has recorded a key or counter in a TPM that it has not removed yet.</summary>
-    public static bool HasTpmLeftovers(string stateDirectory)
-    {
-        try
-        {
-            return Directory.EnumerateFiles(stateDirectory, "tpm-entry-*.json").Any();
-        }
-        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
-        {
-            return false; // The HSM itself reports what is wrong with its directory.
-        }
-    }
-
-    /// <summary>Whether an HSM was zeroized, so that it never starts again.</summary>
-    public static bool IsZeroized(string stateDirectory) => File.Exists(Path.Combine(stateDirectory, "zeroized"));
-
     /// <summary>Writes an HSM's present root of trust into strongroom.json and hsm.json. The caller must have the deployment's turn.</summary>
     public static void Follow(Layout layout, HsmRecord hsm)
     {
         ArgumentNullException.ThrowIfNull(layout);
         ArgumentNullException.ThrowIfNull(hsm);
         var id = hsm.Id;
-        if (Read(layout.Hsm(id), file => file["rootOfTrust"]) is { } name && All.Contains(name))
+        if (RootOfTrustFiles.NameOf(layout.Hsm(id)) is { } name && All.Contains(name))
         {
             HsmSettings.WriteRootOfTrust(layout, id, name);
             DeploymentFile.Change(layout, deployment =>
@@ -101,21 +57,12 @@ public static class RootsOfTrust
         }
     }
 
-    /// <summary>Returns the copy of an HSM's root.key that opens the backups of the CloudHSM API, or null if there is none.</summary>
-    public static string? FindRootKeyCopy(Layout layout, string hsm) => File.Exists(layout.RootKeyCopy(hsm)) ? layout.RootKeyCopy(hsm) : null;
-
-    /// <summary>The number grows with each change of the root of trust that also replaces the cluster key.</summary>
-    internal static int CountWrappingKeys(string stateDirectory) => Directory.GetFiles(stateDirectory, "wrapping-key*.sealed").Length;
-
-    /// <summary>Returns a public value that changes with each change of an HSM's root of trust. Null if the HSM has no root.json.</summary>
-    internal static string? VersionOf(string stateDirectory) => Read(stateDirectory, file => file["tag"]);
-
     /// <summary>Does what <see cref="ReleaseTpm"/> does, and overwrites the files that contain the HSM's root key.</summary>
     internal static async Task DestroyAsync(string stateDirectory, CancellationToken cancel)
     {
         using var process = StartRelease(stateDirectory);
         await (process?.WaitForExitAsync(cancel) ?? Task.CompletedTask);
-        Array.ForEach(Directory.GetFiles(stateDirectory, "root.*"), PrivateFile.Shred);
+        RootOfTrustFiles.ShredRootKey(stateDirectory);
     }
 
     /// <summary>
@@ -129,25 +76,7 @@ public static class RootsOfTrust
     }
 
     private static Process? StartRelease(string stateDirectory) =>
-        Read(stateDirectory, file => file["tpm"]?["device"]) is not null
-        || File.Exists(Path.Combine(stateDirectory, "left-in-tpm.json"))
-        || HasTpmLeftovers(stateDirectory)
+        RootOfTrustFiles.OccupiesTpm(stateDirectory)
             ? ChildProcess.Start(HsmProgram.StartInfo(["zeroize", "--state", stateDirectory, "--hsm", Path.GetFileName(stateDirectory)]))
             : null;
-
-    private static string? Read(string stateDirectory, Func<JsonNode, JsonNode?> field) => ReadAs(stateDirectory, file => field(file)?.GetValue<string>());
-
-    private static T? ReadAs<T>(string stateDirectory, Func<JsonNode, T?> field)
-        where T : class
-    {
-        try
-        {
-            var path = Path.Combine(stateDirectory, "root.json");
-            return File.Exists(path) && SavedJson.ReadNode(path) is { } file ? field(file) : null;
-        }
-        catch (Exception broken) when (broken is IOException or UnauthorizedAccessException or JsonException or InvalidOperationException or FormatException)
-        {
-            return null; // The HSM itself reports what is wrong with the file.
-        }
-    }
 }

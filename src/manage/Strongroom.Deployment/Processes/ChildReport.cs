@@ -26,4 +26,10 @@ public sealed record ChildReport(string Name, ChildState State, int Pid, int Sta
 
     /// <summary>The findings of the servers' own loops. Only the report of the KMS has this.</summary>
     public ReportedFinding[]? Findings { get; init; }
+
+    /// <summary>The name of the KMS's obstacle, if it does not serve. It is a text, because a later release may add names. Null up to release 0.9.0.</summary>
+    public string? Obstacle { get; init; }
+
+    /// <summary>Where the KMIP server listens. Null for other parts, and up to release 0.9.0.</summary>
+    public string? Address { get; init; }
 }

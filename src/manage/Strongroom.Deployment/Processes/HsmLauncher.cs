@@ -9,9 +9,6 @@ namespace Strongroom.Deployment.Processes;
 /// </summary>
 internal static class HsmLauncher
 {
-    /// <summary>The folders in which programs are searched.</summary>
-    public const string ProgramPath = SystemPrograms.SearchPath;
-
     public static ChildProgram Program(Layout layout, HsmId hsm, bool endsWithParent = false) =>
         new(
             hsm.Value,
@@ -35,7 +32,7 @@ internal static class HsmLauncher
     {
         var clean = new Dictionary<string, string>
         {
-            ["PATH"] = ProgramPath,
+            ["PATH"] = SystemPrograms.SearchPath,
             ["HOME"] = "/nonexistent",
             ["LANG"] = "C",
             ["GLIBC_TUNABLES"] = "glibc.malloc.tcache_count=0",

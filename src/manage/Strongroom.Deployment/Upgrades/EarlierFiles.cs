@@ -6,12 +6,13 @@ using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Aws.Upgrades;
 using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Xks;
 
-namespace Strongroom.Deployment.Servers.Endpoint;
+namespace Strongroom.Deployment.Upgrades;
 
 /// <summary>Reads the files of release 0.1 as records, after an upgrade or the restore of an old backup.</summary>
-public sealed class EarlierFiles(Layout layout)
+internal sealed class EarlierFiles(Layout layout)
 {
     /// <summary>The kind of the console's passwords.</summary>
     public const string ConsoleLogins = "console-logins";

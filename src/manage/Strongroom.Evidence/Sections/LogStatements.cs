@@ -87,7 +87,7 @@ internal static class LogStatements
             first is null ? [] : [first]
         )
         {
-            NeedsAttention = !report.IsIntact || report.Notes.Any(note => note.Contains(" are lost", StringComparison.Ordinal)),
+            NeedsAttention = !report.IsIntact || report.HasLostEvents,
         };
     }
 }

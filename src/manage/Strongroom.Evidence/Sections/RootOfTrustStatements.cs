@@ -44,7 +44,7 @@ internal static partial class RootOfTrustStatements
         foreach (var hsm in state.Hsms.Select(hsm => hsm.Place.Hsm))
         {
             var folder = layout.Hsm(HsmId.Parse(hsm));
-            if (RootsOfTrust.ExternalKeyOf(folder) is { } key)
+            if (RootOfTrustFiles.ExternalKeyOf(folder) is { } key)
             {
                 yield return new EvidenceStatement(
                     $"The external key {key} can open {hsm} and its backups. Keys in use are in the HSM's memory, so a certification of that device or KMS does not cover them.",
@@ -53,7 +53,7 @@ internal static partial class RootOfTrustStatements
                 );
             }
 
-            if (RootsOfTrust.SetOf(folder) is { } set && RootsOfTrust.HoldersOf(folder) is var (holders, threshold))
+            if (RootOfTrustFiles.SetOf(folder) is { } set && RootOfTrustFiles.HoldersOf(folder) is var (holders, threshold))
             {
                 yield return new EvidenceStatement(
                     $"Any {threshold} of these holders of set {set} can open {hsm} and its backups: {string.Join(", ", holders)}.",

@@ -78,9 +78,10 @@ internal sealed class SigningRequest(string path, byte[] value, ApprovalRequest?
     public void Sign(string user, ApprovalKey key)
     {
         var signature = Convert.ToBase64String(key.Sign(value));
+        var poll = new PollTimer(TimeSpan.MaxValue);
         while (!FileLock.WhenUnlocked(() => TryChange(file => AddTo(file, user, signature))))
         {
-            Thread.Sleep(20); // another user has just signed
+            poll.Block(); // another user has just signed
         }
     }
 

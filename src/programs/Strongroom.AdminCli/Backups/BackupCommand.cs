@@ -90,7 +90,7 @@ internal static class BackupCommand
             Screen.Warning($"Only the HSM's root.key opens it. Keep a copy of that file elsewhere, separate from the backups ({rootKey}).");
         }
 
-        if (RootsOfTrust.SetOf(layout.Hsm(hsm.Id)) is { } set)
+        if (RootOfTrustFiles.SetOf(layout.Hsm(hsm.Id)) is { } set)
         {
             Screen.Line($"The shares of set {set} open it, on any machine.");
         }

@@ -56,7 +56,7 @@ internal static class ZeroizeCommand
             throw new RefusalException($"The zeroization of {id} is not complete; the line above says why.", "Remove the cause, and repeat the command.");
         }
 
-        if (RootsOfTrust.FindRootKeyCopy(layout, id.Value) is { } copy)
+        if (RootOfTrustFiles.FindRootKeyCopy(layout, id.Value) is { } copy)
         {
             Screen.Warning($"{copy} still opens the backups of the CloudHSM API. Move it to another medium, or delete it.");
         }

@@ -32,7 +32,7 @@ internal static class UnsealCommand
             throw new RefusalException($"There is no HSM in {layout.Root}.", "Name the deployment's folder with --dir.");
         }
 
-        var zeroized = before.Hsms.Where(hsm => RootsOfTrust.IsZeroized(layout.Hsm(hsm.Id))).ToArray();
+        var zeroized = before.Hsms.Where(hsm => RootOfTrustFiles.IsZeroized(layout.Hsm(hsm.Id))).ToArray();
         foreach (var hsm in zeroized)
         {
             Screen.Warning($"{hsm.Hsm} was zeroized and can't be unsealed. Remove it from its cluster, or restore a backup.");
@@ -45,7 +45,7 @@ internal static class UnsealCommand
         foreach (var hsm in waiting)
         {
             var state = layout.Hsm(hsm.Id);
-            var set = parsed.GetValue(Shares) || !RootsOfTrust.HasPassphrase(hsm.RootOfTrust) ? RootsOfTrust.SetOf(state) : null;
+            var set = parsed.GetValue(Shares) || !RootsOfTrust.HasPassphrase(hsm.RootOfTrust) ? RootOfTrustFiles.SetOf(state) : null;
             if (set is not null && !askedSets.Add(set))
             {
                 continue;

@@ -353,7 +353,7 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
     private HsmRecord? FindWithExternalKey(ClusterEntry cluster) =>
         (Hsms(cluster.Cluster) is [_, ..] own ? own : Read().Hsms)
             .Where(hsm => RootsOfTrust.IsExternal(hsm.RootOfTrust))
-            .MinBy(hsm => RootsOfTrust.IsZeroized(layout.Hsm(hsm.Id)));
+            .MinBy(hsm => RootOfTrustFiles.IsZeroized(layout.Hsm(hsm.Id)));
 
     // Replaces what an interrupted run has left by an HSM that is running, blank and certified.
     private async Task<HsmRecord> CreateFirstAsync(ClusterEntry cluster, HsmTask wanted, CancellationToken cancel)
@@ -371,7 +371,7 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
     private NewHsm Prepare(ClusterEntry cluster, HsmTask wanted)
     {
         var id = HsmId.Parse(wanted.Hsm);
-        new HsmStateFolder(layout, id).DeleteUnfinished();
+        new HsmStateFolders(layout).DeleteUnfinished(id);
 
         if (Read().Hsms.Length == 0)
         {

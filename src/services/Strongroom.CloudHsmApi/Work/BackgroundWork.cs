@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Strongroom.Client;
+using Strongroom.Files;
 
 namespace Strongroom.CloudHsmApi.Work;
 
@@ -25,11 +26,7 @@ internal sealed class BackgroundWork(Troubles troubles, TimeProvider time, ILogg
     /// <param name="due">Returns all steps that are due now.</param>
     public async Task RunAsync(Func<IEnumerable<Step>> due, CancellationToken stop)
     {
-        while (!stop.IsCancellationRequested)
-        {
-            Begin(due, stop);
-            await WaitAsync(stop);
-        }
+        await Background.RepeatOrWakeAsync(Interval, time, _wake, () => Begin(due, stop), stop);
 
         await Task.WhenAll(_running.Values);
     }
@@ -91,12 +88,5 @@ internal sealed class BackgroundWork(Troubles troubles, TimeProvider time, ILogg
             log.StepFailed(step.Subject, cause);
             troubles.Add(step.Subject, cause);
         }
-    }
-
-    private async Task WaitAsync(CancellationToken stop)
-    {
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        await Task.WhenAny(_wake.WaitAsync(either.Token), Task.Delay(Interval, time, either.Token));
-        await either.CancelAsync();
     }
 }

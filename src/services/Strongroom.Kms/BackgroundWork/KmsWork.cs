@@ -71,7 +71,9 @@ internal sealed class KmsWork(
         if (check.IsAsked)
         {
             await DoDueAsync(cancel);
-            await Task.Delay(check.IsAsked ? RetryRequest : TimeSpan.Zero, TimeProvider.System, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Background
+                .PauseAsync(check.IsAsked ? RetryRequest : TimeSpan.Zero, TimeProvider.System, cancel)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
+using Strongroom.Files;
 
 namespace Strongroom.Kms.CustomKeyStores;
 
@@ -37,7 +38,10 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
     {
         Dictionary<KeyName, (Task Work, long Until)> connecting = [];
         Dictionary<KeyName, (Task Work, long Until)> checking = [];
-        while (!stop.IsCancellationRequested)
+        await Background.RepeatOrWakeAsync(Interval, TimeProvider.System, _wake, BeginDueWork, stop);
+        await Task.WhenAll(connecting.Values.Concat(checking.Values).Select(one => one.Work));
+
+        void BeginDueWork()
         {
             stores.CloseDisconnected();
             Begin(
@@ -49,10 +53,7 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
                 (store, isAsked) => ConnectAsync(store, isAsked || !records.IsShared, stop)
             );
             Begin(checking, KeyStoreRecord.Connected, _ => false, TimeSpan.Zero, HealthEvery, (store, _) => CheckAsync(store, stop));
-            await ((Task)_wake.WaitAsync(Interval, stop)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
-
-        await Task.WhenAll(connecting.Values.Concat(checking.Values).Select(one => one.Work));
     }
 
     public void Dispose() => _wake.Dispose();

@@ -36,7 +36,7 @@ internal sealed class RecordFollower(Layout layout, TimeProvider time, ILogger l
         catch (Exception failed) when (failed is IdentityException or RefusalException or IOException or UnauthorizedAccessException or CryptographicException)
         {
             log.RecordsNotFollowed(failed.Message, RetryAfter.TotalSeconds);
-            await Task.Delay(RetryAfter, cancel);
+            await Background.PauseAsync(RetryAfter, TimeProvider.System, cancel);
         }
     }
 

@@ -58,12 +58,14 @@ internal sealed class ServersHealth(
         [
             ReportKms(await ofKms) with
             {
+                Obstacle = kms.Obstacle.ToString(),
                 Findings = loops.Findings,
                 Limits = [.. calls.Listeners.SelectMany(listener => listener.ReadLimits()), .. loops.Limits ?? []],
             },
             .. Report("external key stores", xks.State.Now, await ofXks, () => null),
             .. Report("Vault's clients", vault.State.Now, await ofVault, () => vault.FindTroubleOfSecrets() ?? kms.FindTroubleOfSecrets(vault.Users)),
-            .. Report(ChildReport.KmipName, kmip.State.Now, await ofKmip, () => kms.FindTroubleOfClients(kmip.Users)),
+            .. Report(ChildReport.KmipName, kmip.State.Now, await ofKmip, () => kms.FindTroubleOfClients(kmip.Users))
+                .Select(report => report with { Address = kmip.Listens?.ToString() }),
             .. Failing("import", FindingKind.BackgroundWorkFailing, kms.TroubleOfImport),
             .. Failing("background work", FindingKind.BackgroundWorkFailing, loops.Trouble ?? kms.TroubleOfLoops),
             .. (await ofStores).SelectMany(one => Failing($"custom key store {one.Store}", FindingKind.KeyStoreFailing, one.Cause)),

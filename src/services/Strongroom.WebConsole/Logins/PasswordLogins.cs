@@ -4,6 +4,7 @@ using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Upgrades;
 using Strongroom.Files;
 
 namespace Strongroom.WebConsole.Logins;
@@ -28,7 +29,9 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
 
     private static readonly Login Nobody = new("", new byte[16], Iterations, new byte[32], new byte[20], 0, 0, default);
 
-    private static readonly RecordKind<Login> Logins = new(EarlierFiles.ConsoleLogins, ConsoleJson.Default.Login, login => $"{login.UserId}/{login.Machine}");
+    private static readonly RecordKind<Login> Logins = new(EarlierReleases.ConsoleLogins, ConsoleJson.Default.Login, login =>
+        $"{login.UserId}/{login.Machine}"
+    );
 
     private readonly DeploymentRecords _records = new EndpointFiles(layout).Records;
 

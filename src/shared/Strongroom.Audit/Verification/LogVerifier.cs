@@ -240,7 +240,7 @@ public sealed class LogVerifier
         }
 
         _anchors.Judge(_state);
-        return new VerificationReport(_state.Good, _state.Expected - 1, _state.Findings, _state.Notes);
+        return new VerificationReport(_state.Good, _state.Expected - 1, _state.Findings, _state.Notes) { HasLostEvents = _state.Lost.Count > 0 };
     }
 
     private static string Name(AuditRecord read) => read.GetType().Name.Replace("Record", " record", StringComparison.Ordinal).ToLowerInvariant();

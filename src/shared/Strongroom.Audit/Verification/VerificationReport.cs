@@ -11,6 +11,9 @@ namespace Strongroom.Audit.Verification;
 /// logged.</param>
 public sealed record VerificationReport(AuditHead? CompleteUpTo, ulong LastSequence, IReadOnlyList<Finding> Findings, IReadOnlyList<string> Notes)
 {
+    /// <summary>Whether the HSM itself has logged that events were lost.</summary>
+    public bool HasLostEvents { get; init; }
+
     /// <summary>Whether nothing was changed, removed or inserted.</summary>
     public bool IsIntact => Findings.Count == 0;
 

@@ -66,7 +66,7 @@ def test_machine_restarts_without_each_file_that_no_finding_misses(scene: Scene,
         status = c.attempt("strongroom status")
         assert "Unhandled exception" not in status.text, f"{file}: {status.text}"
         print(status.code, file)
-        if status.code == 0:
+        if status.code == 0 and file.name not in status.text:
             continue
         if harm == "deleted":
             away.rename(file)

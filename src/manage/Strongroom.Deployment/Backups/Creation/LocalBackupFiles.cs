@@ -61,7 +61,8 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
         }
     }
 
-    public string[] RootVersions(IEnumerable<string> hsms) => [.. hsms.Select(hsm => RootsOfTrust.VersionOf(layout.Hsm(HsmId.Parse(hsm)))).OfType<string>()];
+    public string[] RootVersions(IEnumerable<string> hsms) =>
+        [.. hsms.Select(hsm => RootOfTrustFiles.VersionOf(layout.Hsm(HsmId.Parse(hsm)))).OfType<string>()];
 
     public string TargetOf(string region) => _regions.ReadTarget(region)?.Store ?? "";
 

@@ -7,6 +7,7 @@ using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Servers;
 using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Deployment.Servers.Kms;
+using Strongroom.Deployment.Upgrades;
 using Strongroom.Kms.Maintenance;
 using Strongroom.Store;
 using Strongroom.Store.Etcd;
@@ -247,7 +248,7 @@ public sealed class KmsInBackups(Layout layout)
         {
             return Path.GetFileName(file) == DeploymentRecords.FileName
                 && _endpoint.Records.Local is { Queue: [] } copy
-                && (copy.Revision > 0 ? copy.IsWithdrawn || ServerFolders.IsTooLarge(file) : new EarlierFiles(layout).HaveAllOf(copy));
+                && (copy.Revision > 0 ? copy.IsWithdrawn || ServerFolders.IsTooLarge(file) : new EarlierReleases(layout).HaveAllOf(copy));
         }
         catch (IdentityException damaged)
         {

@@ -21,7 +21,7 @@ namespace Strongroom.Deployment.Backups.Restore;
 
 /// <summary>Lets admins accept a cluster's store that its HSMs refuse to serve, and the older records of its KMS.</summary>
 /// <param name="askAdmins">Returns the admins' credentials. It is called for each decision, and never if there is nothing to accept.</param>
-public sealed partial class StoreAcceptance(
+public sealed class StoreAcceptance(
     Layout layout,
     DeployedCluster cluster,
     Func<WireAdminWord[]> askAdmins,
@@ -257,21 +257,8 @@ public sealed partial class StoreAcceptance(
         };
 
     // HSMs of release 0.1 report their anchor only in the text.
-    private static (ulong Epoch, ulong Sequence) AnchorOf(HsmStatus hsm)
-    {
-        if (hsm.Counters.TryGetValue("strongroom_anchor_epoch", out var epoch))
-        {
-            return (epoch, hsm.Counters.GetValueOrDefault("strongroom_anchor_sequence"));
-        }
-
-        if (AnchorText().Match(hsm.Cause) is { Success: true, Groups: var groups })
-        {
-            return (ulong.Parse(groups[1].Value, CultureInfo.InvariantCulture), ulong.Parse(groups[2].Value, CultureInfo.InvariantCulture));
-        }
-
-        return default;
-    }
-
-    [GeneratedRegex(@"anchor is at epoch (\d{1,19}), sequence (\d{1,19})")]
-    private static partial Regex AnchorText();
+    private static (ulong Epoch, ulong Sequence) AnchorOf(HsmStatus hsm) =>
+        hsm.Counters.TryGetValue("strongroom_anchor_epoch", out var epoch)
+            ? (epoch, hsm.Counters.GetValueOrDefault("strongroom_anchor_sequence"))
+            : HsmCauses.AnchorOf(hsm.Cause);
 }

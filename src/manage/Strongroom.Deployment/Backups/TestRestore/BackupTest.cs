@@ -249,7 +249,7 @@ public sealed class BackupTest(
             );
             return (arn, true);
         }
-        catch (StoreException failed) when (failed.Message == KmsServer.NotEnrolled)
+        catch (KmsObstacleException failed) when (failed.Obstacle == KmsObstacle.NotEnrolled)
         {
             return (null, false);
         }
@@ -279,7 +279,7 @@ public sealed class BackupTest(
     private void RequireOwnRoots()
     {
         using var root = X509Certificate2.CreateFromPem(new CeremonyRoots(ceremony).Certificate(RootKind.Owner));
-        var pem = _hsms.Select(hsm => new HsmStateFolder(layout, hsm).ReadAuditCertificate()).OfType<string>().FirstOrDefault();
+        var pem = _hsms.Select(hsm => new HsmStateFolders(layout).ReadAuditCertificate(hsm)).OfType<string>().FirstOrDefault();
         if (pem is null)
         {
             return;

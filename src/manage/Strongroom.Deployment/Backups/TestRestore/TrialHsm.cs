@@ -151,7 +151,7 @@ internal sealed class TrialHsm : IAsyncDisposable
             try
             {
                 await using var control = new ControlClient(Socket);
-                if (await control.DescribeAsync(cancel) is { State: (ulong)HsmState.Sealed, Cause: not "starts" })
+                if (await control.DescribeAsync(cancel) is { State: (ulong)HsmState.Sealed } hsm && !HsmCauses.IsStarting(hsm.Cause))
                 {
                     return;
                 }

@@ -138,8 +138,6 @@ public sealed class RegionFiles(Layout layout)
 
     internal string KeyFile(string region) => Path.Combine(layout.Regions, region, "region.key");
 
-    internal static IRegionStore Open(RegionRecord record) => RegionStores.Open(record);
-
     /// <exception cref="RefusalException">region.key does not contain a region key.</exception>
     internal string ReadKeyText(string region) => RegionKeyFile.Parse(File.ReadAllText(KeyFile(region)), KeyFile(region));
 

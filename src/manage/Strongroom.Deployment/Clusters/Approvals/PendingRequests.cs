@@ -51,6 +51,7 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
     )
     {
         var request = await OpenAsync(acts, question, QuorumService.Cluster, cancel);
+        var poll = new PollTimer(TimeSpan.MaxValue, time) { Interval = TimeSpan.FromSeconds(1) };
         for (string? shown = null; WaitOf(request) is { } text; shown = text)
         {
             if (!waits)
@@ -63,7 +64,7 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
                 progress.Line($"The {text}.{(shown is null ? $" {HowToApprove}" : "")}");
             }
 
-            await Task.Delay(TimeSpan.FromSeconds(1), time, cancel);
+            await poll.PauseAsync(cancel);
             request = await FindAsync(acts, cancel) ?? throw new RefusalException($"Request {request.Number} was rejected, or has expired.", OpenAgain);
         }
 

@@ -49,7 +49,7 @@ internal static class Causes
         ([ServersDown, ServersSilent], Scope.Machine, OfServers),
         ([KmsFailing], Scope.Machine, OfKms),
         ([EndpointFailing], Scope.Machine, [ServerFailing]),
-        ([KeyFileMissing], Scope.Machine, [SettingPending, TrailJobFailing, CheckFailed]),
+        ([KeyFileMissing], Scope.Machine, [SettingPending, TrailJobFailing, CheckFailed, BackupIncomplete]),
         ([MachinePortClosed], Scope.Machine, [MemberSilent, MemberCutOff, .. OfStore]),
         ([KmsServerWithoutMachine], Scope.Subject, [KmsServerLagging]),
         ([BackupsNotStored], Scope.Subject, [BackupLost, OlderBackupsLost]),

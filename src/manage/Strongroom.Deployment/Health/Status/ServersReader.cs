@@ -51,7 +51,15 @@ internal sealed class ServersReader(Layout layout)
     // A running server continues with the settings that it has read.
     private static string? CodeIfRunning(ChildReport? report) => report?.State == ChildState.Running ? FindingKind.KeyFileMissing.Code : null;
 
-    private static KmsObstacle ObstacleOf(ChildReport? report) => EarlierReleases.KmsObstacleIn(report?.Cause ?? "");
+    private static KmsObstacle ObstacleOf(ChildReport? report)
+    {
+        if (report?.Obstacle is null)
+        {
+            return EarlierReleases.KmsObstacleIn(report?.Cause ?? "");
+        }
+
+        return Enum.TryParse<KmsObstacle>(report.Obstacle, out var known) ? known : KmsObstacle.Other;
+    }
 
     private EndpointStatus? ReadEndpoint(Dictionary<string, ChildReport> reports, string? trouble)
     {

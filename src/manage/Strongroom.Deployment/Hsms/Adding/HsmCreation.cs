@@ -112,5 +112,5 @@ internal sealed class HsmCreation(Layout layout, IHsmCommands commands)
                     .Hsms(cluster)
                     .OrderByDescending(other => other.RootOfTrust == record.RootOfTrust)
                     .Select(other => layout.Hsm(other.Id))
-                    .FirstOrDefault(other => RootsOfTrust.SetOf(other) is not null);
+                    .FirstOrDefault(other => RootOfTrustFiles.SetOf(other) is not null);
 }

@@ -45,9 +45,9 @@ public sealed class RootOfTrustChange(Layout layout, IHsmCommands commands, IPro
         var replacesClusterKey = false;
         foreach (var hsm in hsms)
         {
-            var before = RootsOfTrust.CountWrappingKeys(layout.Hsm(hsm.Id));
+            var before = RootOfTrustFiles.CountWrappingKeys(layout.Hsm(hsm.Id));
             await ChangeAsync(hsm, options, cancel);
-            replacesClusterKey |= RootsOfTrust.CountWrappingKeys(layout.Hsm(hsm.Id)) > before;
+            replacesClusterKey |= RootOfTrustFiles.CountWrappingKeys(layout.Hsm(hsm.Id)) > before;
         }
 
         if (_clusters.Hsms(cluster).Any(hsm => RootsOfTrust.HasPassphrase(hsm.RootOfTrust)))
@@ -153,14 +153,14 @@ public sealed class RootOfTrustChange(Layout layout, IHsmCommands commands, IPro
     {
         progress.Note($"{hsm.Hsm} of {hsm.Cluster}");
         string[] arguments = ["set-root-of-trust", "--state", layout.Hsm(hsm.Id), .. options];
-        var before = RootsOfTrust.VersionOf(layout.Hsm(hsm.Id));
+        var before = RootOfTrustFiles.VersionOf(layout.Hsm(hsm.Id));
         var storedIn = hsm.RootOfTrust == RootsOfTrust.InFile ? new RegionFiles(layout).FindRegionsWith(hsm.Hsm) : [];
         var isChanged = await commands.RunAsync(arguments, takesPassphrase: true, cancel);
         RootsOfTrust.Follow(layout, hsm); // Also after a refusal, because an earlier run may have been interrupted here.
         if (!isChanged)
         {
             throw new RefusalException(
-                RootsOfTrust.VersionOf(layout.Hsm(hsm.Id)) == before
+                RootOfTrustFiles.VersionOf(layout.Hsm(hsm.Id)) == before
                     ? $"{hsm.Hsm} keeps its root of trust; the line above says why."
                     : $"{hsm.Hsm} has its new root of trust, but the change was interrupted. Unseal it with the new secret from now on.",
                 $"Remove the cause, and repeat the command with --hsm {hsm.Hsm}."
@@ -170,7 +170,7 @@ public sealed class RootOfTrustChange(Layout layout, IHsmCommands commands, IPro
         if (hsm.RootOfTrust == RootsOfTrust.InFile)
         {
             progress.Warning(
-                RootsOfTrust.FindRootKeyCopy(layout, hsm.Hsm) is { } copy
+                RootOfTrustFiles.FindRootKeyCopy(layout, hsm.Hsm) is { } copy
                     ? $"{copy} opens the earlier backups of {hsm.Hsm}, with all keys of their time. Move it to another medium."
                     : $"root.key of {hsm.Hsm} is destroyed. You need a copy of it to open earlier backups."
             );

@@ -99,9 +99,6 @@ public sealed class HsmMembership(Layout layout, TimeProvider time)
         ClientFiles.FollowHsms(layout, cluster);
     }
 
-    /// <summary>The file in which an HSM stores the proof that it has destroyed its keys.</summary>
-    internal static string ReceiptOf(Layout layout, HsmRecord hsm) => ErasureReceiptFile.PathOf(layout, hsm);
-
     // Connects to a member that stays in the cluster.
     private async Task<ControlClient> RemainingAsync(DeployedCluster cluster, string leaving, CancellationToken cancel)
     {

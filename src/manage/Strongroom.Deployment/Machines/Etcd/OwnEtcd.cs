@@ -18,7 +18,7 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
 
     internal static readonly Dictionary<string, string> Environment = new()
     {
-        ["PATH"] = HsmLauncher.ProgramPath,
+        ["PATH"] = SystemPrograms.SearchPath,
         ["HOME"] = "/nonexistent",
         ["LANG"] = "C",
     };
@@ -39,7 +39,7 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
     /// <summary>Throws if the program etcd is not installed.</summary>
     /// <param name="path">The folders in which programs are searched, as in PATH.</param>
     /// <exception cref="RefusalException">etcd is not installed.</exception>
-    public static void RequireInstalled(string path = HsmLauncher.ProgramPath)
+    public static void RequireInstalled(string path = SystemPrograms.SearchPath)
     {
         if (!ThisHost.HasProgram("etcd", path))
         {

@@ -55,7 +55,7 @@ internal sealed class ForkSides(Layout layout, MachineList list, TimeProvider ti
         if (facts.Abandoned is [])
         {
             list.Notes.DeleteFork();
-            MemberExport.Delete(_folder);
+            ExportFolders.Delete(_folder);
             return null;
         }
 
@@ -67,7 +67,7 @@ internal sealed class ForkSides(Layout layout, MachineList list, TimeProvider ti
         var hasHistory = ForkReport.FindOpen(list)?.HasHistory ?? await ExportAbandonedAsync(facts.Abandoned, cancel);
         var backup = hasHistory ? await BackUpOwnAsync(await SideComparison.RunAsync(Own, FindMajority(), cancel), cancel) : null;
         new ForkReport(IdOf(facts.Abandoned)) { IsAbandoned = true, OwnBackup = backup }.Write(list);
-        MemberExport.Delete(_folder);
+        ExportFolders.Delete(_folder);
         return backup;
     }
 
@@ -75,7 +75,7 @@ internal sealed class ForkSides(Layout layout, MachineList list, TimeProvider ti
     public void Forget()
     {
         list.Notes.DeleteFork();
-        MemberExport.Delete(_folder);
+        ExportFolders.Delete(_folder);
     }
 
     private static string IdOf(HeadId[] heads) => string.Join(' ', heads.Select(head => $"{head.Position.Epoch}/{head.Position.Sequence}"));

@@ -51,8 +51,6 @@ internal sealed class MemberExport(Layout layout, MachineList list, TimeProvider
         }
     }
 
-    public static void Delete(string folder) => ExportFolders.Delete(folder);
-
     // The machine's certificate is valid only for its own address.
     private (IPEndPoint Clients, IPEndPoint Peers) ChoosePorts()
     {

@@ -120,7 +120,7 @@ public sealed class Invitation(Layout layout, MachineList list, TimeProvider tim
         var hsm = await new ClusterControl(layout).ServingHsmAsync(list.Cluster, except: null, cancel);
         return new(
             hsm.RootOfTrust,
-            RootsOfTrust.SetFileOf(layout.Hsm(hsm.Id)),
+            RootOfTrustFiles.SetFileOf(layout.Hsm(hsm.Id)),
             machines,
             new KmsFiles(layout).Read()?.Cluster == list.Cluster.Cluster ? new EndpointFiles(layout).Read() : null,
             (await EtcdVersion.FindAsync(cancel))?.ToString() ?? "",

@@ -27,6 +27,7 @@ internal sealed class JoinDialogue(Layout layout, MachinePort inviter, IProgress
     {
         var standstill = new PollTimer(MaxStandstill, time);
         var shown = "";
+        var poll = new PollTimer(TimeSpan.MaxValue, time) { Interval = TimeSpan.FromSeconds(0.5) };
         while (!standstill.IsOver)
         {
             var answer = await StepAsync(request, cancel);
@@ -53,7 +54,7 @@ internal sealed class JoinDialogue(Layout layout, MachinePort inviter, IProgress
             }
 
             request = request with { IsOpen = request.IsOpen || answer.NeedsAdmins };
-            await Task.Delay(TimeSpan.FromSeconds(0.5), time, cancel);
+            await poll.PauseAsync(cancel);
         }
 
         await ((Task)AskAsync("undo", request, cancel)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -159,7 +159,7 @@ public sealed class MachineRecovery(
         }
         finally
         {
-            MemberExport.Delete(RecoveryFiles.ExportFolder(Machines));
+            ExportFolders.Delete(RecoveryFiles.ExportFolder(Machines));
         }
     }
 
@@ -174,7 +174,7 @@ public sealed class MachineRecovery(
         }
         finally
         {
-            MemberExport.Delete(RecoveryFiles.ExportFolder(Machines));
+            ExportFolders.Delete(RecoveryFiles.ExportFolder(Machines));
         }
     }
 
@@ -190,7 +190,7 @@ public sealed class MachineRecovery(
         var copy = await ExportAsync(list, cancel);
         MarkHsm(cluster);
         await _etcd.FillAsync(cluster, location => copy.CopyToAsync(StorePair.InEtcd(layout, cluster, location), cancel), cancel);
-        MemberExport.Delete(RecoveryFiles.ExportFolder(list));
+        ExportFolders.Delete(RecoveryFiles.ExportFolder(list));
         if (ForkReport.FindOpen(list) is not null)
         {
             list.Data.SetAside(time.GetUtcNow());

@@ -7,6 +7,7 @@ using Strongroom.Deployment.Servers;
 using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Deployment.Servers.Trail;
+using Strongroom.Deployment.Upgrades;
 
 namespace Strongroom.Deployment.Processes.UserSeparation;
 
@@ -160,7 +161,7 @@ public sealed class ServersFolders(Layout layout, uint user, Func<string?[]> ofC
         catch (IdentityException)
         {
             // The KMS repairs a damaged copy of the records, and needs the folder for that.
-            return File.Exists(Path.Combine(_endpoint.Folder, DeploymentRecords.FileName)) || !new EarlierFiles(layout).Exist;
+            return File.Exists(Path.Combine(_endpoint.Folder, DeploymentRecords.FileName)) || !new EarlierReleases(layout).HasEndpointFiles;
         }
     }
 

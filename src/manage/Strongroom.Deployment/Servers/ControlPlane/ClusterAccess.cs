@@ -36,7 +36,7 @@ public sealed record ClusterAccess(string Cluster, string[] Hsms, string TrustAn
         var clusters = new ClusterControl(layout);
         var cluster = clusters.Find(id);
         var (hsms, key) = await clusters.ReachAsync(cluster, cancel);
-        return new(id, [.. hsms.Select(hsm => hsm.ToString())], await File.ReadAllTextAsync(clusters.TrustAnchorFile(cluster), cancel), key);
+        return new(id, [.. hsms.Select(hsm => hsm.ToString())], new ClusterFolder(layout, cluster.Id).ReadTrustAnchor(), key);
     }
 
     internal static string? ReadClientCertificate(Layout layout, string cluster)

@@ -92,7 +92,7 @@ public sealed class KmipSetup(Layout layout, TimeProvider time)
         for (var poll = new PollTimer(Within, time); ; await poll.PauseAsync(cancel))
         {
             var report = Array.Find(await SupervisorSocket.AskAsync(layout.ServersSocket, SupervisorVerb.Report, cancel) ?? [], one => one.Name == server);
-            if (report is { State: ChildState.Running } && (address is null || address == EarlierReleases.KmipAddressIn(report.Cause)))
+            if (report is { State: ChildState.Running } && (address is null || address == (report.Address ?? EarlierReleases.KmipAddressIn(report.Cause))))
             {
                 return;
             }

@@ -49,7 +49,7 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
     internal bool HasStore => File.Exists(Store);
 
     /// <summary>Whether a KMS has opened its records here. No command removes kms.json after that.</summary>
-    internal bool HasServed => File.Exists(Path.Combine(Folder, "had-records.json")) || File.Exists(AnchorCopy);
+    internal bool HasServed => File.Exists(Path.Combine(Folder, "had-records.json")) || File.Exists(Anchor) || File.Exists(AnchorCopy);
 
     internal string IdentityFile => Path.Combine(Folder, "identity.sealed");
 

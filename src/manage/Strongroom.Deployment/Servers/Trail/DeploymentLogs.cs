@@ -149,9 +149,13 @@ public sealed class DeploymentLogs
             return;
         }
 
-        for (var poll = new PollTimer(patience); cause is null && others.Any(anchor => anchor.IsMember && IsBehind(anchor)) && !poll.IsOver; )
+        for (
+            var poll = new PollTimer(patience) { Interval = TimeSpan.FromSeconds(0.5) };
+            cause is null && others.Any(anchor => anchor.IsMember && IsBehind(anchor)) && !poll.IsOver;
+
+        )
         {
-            await Task.Delay(TimeSpan.FromSeconds(0.5), cancel);
+            await poll.PauseAsync(cancel);
             cause = await TryFetchAsync(own, cancel);
         }
 

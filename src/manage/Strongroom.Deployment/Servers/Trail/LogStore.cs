@@ -136,7 +136,7 @@ internal sealed class LogStore(RegionRecord record, byte[] regionKey, string clu
         );
 
     private IRegionStore Open(string source) =>
-        RegionFiles.Open(record with { Store = $"{record.Store.TrimEnd('/')}/logs/{cluster}/{source}", IsMarked = false });
+        RegionStores.Open(record with { Store = $"{record.Store.TrimEnd('/')}/logs/{cluster}/{source}", IsMarked = false });
 
     private async Task<IReadOnlyList<StoredFile>> ListAsync(string source, CancellationToken cancel)
     {

@@ -37,7 +37,7 @@ internal sealed class BackupExpiry(ApiFile records, IBackupFiles files, RegionSt
         {
             await files.DeleteBackupAsync(backup, cancel);
         }
-        catch (DeletionRefusedException)
+        catch (IOException failed) when (RepositoryFailures.IsRefusedDeletion(failed))
         {
             // That is the recommended set-up, so it is not a failure. `strongroom doctor` names the backup.
             records.ChangeBackup(backup.Backup, entry =>
