@@ -1,9 +1,10 @@
 using Strongroom.Aws.Clients;
 using Strongroom.Client;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Clusters.KeyRules;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health;
-using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Deployment.Servers.Trail;
 using Strongroom.Evidence.Output;
 using Strongroom.Evidence.Sections;

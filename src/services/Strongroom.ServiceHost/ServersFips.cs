@@ -1,7 +1,8 @@
 using System.Text.Json.Nodes;
 using Strongroom.Crypto;
+using Strongroom.Deployment.Disk.Hsms;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Files;
 using Strongroom.Tls;
 

@@ -1,8 +1,9 @@
 using Microsoft.Extensions.Logging;
+using Strongroom.Deployment.Disk.Processes;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Processes.UserSeparation;
 using Strongroom.Deployment.Servers.ControlPlane;
-using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Kms;
 using Strongroom.ServiceHost.Control;
 using Strongroom.ServiceHost.KmsHosting;

@@ -2,6 +2,8 @@ using System.Net;
 using System.Text.Json;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Clusters.Certificates;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Files;

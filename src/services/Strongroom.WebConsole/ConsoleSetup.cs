@@ -4,6 +4,8 @@ using System.Security.Cryptography;
 using Strongroom.Aws.Serving;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Clusters.Settings;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Processes.Supervision;

@@ -1,9 +1,10 @@
 using System.Text.Json;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Clusters.Sharing;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Processes.Supervision;
-using Strongroom.Deployment.Servers.Endpoint;
 
 namespace Strongroom.WebConsole;
 

@@ -40,60 +40,7 @@ public sealed partial class FolderOrderTests
             "Requests",
             ".",
         ],
-        [Deployment] =
-        [
-            ".",
-            "Reporting",
-            "Findings",
-            "Development",
-            "ProcessLogs",
-            "Processes",
-            "Ceremony",
-            "Etcd",
-            "Supervision",
-            "Hsms",
-            "Clusters",
-            "Users",
-            "Sharing",
-            "Endpoint",
-            "Clients",
-            "Servers",
-            "Kms",
-            "Certificates",
-            "KmipServing",
-            "KeyRules",
-            "Usage",
-            "Backups/Files",
-            "Backups/Records",
-            "Backups/Repositories",
-            "Backups/S3",
-            "Backups/Uploads",
-            "Backups/Parts",
-            "Settings",
-            "Backups/Checks",
-            "Backups/Creation",
-            "SystemdDropIns",
-            "Machines",
-            "Forks",
-            "LoadBalancer",
-            "Status",
-            "ServerChanges",
-            "ControlPlane",
-            "Trail",
-            "UserSeparation",
-            "HsmJoining",
-            "HostPool",
-            "Provisioning",
-            "Apps",
-            "Backups/Restore",
-            "Backups/TestRestore",
-            "MachineJoining",
-            "MachineChanges",
-            "Approvals",
-            "Health",
-            "Init",
-            "Apply",
-        ],
+        [Deployment] = [".","Health/Findings","Backups/Files","Clusters/KeyRules","Clusters/Usage","Processes/Logs","Backups/Repositories","Procedures/Reporting","Setup/Development","Backups/S3","Procedures","Setup/Ceremony","Processes","Servers/Endpoint","Hsms","Machines/Etcd","Clusters","Processes/Sandbox","Processes/Supervision","Clients","Clusters/Approvals","Clusters/Sharing","Servers","Servers/KmipServing","Clusters/Certificates","Clusters/Users","Backups/Records","Machines","Servers/Kms","Backups/Parts","Backups/Uploads","Clients/Apps","Machines/LoadBalancer","Backups/Checks","Clusters/Settings","Machines/Forks","Backups/Creation","Health/Status","Clusters/Deleting","Hsms/Adding","Hsms/Maintenance","Hsms/Removing","Servers/Starting","Clients/Approving","Hsms/Pool","Machines/Joining","Machines/MovingToEtcd","Machines/Removing","Backups/Restore","Servers/ControlPlane","Setup","Machines/Port","Backups/TestRestore","Machines/Recovering","Processes/UserSeparation","Servers/Trail","Setup/Apply","Health",],
     };
 
     [Theory]
@@ -127,7 +74,9 @@ public sealed partial class FolderOrderTests
         from root in new[] { Path.Combine(Repository.Folder, "src", project) }
         from path in Directory.EnumerateFiles(root, "*.cs", SearchOption.AllDirectories)
         let folder = Path.GetRelativePath(root, Path.GetDirectoryName(path)!)
-        select (path, project == Module ? folder.Split('/')[0] : folder);
+        // These two store the types of all other folders. ManagementTests and UpgradeTests have their rules.
+where folder.Split('/')[0] is not ("Disk" or "Upgrades")
+select (path, project == Module ? folder.Split('/')[0] : folder);
 
     // Removes comments and strings, because their words are not type names.
     private static string Code(string path) => Comment().Replace(Text().Replace(File.ReadAllText(path), "\"\""), "");

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Strongroom.Audit;
 using Strongroom.HsmHost.Clusters;
+using Strongroom.HsmHost.Membership;
 using Strongroom.HsmHost.RootsOfTrust.External;
 using Strongroom.HsmHost.RootsOfTrust.Shares;
 using Strongroom.HsmHost.RootsOfTrust.Tpm;

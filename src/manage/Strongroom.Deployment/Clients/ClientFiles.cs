@@ -1,6 +1,8 @@
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Disk.Clients;
+using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Setup.Development;
 
 namespace Strongroom.Deployment.Clients;

@@ -1,6 +1,7 @@
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
-using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Disk.Clients;
+using Strongroom.Deployment.Disk.Servers;
 
 namespace Strongroom.Deployment.Clients;
 

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Client;
+using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Wire;
 

@@ -1,3 +1,5 @@
+using Strongroom.Deployment.Disk.Clusters;
+
 namespace Strongroom.Deployment.Clusters;
 
 /// <summary>A cluster that was just created.</summary>

@@ -1,7 +1,7 @@
 using System.Net;
 using Microsoft.Extensions.Logging;
 using Strongroom.Client;
-using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Disk.Hsms;
 
 namespace Strongroom.Deployment.Clusters;
 

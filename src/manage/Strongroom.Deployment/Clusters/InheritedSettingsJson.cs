@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Strongroom.Deployment.Disk.Clusters;
 
 namespace Strongroom.Deployment.Clusters;
 

@@ -1,4 +1,5 @@
 using System.Net;
+using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Clusters;

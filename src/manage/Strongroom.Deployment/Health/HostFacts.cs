@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines;

@@ -1,8 +1,8 @@
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Policies;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Procedures.Reporting;
-using Strongroom.Deployment.Servers.Endpoint;
 
 namespace Strongroom.Deployment.Health;
 

@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Hsms;
 
 namespace Strongroom.Deployment.Health;

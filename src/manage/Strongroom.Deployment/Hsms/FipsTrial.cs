@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Processes;
 
 namespace Strongroom.Deployment.Hsms;

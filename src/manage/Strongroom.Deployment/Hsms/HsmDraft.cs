@@ -1,3 +1,5 @@
+using Strongroom.Deployment.Disk.Hsms;
+
 namespace Strongroom.Deployment.Hsms;
 
 /// <summary>

@@ -1,6 +1,8 @@
 using System.Diagnostics;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Strongroom.Client;
+using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Processes;
 using Strongroom.Store.Trust;
 
@@ -34,7 +36,7 @@ public static class RootsOfTrust
     /// <param name="name">The HSM's root of trust.</param>
     /// <param name="cause">The reason that the HSM gives for being sealed.</param>
     public static bool IsStarting(string name, string cause) =>
-        name == InFile || (!NeedsPerson(name) && cause?.Contains("recovery shares", StringComparison.Ordinal) != true);
+        name == InFile || (!NeedsPerson(name) && !HsmCauses.WaitsForRecoveryShares(cause ?? ""));
 
     /// <summary>Whether an HSM's counters show that recovery shares opened it, or that its TPM has failed since.</summary>
     public static bool IsTpmUnused(IReadOnlyDictionary<string, ulong> counters) => counters.GetValueOrDefault("strongroom_tpm_unused") != 0;

@@ -1,6 +1,6 @@
 using Strongroom.Client;
-using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Kms.Maintenance;
 
 namespace Strongroom.Deployment.Machines;

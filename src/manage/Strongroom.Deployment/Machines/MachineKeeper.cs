@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
+using Strongroom.Deployment.Disk.Machines;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Machines.Etcd;
-using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Store;
 using Strongroom.Store.Etcd.Administration;
 

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Strongroom.Deployment.Clusters.Sharing;
+using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Machines.Etcd;
 using Strongroom.Deployment.Procedures.Reporting;
 

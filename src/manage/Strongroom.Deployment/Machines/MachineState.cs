@@ -1,5 +1,5 @@
+using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Health.Findings;
-using Strongroom.Deployment.Machines.Etcd;
 
 namespace Strongroom.Deployment.Machines;
 

@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Machines.Etcd;
+using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Store;
 using Strongroom.Store.Etcd.Administration;
 

@@ -1,6 +1,7 @@
 using System.Net;
 using Strongroom.Deployment.Clusters;
-using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Machines.Etcd;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Processes.Supervision;

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
+using Strongroom.Deployment.Disk.Processes;
 using Strongroom.Deployment.Machines.Etcd;
 using Strongroom.Deployment.Processes;
-using Strongroom.Deployment.Processes.Logs;
 using Strongroom.Deployment.Processes.Supervision;
 using Strongroom.Store;
 using Strongroom.Store.Etcd.Administration;

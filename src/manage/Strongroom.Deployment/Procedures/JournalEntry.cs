@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Disk.Processes;
 using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Deployment.Procedures;

@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Disk.Processes;
 using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Deployment.Procedures;

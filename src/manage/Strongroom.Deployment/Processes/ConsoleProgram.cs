@@ -1,3 +1,5 @@
+using Strongroom.Deployment.Disk.Processes;
+
 namespace Strongroom.Deployment.Processes;
 
 /// <summary>Describes the start of the web console. It has a process of its own, so a fault in a page can't stop the KMS.</summary>

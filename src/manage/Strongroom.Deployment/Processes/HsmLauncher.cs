@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Strongroom.Deployment.Disk.Processes;
 using Strongroom.Deployment.Setup.Development;
 
 namespace Strongroom.Deployment.Processes;

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
+using Strongroom.Deployment.Disk.Processes;
 
 namespace Strongroom.Deployment.Processes;
 

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Strongroom.Deployment.Disk.Processes;
 
 namespace Strongroom.Deployment.Processes;
 

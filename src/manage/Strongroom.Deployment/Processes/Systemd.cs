@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using System.Text;
+using Strongroom.Deployment.Disk.Processes;
 
 namespace Strongroom.Deployment.Processes;
 

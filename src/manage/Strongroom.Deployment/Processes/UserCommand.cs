@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Strongroom.Deployment.Disk.Processes;
 
 namespace Strongroom.Deployment.Processes;
 

@@ -1,7 +1,8 @@
 using System.Net;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
-using Strongroom.Deployment.Clients;
+using Strongroom.Deployment.Disk.Clients;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Servers.Endpoint;
 
 namespace Strongroom.Deployment.Servers;

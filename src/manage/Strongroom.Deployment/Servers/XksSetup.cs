@@ -4,6 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Strongroom.Aws.Serving;
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Processes.Supervision;
 using Strongroom.Deployment.Servers.Endpoint;

@@ -1,7 +1,8 @@
 using Strongroom.Aws.Identities;
 using Strongroom.Deployment.Clients.Apps;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Procedures.Reporting;
-using Strongroom.Deployment.Servers.Endpoint;
 
 namespace Strongroom.Deployment.Setup;
 

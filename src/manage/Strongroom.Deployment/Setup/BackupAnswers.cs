@@ -1,4 +1,5 @@
 using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Disk.Setup;
 
 namespace Strongroom.Deployment.Setup;
 

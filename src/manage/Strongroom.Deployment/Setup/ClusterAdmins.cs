@@ -1,8 +1,9 @@
 using System.Security.Cryptography;
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters;
-using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Deployment.Clusters.Users;
+using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Wire;
 

@@ -2,24 +2,19 @@ using System.Net;
 using System.Security.Cryptography;
 using Strongroom.Client;
 using Strongroom.Deployment.Backups.Creation;
-using Strongroom.Deployment.Backups.Uploads;
-using Strongroom.Deployment.Clients;
-using Strongroom.Deployment.Clients.Apps;
 using Strongroom.Deployment.Clusters;
-using Strongroom.Deployment.Clusters.Certificates;
-using Strongroom.Deployment.Clusters.Settings;
+using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Disk.Hsms;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Hsms.Adding;
-using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes.Supervision;
-using Strongroom.Deployment.Servers;
-using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Deployment.Servers.Starting;
-using Strongroom.Deployment.Setup.Ceremony;
 using Strongroom.Wire;
 using static Strongroom.Deployment.Procedures.ProcedureStep;
 
@@ -27,9 +22,9 @@ namespace Strongroom.Deployment.Setup;
 
 /// <summary>
 /// The procedure that sets up a cluster. <c>init</c>, <c>quickstart</c>, <c>dev</c>, <c>cluster create</c> and the CloudHSM API differ only in their
-/// <see cref="ClusterChoices"/>. As in CloudHSM, the first HSM goes from blank to uninitialized, initialized and active. That state says which steps are done.
+/// <see cref="SetupChoices"/>. As in CloudHSM, the first HSM goes from blank to uninitialized, initialized and active. That state says which steps are done.
 /// </summary>
-public sealed class ClusterSetup(Layout layout, ClusterChoices choices, HsmProvisioner provisioner, IProgress<ProgressReport> progress, TimeProvider time)
+public sealed class ClusterSetup(Layout layout, SetupChoices choices, HsmProvisioner provisioner, IProgress<ProgressReport> progress, TimeProvider time)
 {
     private readonly ClusterControl _clusters = new(layout);
     private readonly OwnCluster _own = new(layout, progress, time);

@@ -2,31 +2,20 @@ using System.Net;
 using System.Security.Cryptography;
 using Strongroom.Client;
 using Strongroom.Deployment.Backups.Creation;
-using Strongroom.Deployment.Backups.Uploads;
-using Strongroom.Deployment.Clients;
-using Strongroom.Deployment.Clients.Apps;
 using Strongroom.Deployment.Clusters;
-using Strongroom.Deployment.Clusters.Certificates;
-using Strongroom.Deployment.Clusters.Settings;
 using Strongroom.Deployment.Clusters.Users;
+using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Health.Status;
-using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Hsms.Adding;
-using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes.Supervision;
-using Strongroom.Deployment.Servers;
-using Strongroom.Deployment.Servers.Endpoint;
-using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Deployment.Servers.Starting;
-using Strongroom.Deployment.Setup.Ceremony;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Setup;
 
 /// <summary>The further answers of <c>init</c>, <c>quickstart</c> and <c>dev</c>, which also do the customer's part of a set-up.</summary>
-public abstract class CustomerChoices(Layout layout) : ClusterChoices, IAsyncDisposable
+public abstract class CustomerChoices(Layout layout) : SetupChoices, IAsyncDisposable
 {
     private HsmClient? _admin;
 

@@ -1,5 +1,7 @@
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Clusters.Deleting;
+using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;

@@ -1,6 +1,5 @@
-using Strongroom.Deployment.Machines.Etcd;
-using Strongroom.Deployment.Machines.Joining;
-using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Disk.Machines;
+using Strongroom.Deployment.Disk.Servers;
 
 namespace Strongroom.Deployment.Setup;
 

@@ -2,30 +2,19 @@ using System.Net;
 using System.Security.Cryptography;
 using Strongroom.Client;
 using Strongroom.Deployment.Backups.Creation;
-using Strongroom.Deployment.Backups.Uploads;
-using Strongroom.Deployment.Clients;
-using Strongroom.Deployment.Clients.Apps;
-using Strongroom.Deployment.Clusters;
-using Strongroom.Deployment.Clusters.Certificates;
-using Strongroom.Deployment.Clusters.Settings;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Hsms.Adding;
-using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes.Supervision;
-using Strongroom.Deployment.Servers;
-using Strongroom.Deployment.Servers.Endpoint;
-using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Deployment.Servers.Starting;
-using Strongroom.Deployment.Setup.Ceremony;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Setup;
 
 /// <summary>The choices of <c>cluster create</c>, <c>apply</c> and the CloudHSM API. Their customer gets the activation code, and does the rest.</summary>
 /// <param name="again">The command that continues after an HSM has stayed sealed.</param>
-public sealed class UnclaimedCluster(DeployedCluster cluster, NewHsm first, string again = "", byte[]? rootsPassphrase = null) : ClusterChoices
+public sealed class UnclaimedCluster(DeployedCluster cluster, NewHsm first, string again = "", byte[]? rootsPassphrase = null) : SetupChoices
 {
     public override string Command => "cluster create";
 

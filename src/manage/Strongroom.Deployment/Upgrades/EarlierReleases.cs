@@ -1,7 +1,6 @@
 using Strongroom.Aws.Records;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Procedures;
-using Strongroom.Deployment.Servers.Endpoint;
-using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Kms;
 
 namespace Strongroom.Deployment.Upgrades;

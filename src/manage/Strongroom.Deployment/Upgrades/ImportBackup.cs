@@ -3,8 +3,8 @@ using Strongroom.Aws.Identities;
 using Strongroom.Client;
 using Strongroom.Deployment.Backups.Creation;
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Status;
-using Strongroom.Deployment.Servers.Endpoint;
 
 namespace Strongroom.Deployment.Upgrades;
 

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Strongroom.Aws.Clients;
 using Strongroom.Aws.Identities;
+using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Devices.Pkcs11;
 using Strongroom.Store.Trust;

@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Processes;
 
 namespace Strongroom.Devices.ExternalKeys;

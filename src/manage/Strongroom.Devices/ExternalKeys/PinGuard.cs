@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Text;
+using Strongroom.Deployment.Disk;
 using Strongroom.Devices.Pkcs11;
 using Strongroom.Files;
 

@@ -1,5 +1,6 @@
 using Strongroom.Audit.Records;
 using Strongroom.Deployment;
+using Strongroom.Deployment.Disk;
 using Strongroom.Files;
 
 namespace Strongroom.Evidence.Gathering;

@@ -1,6 +1,8 @@
 using System.Security.Cryptography;
 using System.Text;
 using Strongroom.Deployment;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Setup.Ceremony;
 using Strongroom.Files;
 

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Backups.TestRestore;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Backups;
 
 namespace Strongroom.Evidence.Sections;
 

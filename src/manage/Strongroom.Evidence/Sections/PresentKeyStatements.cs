@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Strongroom.Deployment.Clusters.KeyRules;
+using Strongroom.Deployment.Disk.Clusters;
 
 namespace Strongroom.Evidence.Sections;
 

@@ -1,5 +1,5 @@
-using Strongroom.Deployment;
-using Strongroom.Deployment.Clusters.KeyRules;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Health.Findings;
 
 namespace Strongroom.Evidence.Sections;
@@ -23,7 +23,7 @@ internal static class ReportBuilder
         var exports = new KmipExports();
         EvidenceStatement[] calls =
         [
-            .. KmsStatements.Calls(logs is null ? null : new Deployment.Servers.Kms.KmsFiles(layout).Read(), logs, history, gaps, exports, state.Time),
+            .. KmsStatements.Calls(logs is null ? null : new Deployment.Disk.Servers.KmsFiles(layout).Read(), logs, history, gaps, exports, state.Time),
         ];
         EvidenceSection[] sections =
         [

@@ -1,6 +1,6 @@
 using Strongroom.Aws;
 using Strongroom.Aws.Clients;
-using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Kms.Seeds;
 
 namespace Strongroom.Migration.Seeds;

@@ -1,7 +1,8 @@
 using Strongroom.Aws.Clients;
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Status;
-using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Files;
 

@@ -1,4 +1,5 @@
 using System.Text;
+using Strongroom.Deployment.Disk;
 
 namespace Strongroom.Migration.Tokens;
 

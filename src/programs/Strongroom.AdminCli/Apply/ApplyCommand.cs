@@ -1,7 +1,8 @@
 using Strongroom.AdminCli.Approvals;
 using Strongroom.AdminCli.Supervision;
 using Strongroom.Client;
-using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Disk.Setup;
+using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Setup.Apply;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;

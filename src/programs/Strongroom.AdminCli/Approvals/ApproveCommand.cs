@@ -1,5 +1,5 @@
 using Strongroom.Client;
-using Strongroom.Deployment.Clusters.Approvals;
+using Strongroom.Deployment.Disk.Clusters;
 
 namespace Strongroom.AdminCli.Approvals;
 

@@ -5,8 +5,8 @@ using Strongroom.Client;
 using Strongroom.Deployment.Clients.Approving;
 using Strongroom.Deployment.Clients.Apps;
 using Strongroom.Deployment.Clusters.Approvals;
+using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Hsms.Adding;
-using Strongroom.Deployment.Setup.Ceremony;
 using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Approvals;

@@ -2,7 +2,7 @@ using Strongroom.AdminCli.Approvals;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.Deployment.Clients.Apps;
 using Strongroom.Deployment.Clusters.Approvals;
-using Strongroom.Deployment.Setup;
+using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Apps;

@@ -3,10 +3,9 @@ using Strongroom.AdminCli.Clusters;
 using Strongroom.Deployment.Backups.Checks;
 using Strongroom.Deployment.Backups.Creation;
 using Strongroom.Deployment.Backups.Files;
-using Strongroom.Deployment.Backups.Parts;
-using Strongroom.Deployment.Backups.Uploads;
-using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Deployment.Disk.Hsms;
+using Strongroom.Deployment.Disk.Servers;
 
 namespace Strongroom.AdminCli.Backups;
 

@@ -1,6 +1,7 @@
 using Strongroom.Deployment.Backups.Records;
 using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Clusters.Settings;
+using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Processes.Sandbox;
 
 namespace Strongroom.AdminCli.Backups;

@@ -5,8 +5,8 @@ using Strongroom.AdminCli.Approvals;
 using Strongroom.AdminCli.Ceremony;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.AdminCli.Supervision;
-using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Backups.Restore;
+using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Wire;
 

@@ -2,6 +2,7 @@ using System.Globalization;
 using Strongroom.Deployment.Backups.Records;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.Uploads;
+using Strongroom.Deployment.Disk.Backups;
 
 namespace Strongroom.AdminCli.Backups;
 

@@ -1,5 +1,7 @@
 using System.Security.Cryptography;
 using Strongroom.Deployment.Clusters.Certificates;
+using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Setup.Ceremony;
 
 namespace Strongroom.AdminCli.Ceremony;

@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using Strongroom.Deployment.Setup.Ceremony;
+using Strongroom.Deployment.Disk.Setup;
 
 namespace Strongroom.AdminCli.Ceremony;
 

@@ -4,9 +4,9 @@ using Strongroom.AdminCli.Approvals;
 using Strongroom.AdminCli.Ceremony;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.Deployment.Clusters.Certificates;
+using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Health;
 using Strongroom.Deployment.Health.Status;
-using Strongroom.Deployment.Setup.Ceremony;
 using Strongroom.WebConsole;
 using Strongroom.Wire;
 

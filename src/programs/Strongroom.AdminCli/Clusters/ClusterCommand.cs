@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Strongroom.AdminCli.Users;
+using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
 

@@ -3,6 +3,7 @@ using Strongroom.AdminCli.Ceremony;
 using Strongroom.AdminCli.Supervision;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Hsms.Adding;
+using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Setup;
 
 namespace Strongroom.AdminCli.Clusters;

@@ -1,6 +1,6 @@
 using Strongroom.AdminCli.Supervision;
+using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Health.Status;
-using Strongroom.Deployment.Hsms;
 
 namespace Strongroom.AdminCli.Clusters;
 

@@ -2,8 +2,8 @@ using System.CommandLine.Parsing;
 using System.Net;
 using System.Runtime.InteropServices;
 using Strongroom.AdminCli.Supervision;
+using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Processes;
-using Strongroom.Deployment.Setup.Development;
 using Strongroom.Migration.Seeds;
 using Strongroom.ServiceHost.Development;
 

@@ -6,11 +6,12 @@ using Strongroom.AdminCli.Machines;
 using Strongroom.AdminCli.Supervision;
 using Strongroom.Client;
 using Strongroom.Deployment.Clients.Approving;
+using Strongroom.Deployment.Disk.Hsms;
+using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Hsms.Adding;
 using Strongroom.Deployment.Hsms.Removing;
-using Strongroom.Deployment.Machines.Joining;
-using Strongroom.Deployment.Setup.Ceremony;
+using Strongroom.Deployment.Procedures;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
 

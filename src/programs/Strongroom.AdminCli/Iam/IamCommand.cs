@@ -1,7 +1,7 @@
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment.Clients;
-using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Disk.Servers;
 
 namespace Strongroom.AdminCli.Iam;
 

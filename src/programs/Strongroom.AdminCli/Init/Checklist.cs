@@ -1,4 +1,5 @@
 using Strongroom.Deployment.Clients.Apps;
+using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Processes.Supervision;

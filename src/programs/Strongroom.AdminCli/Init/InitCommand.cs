@@ -2,6 +2,8 @@ using System.Runtime.InteropServices;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.AdminCli.Machines;
 using Strongroom.AdminCli.Supervision;
+using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Setup;
 using Strongroom.Deployment.Setup.Development;
 

@@ -1,8 +1,8 @@
 using System.Net;
 using System.Text.RegularExpressions;
 using Strongroom.AdminCli.Clusters;
+using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Setup;
 
 namespace Strongroom.AdminCli.Init;
 

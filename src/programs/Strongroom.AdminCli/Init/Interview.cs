@@ -1,5 +1,5 @@
 using Spectre.Console;
-using Strongroom.Deployment.Setup;
+using Strongroom.Deployment.Disk.Setup;
 
 namespace Strongroom.AdminCli.Init;
 

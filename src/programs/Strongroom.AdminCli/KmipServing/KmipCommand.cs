@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
 using Strongroom.Aws.Clients;
-using Strongroom.Deployment.Clients;
+using Strongroom.Deployment.Disk.Clients;
 using Strongroom.Deployment.Servers.KmipServing;
 
 namespace Strongroom.AdminCli.KmipServing;

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using Strongroom.Aws;
 using Strongroom.Aws.Clients;
 using Strongroom.Aws.SigV4;
-using Strongroom.Deployment.Clients;
+using Strongroom.Deployment.Disk.Clients;
 
 namespace Strongroom.AdminCli.Kms;
 

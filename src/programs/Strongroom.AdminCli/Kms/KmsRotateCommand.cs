@@ -1,5 +1,6 @@
 using Strongroom.AdminCli.Approvals;
 using Strongroom.AdminCli.Clusters;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Wire;
 

@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Setup;
+using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Migration.Seeds;
 
 namespace Strongroom.AdminCli.Kms;

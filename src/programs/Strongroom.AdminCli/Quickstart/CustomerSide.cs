@@ -1,9 +1,8 @@
 using System.Text;
 using Strongroom.Client;
-using Strongroom.Deployment.Clusters.Certificates;
 using Strongroom.Deployment.Clusters.Users;
-using Strongroom.Deployment.Servers.Kms;
-using Strongroom.Deployment.Setup;
+using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Quickstart;

@@ -1,6 +1,6 @@
-using Strongroom.Deployment.Clients;
+using Strongroom.Deployment.Disk.Clients;
+using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Health.Status;
-using Strongroom.Deployment.Setup;
 
 namespace Strongroom.AdminCli.Quickstart;
 

@@ -1,15 +1,9 @@
 using Strongroom.AdminCli.Clusters;
 using Strongroom.AdminCli.Supervision;
-using Strongroom.Deployment.Clients;
-using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Hsms.Adding;
-using Strongroom.Deployment.Machines.Etcd;
 using Strongroom.Deployment.Processes.Supervision;
-using Strongroom.Deployment.Servers;
-using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Deployment.Servers.Starting;
 using Strongroom.Deployment.Setup;
-using Strongroom.Deployment.Setup.Ceremony;
 using Strongroom.Deployment.Setup.Development;
 using Strongroom.WebConsole;
 

@@ -2,8 +2,8 @@ using System.Runtime.InteropServices;
 using Strongroom.AdminCli.Iam;
 using Strongroom.AdminCli.Supervision;
 using Strongroom.Aws.Identities;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Processes.UserSeparation;
-using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.WebConsole;
 using Strongroom.WebConsole.Logins;
 

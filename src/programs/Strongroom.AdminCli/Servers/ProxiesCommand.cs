@@ -1,6 +1,6 @@
 using Strongroom.Aws.Records;
 using Strongroom.Aws.Serving;
-using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Disk.Servers;
 
 namespace Strongroom.AdminCli.Servers;
 

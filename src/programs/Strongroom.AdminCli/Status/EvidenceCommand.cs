@@ -1,6 +1,6 @@
 using Strongroom.AdminCli.Clusters;
 using Strongroom.Aws.Clients;
-using Strongroom.Deployment.Clusters.KeyRules;
+using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Evidence;
 using Strongroom.ServiceHost.Monitoring;
 

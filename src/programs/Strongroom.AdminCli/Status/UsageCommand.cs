@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
-using Strongroom.Deployment.Clusters.Usage;
+using Strongroom.Deployment.Disk.Clusters;
 
 namespace Strongroom.AdminCli.Status;
 

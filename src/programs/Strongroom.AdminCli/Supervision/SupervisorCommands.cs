@@ -2,15 +2,15 @@ using System.Text.Json.Nodes;
 using Strongroom.AdminCli.Status;
 using Strongroom.Aws.Identities;
 using Strongroom.Deployment.Backups.TestRestore;
+using Strongroom.Deployment.Disk.Processes;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines.Etcd;
 using Strongroom.Deployment.Processes;
-using Strongroom.Deployment.Processes.Logs;
 using Strongroom.Deployment.Processes.Supervision;
 using Strongroom.Deployment.Servers;
-using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.ServiceHost.Monitoring;
 
 namespace Strongroom.AdminCli.Supervision;

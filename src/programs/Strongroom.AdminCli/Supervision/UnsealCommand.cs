@@ -1,4 +1,5 @@
 using Strongroom.AdminCli.Status;
+using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
 

@@ -2,7 +2,7 @@ using System.CommandLine.Parsing;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Strongroom.Aws.Logging;
-using Strongroom.Deployment.Servers.Trail;
+using Strongroom.Deployment.Disk.Servers;
 
 namespace Strongroom.AdminCli.Trail;
 

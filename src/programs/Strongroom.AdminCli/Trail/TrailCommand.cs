@@ -1,4 +1,5 @@
-using Strongroom.Deployment.Processes.Logs;
+using Strongroom.Deployment.Disk.Processes;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Servers.Trail;
 using Strongroom.Trail;
 

@@ -1,5 +1,6 @@
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Hsms.Pool;
 using Strongroom.Deployment.Hsms.Removing;

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
-using Strongroom.Deployment.Clusters.Usage;
+using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Health;
 using Strongroom.Deployment.Hsms;
 using Strongroom.ServiceHost.Monitoring;

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws.Identities;
 using Strongroom.Deployment.Clusters.Settings;
+using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Processes;
 using Strongroom.Files;
 using Strongroom.WebConsole;

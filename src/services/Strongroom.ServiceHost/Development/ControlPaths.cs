@@ -5,8 +5,8 @@ using Microsoft.AspNetCore.Http;
 using Strongroom.Aws;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Serving;
-using Strongroom.Deployment.Clusters.Certificates;
-using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Disk.Servers;
 
 namespace Strongroom.ServiceHost.Development;
 

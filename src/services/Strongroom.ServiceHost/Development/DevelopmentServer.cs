@@ -2,8 +2,8 @@ using System.Net;
 using System.Net.Sockets;
 using Microsoft.AspNetCore.Http;
 using Strongroom.Aws.Serving;
-using Strongroom.Deployment.Servers.Endpoint;
-using Strongroom.Deployment.Setup.Development;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Migration.Seeds;
 
 namespace Strongroom.ServiceHost.Development;

@@ -2,7 +2,7 @@ using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Http;
-using Strongroom.Deployment.Servers.Kms;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Files;
 
 namespace Strongroom.ServiceHost.Development;

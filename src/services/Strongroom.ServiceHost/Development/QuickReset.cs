@@ -4,7 +4,7 @@ using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters;
-using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Kms;
 using Strongroom.Wire;
 using Strongroom.Xks;

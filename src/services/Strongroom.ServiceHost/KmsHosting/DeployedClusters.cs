@@ -1,6 +1,6 @@
 using Strongroom.Client;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Servers.ControlPlane;
-using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Kms.CustomKeyStores;
 
 namespace Strongroom.ServiceHost.KmsHosting;

@@ -1,5 +1,5 @@
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Servers.ControlPlane;
-using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Kms;
 using Strongroom.Kms.CustomKeyStores;

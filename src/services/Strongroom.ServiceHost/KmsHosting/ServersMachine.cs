@@ -1,7 +1,7 @@
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Servers.ControlPlane;
-using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Kms.Machines;
 using Strongroom.Store.Anchors;
 

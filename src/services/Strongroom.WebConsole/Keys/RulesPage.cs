@@ -1,6 +1,7 @@
 using Strongroom.Client;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Clusters.KeyRules;
+using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Servers.ControlPlane;
 using Strongroom.Pkcs11;
 using Strongroom.WebConsole.Clusters;

@@ -1,6 +1,6 @@
 using System.Text;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Servers.ControlPlane;
-using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.WebConsole.Logins;
 
 namespace Strongroom.WebConsole.Keys;

@@ -1,6 +1,6 @@
 using Strongroom.Aws.Records;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Servers;
 
 namespace Strongroom.WebConsole.Logins;
 

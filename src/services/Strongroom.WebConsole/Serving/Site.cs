@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws.Identities;
 using Strongroom.Deployment;
+using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Servers.ControlPlane;
 using Strongroom.WebConsole.Clusters;
 using Strongroom.WebConsole.Logins;

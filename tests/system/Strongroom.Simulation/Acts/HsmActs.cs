@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Hsms.Adding;
 using Strongroom.Deployment.Hsms.Maintenance;

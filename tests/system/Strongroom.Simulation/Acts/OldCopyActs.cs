@@ -1,6 +1,6 @@
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Servers.Endpoint;
-using Strongroom.Deployment.Servers.Kms;
 
 namespace Strongroom.Simulation.Acts;
 

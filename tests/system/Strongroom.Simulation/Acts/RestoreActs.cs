@@ -1,8 +1,9 @@
-using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Backups.Restore;
 using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Clusters.Deleting;
+using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Servers.Endpoint;
 
 namespace Strongroom.Simulation.Acts;

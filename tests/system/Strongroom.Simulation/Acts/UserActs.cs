@@ -1,7 +1,7 @@
 using Strongroom.Audit;
 using Strongroom.Aws.Identities;
 using Strongroom.Deployment.Clusters;
-using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Pkcs11;
 
 namespace Strongroom.Simulation.Acts;

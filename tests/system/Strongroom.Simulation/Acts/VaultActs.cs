@@ -2,8 +2,8 @@ using System.Net;
 using System.Text.Json.Nodes;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Servers;
-using Strongroom.Deployment.Servers.Endpoint;
 
 namespace Strongroom.Simulation.Acts;
 

@@ -1,5 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
-using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Files;
 
 namespace Strongroom.Simulation.Machines;

@@ -1,4 +1,5 @@
 using System.Reflection;
+using Strongroom.Deployment.Disk.Processes;
 using Strongroom.Deployment.Processes;
 using Strongroom.HsmHost.CommandLine;
 using Strongroom.HsmHost.Control;

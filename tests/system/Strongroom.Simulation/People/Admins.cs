@@ -3,8 +3,8 @@ using Strongroom.Deployment.Clients.Approving;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Deployment.Clusters.Users;
+using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Hsms.Adding;
-using Strongroom.Deployment.Setup.Ceremony;
 
 namespace Strongroom.Simulation.People;
 

@@ -3,7 +3,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Aws.Records;
-using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Servers.KmipServing;
 using Strongroom.Files;
 using Strongroom.Kmip;

@@ -1,10 +1,10 @@
 using Strongroom.Deployment.Backups.Checks;
 using Strongroom.Deployment.Clusters.Certificates;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Kms;
 using Strongroom.Simulation.Acts;
 
@@ -133,7 +133,7 @@ internal sealed class Operator(Site site)
         {
             await TrustActs.EnrolKmsAsync(site, CancellationToken.None);
         }
-        else if (HasOldFiles && new Kms.Records.OlderRecords(new Deployment.Servers.Kms.KmsFiles(site.Layout).Folder).Found is not null)
+        else if (HasOldFiles && new Kms.Records.OlderRecords(new Deployment.Disk.Servers.KmsFiles(site.Layout).Folder).Found is not null)
         {
             await RestoreActs.AcceptAsync(site, CancellationToken.None);
         }

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Strongroom.Deployment.Backups.Files;
+using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Hsms;
 using Strongroom.HsmHost.RootsOfTrust;
 

@@ -1,5 +1,5 @@
 using Strongroom.Deployment.Backups.Parts;
-using Strongroom.Deployment.Servers.Kms;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.HsmHost.Backups;
 using Strongroom.Store;
 using Strongroom.Store.Sealing;

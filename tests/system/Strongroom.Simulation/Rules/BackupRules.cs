@@ -1,5 +1,5 @@
-using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Health.Status;
 
 namespace Strongroom.Simulation.Rules;

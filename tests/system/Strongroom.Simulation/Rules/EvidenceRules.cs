@@ -1,5 +1,5 @@
 using Strongroom.Audit;
-using Strongroom.Deployment.Clusters.KeyRules;
+using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Evidence;
 using Strongroom.ServiceHost.Monitoring;
 

@@ -1,5 +1,5 @@
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Status;
-using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Kms;
 using Strongroom.Kms.Maintenance;
 using Strongroom.Pkcs11;

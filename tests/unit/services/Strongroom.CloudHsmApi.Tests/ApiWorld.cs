@@ -8,6 +8,7 @@ using Strongroom.Aws.Serving;
 using Strongroom.Aws.Sts;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Disk;
 using Strongroom.Files;
 using Strongroom.Wire;
 using Role = Strongroom.Aws.Identities.Role;

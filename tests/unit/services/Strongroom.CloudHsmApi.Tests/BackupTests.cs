@@ -5,6 +5,7 @@ using Strongroom.CloudHsmApi.Backups.Schedule;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.Records;
 using Strongroom.Deployment.Backups.Uploads;
+using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Files;
 using Strongroom.Wire;

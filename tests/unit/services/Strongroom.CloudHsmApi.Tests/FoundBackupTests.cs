@@ -1,5 +1,5 @@
-using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.Creation;
+using Strongroom.Deployment.Disk;
 
 namespace Strongroom.CloudHsmApi.Tests;
 

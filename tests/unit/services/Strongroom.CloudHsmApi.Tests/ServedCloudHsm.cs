@@ -2,8 +2,8 @@ using System.Net;
 using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Serving;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Disk;
 using Strongroom.Files;
 using Strongroom.Wire;
 

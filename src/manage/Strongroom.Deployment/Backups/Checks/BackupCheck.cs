@@ -1,10 +1,9 @@
 using System.Globalization;
-using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Backups.Parts;
 using Strongroom.Deployment.Backups.Records;
-using Strongroom.Deployment.Backups.Uploads;
+using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Servers.Kms;
 
 namespace Strongroom.Deployment.Backups.Checks;
 

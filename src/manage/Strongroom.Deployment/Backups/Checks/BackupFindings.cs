@@ -1,8 +1,8 @@
 using System.Globalization;
 using Strongroom.Deployment.Backups.Parts;
+using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Procedures.Reporting;
-using Strongroom.Deployment.Servers.Kms;
 
 namespace Strongroom.Deployment.Backups.Checks;
 

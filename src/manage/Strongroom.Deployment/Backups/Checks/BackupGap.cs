@@ -1,7 +1,6 @@
 using Strongroom.Client;
-using Strongroom.Deployment.Backups.Files;
-using Strongroom.Deployment.Backups.Parts;
-using Strongroom.Deployment.Servers.Kms;
+using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Kms.Maintenance;
 
 namespace Strongroom.Deployment.Backups.Checks;

@@ -1,5 +1,6 @@
 using Strongroom.Deployment.Backups.Records;
 using Strongroom.Deployment.Backups.Uploads;
+using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Procedures.Reporting;
 

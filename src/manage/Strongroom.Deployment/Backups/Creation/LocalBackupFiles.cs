@@ -1,13 +1,13 @@
 using Strongroom.Client;
 using Strongroom.Deployment.Backups.Checks;
-using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Backups.Parts;
 using Strongroom.Deployment.Backups.Records;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Clusters;
-using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Servers.Kms;
+using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Deployment.Disk.Hsms;
+using Strongroom.Deployment.Disk.Servers;
 
 namespace Strongroom.Deployment.Backups.Creation;
 

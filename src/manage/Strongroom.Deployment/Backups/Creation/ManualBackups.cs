@@ -5,9 +5,9 @@ using Strongroom.Deployment.Backups.Checks;
 using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Backups.Parts;
 using Strongroom.Deployment.Backups.Records;
-using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Clusters.Settings;
+using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Deployment.Backups.Creation;

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Strongroom.Deployment.Disk.Backups;
 
 namespace Strongroom.Deployment.Backups.Files;
 

@@ -1,12 +1,12 @@
 using System.Net;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
-using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Backups.Records;
-using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Servers;
 using Strongroom.Deployment.Servers.Endpoint;
-using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Deployment.Upgrades;
 using Strongroom.Kms.Maintenance;
 using Strongroom.Store;

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Text.Json;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment.Clusters.Sharing;
+using Strongroom.Deployment.Disk.Backups;
 
 namespace Strongroom.Deployment.Backups.Records;
 

@@ -1,5 +1,5 @@
 using Strongroom.Aws;
-using Strongroom.Deployment.Backups.Files;
+using Strongroom.Deployment.Disk.Backups;
 
 namespace Strongroom.Deployment.Backups.Records;
 

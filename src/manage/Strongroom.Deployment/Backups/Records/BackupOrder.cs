@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Backups.Files;
+using Strongroom.Deployment.Disk.Backups;
 
 namespace Strongroom.Deployment.Backups.Records;
 

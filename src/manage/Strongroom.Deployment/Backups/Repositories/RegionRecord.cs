@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using Strongroom.Aws.SigV4;
-using Strongroom.Deployment.Clusters.Sharing;
+using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Deployment.Disk.Clusters;
 
 namespace Strongroom.Deployment.Backups.Repositories;
 

@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using Strongroom.Deployment.Backups.Files;
+using Strongroom.Deployment.Disk.Backups;
 
 namespace Strongroom.Deployment.Backups.Repositories;
 

@@ -1,5 +1,5 @@
-using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Backups.Parts;
+using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Hsms;
 
 namespace Strongroom.Deployment.Backups.Restore;

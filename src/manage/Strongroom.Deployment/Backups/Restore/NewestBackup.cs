@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
-using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Backups.Records;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.Uploads;
+using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Procedures.Reporting;
 

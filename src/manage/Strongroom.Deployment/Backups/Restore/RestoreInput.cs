@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Backups.Files;
+using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Wire;
 

@@ -5,12 +5,12 @@ using Strongroom.Deployment.Backups.Parts;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Processes.Sandbox;
 using Strongroom.Deployment.Processes.Supervision;
-using Strongroom.Deployment.Servers.Endpoint;
-using Strongroom.Deployment.Servers.Kms;
 
 namespace Strongroom.Deployment.Backups.Restore;
 

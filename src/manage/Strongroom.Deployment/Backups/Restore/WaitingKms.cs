@@ -1,16 +1,12 @@
 using System.Security.Cryptography;
-using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Backups.Parts;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Clusters.Settings;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Status;
-using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Hsms.Adding;
-using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes.Supervision;
-using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Backups.Restore;

@@ -2,6 +2,7 @@ using Amazon.Runtime;
 using Amazon.Runtime.CredentialManagement;
 using Amazon.S3;
 using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Disk.Backups;
 
 namespace Strongroom.Deployment.Backups.S3;
 

@@ -1,4 +1,5 @@
 using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Disk.Backups;
 
 namespace Strongroom.Deployment.Backups.Uploads;
 

@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Disk.Backups;
 
 namespace Strongroom.Deployment.Backups.Uploads;
 

@@ -1,9 +1,7 @@
 using System.Text.Json;
-using Strongroom.Deployment.Backups.Files;
-using Strongroom.Deployment.Backups.Records;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.S3;
-using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Disk.Backups;
 
 namespace Strongroom.Deployment.Backups.Uploads;
 

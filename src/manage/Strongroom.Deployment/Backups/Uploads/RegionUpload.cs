@@ -1,6 +1,6 @@
-using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Backups.Records;
 using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Hsms;
 
 namespace Strongroom.Deployment.Backups.Uploads;

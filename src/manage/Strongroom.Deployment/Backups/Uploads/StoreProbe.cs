@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Strongroom.Deployment.Backups.Records;
 using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Servers.Endpoint;
 
 namespace Strongroom.Deployment.Backups.Uploads;

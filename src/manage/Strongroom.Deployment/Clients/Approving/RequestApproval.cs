@@ -1,8 +1,8 @@
 using System.Net;
 using Strongroom.Client;
 using Strongroom.Deployment.Clients.Apps;
+using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Hsms.Adding;
-using Strongroom.Deployment.Setup.Ceremony;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Clients.Approving;

@@ -6,6 +6,8 @@ using System.Text.Json.Serialization;
 using Strongroom.Aws.SigV4;
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Disk.Clients;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Wire;
 

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text;
-using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Disk.Clients;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Clients.Apps;

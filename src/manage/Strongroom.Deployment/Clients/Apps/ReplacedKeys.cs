@@ -1,8 +1,8 @@
 using System.Globalization;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Machines;
-using Strongroom.Deployment.Servers.Endpoint;
 
 namespace Strongroom.Deployment.Clients.Apps;
 

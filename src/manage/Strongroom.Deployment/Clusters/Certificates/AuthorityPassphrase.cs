@@ -1,3 +1,5 @@
+using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Setup.Ceremony;
 

@@ -1,7 +1,9 @@
 using Strongroom.Client;
 using Strongroom.Deployment.Clients;
-using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Machines.Etcd;
+using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes.Supervision;
 using Strongroom.Deployment.Setup.Ceremony;

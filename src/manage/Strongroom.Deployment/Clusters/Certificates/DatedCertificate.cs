@@ -1,4 +1,5 @@
 using System.Globalization;
+using Strongroom.Deployment.Disk.Clusters;
 
 namespace Strongroom.Deployment.Clusters.Certificates;
 

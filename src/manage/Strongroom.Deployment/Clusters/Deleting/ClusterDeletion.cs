@@ -1,8 +1,9 @@
-using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Clients;
+using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines.Etcd;
-using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Processes.Supervision;
 
 namespace Strongroom.Deployment.Clusters.Deleting;

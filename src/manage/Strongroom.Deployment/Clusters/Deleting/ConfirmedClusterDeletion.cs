@@ -1,10 +1,12 @@
-using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Clusters.Users;
+using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
-using Strongroom.Deployment.Servers.Kms;
 
 namespace Strongroom.Deployment.Clusters.Deleting;
 

@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Clusters.KeyRules;

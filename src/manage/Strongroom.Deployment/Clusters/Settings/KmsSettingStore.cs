@@ -1,6 +1,7 @@
 using Strongroom.Aws.Records;
 using Strongroom.Deployment.Clusters.Sharing;
-using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Disk.Servers;
 
 namespace Strongroom.Deployment.Clusters.Settings;
 

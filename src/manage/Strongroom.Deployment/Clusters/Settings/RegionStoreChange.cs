@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.Uploads;
+using Strongroom.Deployment.Disk.Backups;
 
 namespace Strongroom.Deployment.Clusters.Settings;
 

@@ -5,6 +5,7 @@ using Strongroom.Aws.SigV4;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Clusters.Sharing;
+using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Deployment.Clusters.Settings;

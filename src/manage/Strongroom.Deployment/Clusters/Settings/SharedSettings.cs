@@ -1,8 +1,9 @@
 using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
 using Strongroom.Deployment.Clusters.Sharing;
+using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Findings;
-using Strongroom.Deployment.Servers.Kms;
 
 namespace Strongroom.Deployment.Clusters.Settings;
 

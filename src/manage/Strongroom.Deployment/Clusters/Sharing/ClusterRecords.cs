@@ -1,5 +1,6 @@
 using Strongroom.Aws.Records;
 using Strongroom.Client;
+using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;

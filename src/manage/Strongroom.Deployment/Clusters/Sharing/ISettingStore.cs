@@ -1,4 +1,5 @@
 using Strongroom.Aws.Records;
+using Strongroom.Deployment.Disk.Clusters;
 
 namespace Strongroom.Deployment.Clusters.Sharing;
 

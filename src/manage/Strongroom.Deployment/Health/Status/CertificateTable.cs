@@ -2,10 +2,9 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Strongroom.Aws.Identities;
 using Strongroom.Deployment.Backups.Parts;
-using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Clusters.Certificates;
+using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Setup.Ceremony;
 using Kind = Strongroom.Deployment.Clusters.Certificates.CertificateKind;
 
 namespace Strongroom.Deployment.Health.Status;

@@ -5,7 +5,8 @@ using System.Security.Authentication;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using Strongroom.Deployment.Clusters.Certificates;
+using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Machines.Etcd;
 
 namespace Strongroom.Deployment.Health.Status;

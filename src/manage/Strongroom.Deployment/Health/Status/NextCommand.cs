@@ -1,4 +1,3 @@
-using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Procedures;

@@ -1,6 +1,6 @@
 using Strongroom.Aws.Identities;
-using Strongroom.Deployment.Clients;
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Disk.Clients;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Processes.Supervision;

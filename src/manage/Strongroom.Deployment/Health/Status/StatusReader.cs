@@ -3,13 +3,15 @@ using Strongroom.Deployment.Backups.Checks;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Clusters.Settings;
 using Strongroom.Deployment.Clusters.Sharing;
+using Strongroom.Deployment.Disk.Hsms;
+using Strongroom.Deployment.Disk.Processes;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Machines.Etcd;
 using Strongroom.Deployment.Machines.Forks;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Servers.Endpoint;
-using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Kms.Machines;
 using Strongroom.Wire;
 

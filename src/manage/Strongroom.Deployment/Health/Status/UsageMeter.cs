@@ -1,8 +1,9 @@
 using System.Globalization;
 using Microsoft.Extensions.Logging;
 using Strongroom.Deployment.Backups.Records;
-using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Clusters.Usage;
+using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Hsms;
 
 namespace Strongroom.Deployment.Health.Status;

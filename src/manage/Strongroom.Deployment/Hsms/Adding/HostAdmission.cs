@@ -1,15 +1,12 @@
 using System.Net;
 using Strongroom.Client;
-using Strongroom.Deployment.Clients;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Clusters.Approvals;
+using Strongroom.Deployment.Disk.Hsms;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Health.Status;
-using Strongroom.Deployment.Machines.Joining;
 using Strongroom.Deployment.Procedures.Reporting;
-using Strongroom.Deployment.Servers;
-using Strongroom.Deployment.Servers.Endpoint;
-using Strongroom.Deployment.Servers.Kms;
-using Strongroom.Deployment.Setup.Ceremony;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Hsms.Adding;

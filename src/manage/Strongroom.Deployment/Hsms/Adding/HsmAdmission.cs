@@ -2,13 +2,9 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Client;
-using Strongroom.Deployment.Clients;
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Health.Status;
-using Strongroom.Deployment.Servers;
-using Strongroom.Deployment.Servers.Endpoint;
-using Strongroom.Deployment.Servers.Kms;
-using Strongroom.Deployment.Setup.Ceremony;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Hsms.Adding;

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Setup.Ceremony;
 using Strongroom.Wire;
 

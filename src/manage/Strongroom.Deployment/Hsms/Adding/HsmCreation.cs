@@ -1,4 +1,6 @@
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Setup.Development;
 
 namespace Strongroom.Deployment.Hsms.Adding;

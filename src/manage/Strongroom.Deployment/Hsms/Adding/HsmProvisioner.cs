@@ -1,8 +1,10 @@
 using System.Security.Cryptography;
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Disk.Hsms;
+using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Health.Status;
-using Strongroom.Deployment.Hsms.Removing;
+using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Setup.Ceremony;
 using Strongroom.Wire;

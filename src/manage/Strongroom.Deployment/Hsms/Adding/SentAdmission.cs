@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Servers.Endpoint;
 
 namespace Strongroom.Deployment.Hsms.Adding;

@@ -1,3 +1,5 @@
+using Strongroom.Deployment.Disk.Hsms;
+using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Deployment.Hsms.Maintenance;

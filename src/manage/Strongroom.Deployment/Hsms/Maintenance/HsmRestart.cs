@@ -1,6 +1,7 @@
 using System.Net;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes.Supervision;
 

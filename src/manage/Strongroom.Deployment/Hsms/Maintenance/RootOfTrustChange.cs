@@ -1,8 +1,10 @@
 using Strongroom.Client;
-using Strongroom.Deployment.Backups.Files;
-using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Deployment.Disk.Hsms;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Deployment.Setup.Development;

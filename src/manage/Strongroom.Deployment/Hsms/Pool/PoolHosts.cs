@@ -1,6 +1,8 @@
 using System.Text;
 using System.Text.Json;
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Hsms.Adding;
 using Strongroom.Deployment.Procedures.Reporting;
 

@@ -1,10 +1,10 @@
 using Strongroom.Client;
-using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Clients;
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Processes.Supervision;
-using Strongroom.Deployment.Setup.Ceremony;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
 

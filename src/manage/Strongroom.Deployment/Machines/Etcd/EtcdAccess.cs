@@ -1,3 +1,5 @@
+using Strongroom.Deployment.Disk.Machines;
+
 namespace Strongroom.Deployment.Machines.Etcd;
 
 /// <summary>How HSMs connect to an etcd.</summary>

@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.Disk.Processes;
 
 namespace Strongroom.Deployment.Machines.Etcd;
 

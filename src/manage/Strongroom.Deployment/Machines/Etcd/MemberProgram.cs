@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Net;
+using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Processes;
 
 namespace Strongroom.Deployment.Machines.Etcd;

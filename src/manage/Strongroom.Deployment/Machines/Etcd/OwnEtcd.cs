@@ -1,8 +1,9 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Strongroom.Deployment.Disk.Machines;
+using Strongroom.Deployment.Disk.Processes;
 using Strongroom.Deployment.Processes;
-using Strongroom.Deployment.Processes.Logs;
 
 namespace Strongroom.Deployment.Machines.Etcd;
 

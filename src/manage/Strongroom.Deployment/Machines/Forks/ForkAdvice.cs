@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Deployment.Machines.Forks;

@@ -1,6 +1,6 @@
-using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Clusters;
-using Strongroom.Deployment.Servers.Kms;
+using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Kms.Maintenance;
 using Strongroom.Kms.Records;
 using Strongroom.Store.Anchors;

@@ -2,9 +2,9 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Strongroom.Client;
 using Strongroom.Deployment.Backups.Parts;
-using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Clusters.Sharing;
-using Strongroom.Deployment.Servers.Kms;
+using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Store;
 using Strongroom.Store.Anchors;
 

@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Machines.Etcd;
 using Strongroom.Store.Heads;
 

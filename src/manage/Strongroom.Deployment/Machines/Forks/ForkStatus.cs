@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Backups.Uploads;
+using Strongroom.Deployment.Disk.Backups;
 
 namespace Strongroom.Deployment.Machines.Forks;
 

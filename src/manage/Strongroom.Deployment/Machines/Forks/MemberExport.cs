@@ -2,8 +2,9 @@ using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
+using Strongroom.Deployment.Disk.Machines;
+using Strongroom.Deployment.Disk.Processes;
 using Strongroom.Deployment.Machines.Etcd;
-using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Processes.Supervision;
 
 namespace Strongroom.Deployment.Machines.Forks;

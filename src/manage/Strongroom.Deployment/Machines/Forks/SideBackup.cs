@@ -1,8 +1,9 @@
 using System.Globalization;
 using Strongroom.Client;
-using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Backups.Parts;
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Deployment.Disk.Machines;
 
 namespace Strongroom.Deployment.Machines.Forks;
 

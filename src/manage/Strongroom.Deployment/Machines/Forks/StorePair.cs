@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
-using Strongroom.Deployment.Backups.Files;
-using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Store;
 using Strongroom.Store.Heads;
 using Strongroom.Store.Sealing;

@@ -1,18 +1,14 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
-using Strongroom.Deployment.Clients;
 using Strongroom.Deployment.Clusters;
-using Strongroom.Deployment.Clusters.Approvals;
-using Strongroom.Deployment.Clusters.Settings;
+using Strongroom.Deployment.Disk.Hsms;
+using Strongroom.Deployment.Disk.Machines;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Hsms.Adding;
 using Strongroom.Deployment.Machines.Etcd;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes.Supervision;
-using Strongroom.Deployment.Servers;
-using Strongroom.Deployment.Servers.Endpoint;
-using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Store;
 
 namespace Strongroom.Deployment.Machines.Joining;

@@ -1,17 +1,9 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
-using Strongroom.Deployment.Clients;
 using Strongroom.Deployment.Clusters.Approvals;
-using Strongroom.Deployment.Clusters.Settings;
-using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Hsms.Adding;
-using Strongroom.Deployment.Machines.Etcd;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes.Supervision;
-using Strongroom.Deployment.Servers;
-using Strongroom.Deployment.Servers.Endpoint;
-using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Store;
 
 namespace Strongroom.Deployment.Machines.Joining;

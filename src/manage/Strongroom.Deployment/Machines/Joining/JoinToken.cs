@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Buffers.Text;
 using System.Security.Cryptography;
-using Strongroom.Deployment.Machines.Etcd;
+using Strongroom.Deployment.Disk.Machines;
 
 namespace Strongroom.Deployment.Machines.Joining;
 

@@ -3,9 +3,8 @@ using System.Security.Cryptography.X509Certificates;
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Clusters.Approvals;
-using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Hsms.Adding;
-using Strongroom.Deployment.Machines.Etcd;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Machines.Joining;

@@ -2,9 +2,9 @@ using System.Net;
 using System.Text;
 using Strongroom.Aws.Records;
 using Strongroom.Aws.Serving;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Servers.Endpoint;
-using Strongroom.Deployment.Servers.Kms;
 
 namespace Strongroom.Deployment.Machines.LoadBalancer;
 

@@ -1,11 +1,11 @@
 using System.Net;
 using Strongroom.Client;
 using Strongroom.Deployment.Backups.Creation;
-using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Backups.Restore;
 using Strongroom.Deployment.Clients;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Clusters.Approvals;
+using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Hsms.Adding;
 using Strongroom.Deployment.Machines.Forks;

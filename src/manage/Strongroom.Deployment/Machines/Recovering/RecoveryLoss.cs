@@ -1,5 +1,5 @@
-using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Backups.Uploads;
+using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Machines.Forks;
 using Strongroom.Deployment.Procedures.Reporting;
 

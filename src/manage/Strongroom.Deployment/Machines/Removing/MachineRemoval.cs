@@ -1,9 +1,8 @@
 using Strongroom.Deployment.Backups.Creation;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Clusters.Approvals;
-using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Hsms.Removing;
-using Strongroom.Deployment.Machines.Etcd;
 using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Store;

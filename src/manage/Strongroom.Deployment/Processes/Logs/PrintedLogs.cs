@@ -1,4 +1,5 @@
 using System.Text;
+using Strongroom.Deployment.Disk.Processes;
 
 namespace Strongroom.Deployment.Processes.Logs;
 

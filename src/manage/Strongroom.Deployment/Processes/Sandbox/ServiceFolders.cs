@@ -1,5 +1,5 @@
 using Strongroom.Deployment.Backups.Repositories;
-using Strongroom.Deployment.Backups.Uploads;
+using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Health.Findings;
 
 namespace Strongroom.Deployment.Processes.Sandbox;

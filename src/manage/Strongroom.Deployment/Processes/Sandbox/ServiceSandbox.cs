@@ -1,4 +1,5 @@
-using Strongroom.Deployment.Backups.Uploads;
+using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Deployment.Disk.Processes;
 using Strongroom.Deployment.Hsms;
 
 namespace Strongroom.Deployment.Processes.Sandbox;

@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Machines.Etcd;
 
 namespace Strongroom.Deployment.Processes.Supervision;

@@ -1,7 +1,7 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using Microsoft.Extensions.Logging;
-using Strongroom.Deployment.Processes.Logs;
+using Strongroom.Deployment.Disk.Processes;
 
 namespace Strongroom.Deployment.Processes.Supervision;
 

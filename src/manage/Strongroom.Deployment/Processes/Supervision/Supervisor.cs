@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Microsoft.Extensions.Logging;
+using Strongroom.Deployment.Disk.Processes;
 using Strongroom.Deployment.Machines.Etcd;
 using Strongroom.Deployment.Processes.Logs;
 using Strongroom.Deployment.Setup.Development;

@@ -1,7 +1,6 @@
+using Strongroom.Deployment.Disk.Processes;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Servers;
-using Strongroom.Deployment.Servers.Endpoint;
 
 namespace Strongroom.Deployment.Processes.UserSeparation;
 

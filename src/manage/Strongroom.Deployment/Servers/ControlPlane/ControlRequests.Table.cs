@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using Strongroom.Aws.Delegation;
 using Strongroom.Aws.Serving;
-using Strongroom.Deployment.Clusters.KeyRules;
+using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Metrics;
 using Strongroom.Trail;

@@ -4,8 +4,8 @@ using System.Text.RegularExpressions;
 using Strongroom.Aws;
 using Strongroom.Aws.Clients;
 using Strongroom.Aws.Identities;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Procedures.Reporting;
-using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Kmip;
 
 namespace Strongroom.Deployment.Servers.KmipServing;

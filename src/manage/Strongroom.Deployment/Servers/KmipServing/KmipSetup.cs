@@ -3,11 +3,11 @@ using System.Text.Json.Nodes;
 using Strongroom.Aws;
 using Strongroom.Aws.Clients;
 using Strongroom.Aws.Records;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Processes.Supervision;
 using Strongroom.Deployment.Servers.Endpoint;
-using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Deployment.Upgrades;
 
 namespace Strongroom.Deployment.Servers.KmipServing;

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws.Records;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Procedures.Reporting;
-using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Kms.Records;
 using Strongroom.Store;
 using Strongroom.Store.Sqlite;

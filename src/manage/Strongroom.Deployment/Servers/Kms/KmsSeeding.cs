@@ -1,4 +1,5 @@
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Setup.Development;

@@ -1,5 +1,6 @@
 using System.Net;
 using Strongroom.Aws.SigV4;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes.Supervision;
 using Strongroom.Deployment.Servers.Endpoint;

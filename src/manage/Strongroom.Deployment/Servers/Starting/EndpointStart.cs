@@ -1,6 +1,5 @@
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Procedures.Reporting;
-using Strongroom.Deployment.Servers.Endpoint;
 
 namespace Strongroom.Deployment.Servers.Starting;
 

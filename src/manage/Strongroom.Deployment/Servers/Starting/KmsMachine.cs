@@ -4,7 +4,6 @@ using Strongroom.Client;
 using Strongroom.Deployment.Backups.Creation;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Health.Status;
-using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Deployment.Upgrades;
 
 namespace Strongroom.Deployment.Servers.Starting;

@@ -1,4 +1,5 @@
 using Strongroom.Audit;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Trail;
 using Strongroom.Wire;

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws.Clients;
-using Strongroom.Deployment.Clients;
+using Strongroom.Deployment.Disk.Clients;
 
 namespace Strongroom.Deployment.Servers.Trail;
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.IO.Compression;
 using System.Security.Cryptography;
+using Strongroom.Deployment.Disk.Servers;
 
 namespace Strongroom.Deployment.Servers.Trail;
 

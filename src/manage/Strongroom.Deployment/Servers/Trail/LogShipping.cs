@@ -1,4 +1,5 @@
 using Strongroom.Audit;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Trail;
 
 namespace Strongroom.Deployment.Servers.Trail;

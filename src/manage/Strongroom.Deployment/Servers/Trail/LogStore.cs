@@ -3,6 +3,8 @@ using System.Security.Cryptography;
 using System.Text;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.Uploads;
+using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Deployment.Disk.Servers;
 
 namespace Strongroom.Deployment.Servers.Trail;
 

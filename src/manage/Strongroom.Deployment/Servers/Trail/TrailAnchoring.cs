@@ -3,8 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 using Strongroom.Audit;
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters;
-using Strongroom.Deployment.Servers.Kms;
-using Strongroom.Deployment.Setup.Ceremony;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Trail;
 using Strongroom.Wire;
 

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Strongroom.AuditReceivers;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Servers.ControlPlane;
 using Strongroom.Trail;

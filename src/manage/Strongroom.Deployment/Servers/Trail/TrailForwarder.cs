@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using System.Text.Json.Nodes;
 using Strongroom.AuditReceivers;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Trail;
 
 namespace Strongroom.Deployment.Servers.Trail;

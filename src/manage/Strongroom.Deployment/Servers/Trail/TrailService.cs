@@ -1,9 +1,9 @@
 using System.Text;
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws.Logging;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Servers.ControlPlane;
-using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Trail;
 
 namespace Strongroom.Deployment.Servers.Trail;

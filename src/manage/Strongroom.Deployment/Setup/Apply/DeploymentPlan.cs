@@ -1,10 +1,12 @@
 using System.Net;
 using System.Text.Json;
 using Strongroom.Deployment.Backups.Repositories;
-using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Clusters.Settings;
-using Strongroom.Deployment.Clusters.Usage;
+using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Hsms.Adding;
@@ -13,7 +15,6 @@ using Strongroom.Deployment.Hsms.Removing;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes.Supervision;
 using Strongroom.Deployment.Servers;
-using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Deployment.Setup.Ceremony;
 using Strongroom.Wire;
 

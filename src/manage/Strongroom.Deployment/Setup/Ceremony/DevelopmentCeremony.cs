@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Deployment.Setup.Ceremony;

@@ -1,4 +1,5 @@
 using Strongroom.Client;
+using Strongroom.Deployment.Disk.Setup;
 
 namespace Strongroom.Deployment.Setup.Ceremony;
 

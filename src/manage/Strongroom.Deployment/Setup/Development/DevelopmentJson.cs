@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Strongroom.Deployment.Disk.Setup;
 
 namespace Strongroom.Deployment.Setup.Development;
 

@@ -1,4 +1,5 @@
 using Strongroom.Deployment;
+using Strongroom.Deployment.Disk;
 
 namespace Strongroom.Manage.Tests.Deployment;
 

@@ -1,6 +1,6 @@
 using Strongroom.Client;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Servers.Kms;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Servers;
 
 namespace Strongroom.Manage.Tests.Deployment;
 

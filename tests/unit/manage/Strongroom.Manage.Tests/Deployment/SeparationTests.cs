@@ -3,7 +3,8 @@ using System.Text;
 using Strongroom.Aws;
 using Strongroom.Client;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Processes.UserSeparation;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Processes;
 using Strongroom.Deployment.Servers.ControlPlane;
 using Strongroom.Files;
 

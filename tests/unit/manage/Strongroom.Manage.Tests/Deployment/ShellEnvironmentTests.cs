@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Clients;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Clients;
 
 namespace Strongroom.Manage.Tests.Deployment;
 

@@ -1,4 +1,5 @@
 using Strongroom.Deployment;
+using Strongroom.Deployment.Disk;
 using Strongroom.Devices.ExternalKeys;
 using Strongroom.Devices.Pkcs11;
 

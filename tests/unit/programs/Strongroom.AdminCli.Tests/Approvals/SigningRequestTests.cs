@@ -4,7 +4,7 @@ using System.Text;
 using Strongroom.AdminCli.Approvals;
 using Strongroom.Client;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Clusters.Approvals;
+using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Tests.Approvals;

@@ -5,6 +5,8 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Strongroom.AdminCli.Ceremony;
 using Strongroom.Deployment;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Setup.Ceremony;
 
 namespace Strongroom.AdminCli.Tests.Ceremony;

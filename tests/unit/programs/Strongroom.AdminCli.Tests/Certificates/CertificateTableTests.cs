@@ -6,6 +6,8 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Clusters.Certificates;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Health;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;

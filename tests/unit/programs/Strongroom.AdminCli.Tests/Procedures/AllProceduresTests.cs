@@ -1,7 +1,19 @@
+using System.Net;
 using System.Reflection;
 using Strongroom.AdminCli.Quickstart;
-using Strongroom.Deployment;
+using Strongroom.Deployment.Backups.Restore;
+using Strongroom.Deployment.Backups.TestRestore;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Machines.Joining;
+using Strongroom.Deployment.Machines.MovingToEtcd;
+using Strongroom.Deployment.Machines.Recovering;
+using Strongroom.Deployment.Machines.Removing;
 using Strongroom.Deployment.Procedures;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Servers.Kms;
+using Strongroom.Deployment.Setup;
 
 namespace Strongroom.AdminCli.Tests.Procedures;
 
@@ -124,7 +136,7 @@ public sealed class AllProceduresTests : IDisposable
         var (commands, progress, time) = (new UnattendedHsmCommands(), ProgressReport.Ignored, TimeProvider.System);
         var (cluster, hsm) = (DeploymentFile.Read(_layout).Clusters[0], new NewHsm(null, "a", ""));
 #pragma warning disable CA2000 // No step runs, so they own nothing.
-        ClusterChoices[] setups =
+        SetupChoices[] setups =
         [
             new ProductionSetup(_layout, commands, progress, time, new(), null!),
             new QuickstartSetup(_layout, "", 1, null, false),

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Disk;
 using Strongroom.ServiceHost.Control;
 
 namespace Strongroom.AdminCli.Tests.Servers;

@@ -1,5 +1,5 @@
-using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Servers.ControlPlane;
 using Strongroom.ServiceHost.KmsHosting;
 

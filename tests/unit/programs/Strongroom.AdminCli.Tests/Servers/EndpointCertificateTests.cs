@@ -6,8 +6,9 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Serving;
 using Strongroom.Deployment;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Servers;
-using Strongroom.Deployment.Servers.Endpoint;
 
 namespace Strongroom.AdminCli.Tests.Servers;
 

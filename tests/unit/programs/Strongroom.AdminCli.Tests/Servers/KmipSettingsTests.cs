@@ -1,6 +1,6 @@
 using System.Net;
-using Strongroom.Deployment;
-using Strongroom.Deployment.Clients;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Clients;
 using Strongroom.Deployment.Servers;
 using Strongroom.Deployment.Servers.KmipServing;
 

@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 using Microsoft.IdentityModel.JsonWebTokens;
 using Microsoft.IdentityModel.Protocols.OpenIdConnect;
 using Microsoft.IdentityModel.Tokens;
-using Strongroom.Deployment;
+using Strongroom.Deployment.Disk;
 using Strongroom.WebConsole;
 using Strongroom.WebConsole.Logins;
 using Strongroom.WebConsole.Serving;

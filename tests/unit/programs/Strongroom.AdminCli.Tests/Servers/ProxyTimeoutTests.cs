@@ -1,4 +1,6 @@
 using Strongroom.Deployment;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Servers.Kms;
 using Strongroom.ServiceHost.KmsHosting;
 

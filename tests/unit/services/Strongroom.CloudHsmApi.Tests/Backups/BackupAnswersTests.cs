@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Setup;
 
 namespace Strongroom.CloudHsmApi.Tests.Backups;

@@ -4,11 +4,11 @@ using Strongroom.CloudHsmApi.Hsms;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.Checks;
 using Strongroom.Deployment.Backups.Creation;
-using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Backups.Records;
 using Strongroom.Deployment.Backups.Repositories;
-using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Clusters.Settings;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Files;
 

@@ -1,6 +1,5 @@
 using Strongroom.Deployment.Backups.Creation;
-using Strongroom.Deployment.Backups.Files;
-using Strongroom.Deployment.Backups.Uploads;
+using Strongroom.Deployment.Disk.Backups;
 
 namespace Strongroom.CloudHsmApi.Tests.Backups;
 

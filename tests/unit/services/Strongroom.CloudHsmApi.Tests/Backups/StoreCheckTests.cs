@@ -4,6 +4,8 @@ using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.Restore;
 using Strongroom.Deployment.Backups.S3;
 using Strongroom.Deployment.Backups.Uploads;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Backups;
 
 namespace Strongroom.CloudHsmApi.Tests.Backups;
 

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws.Clients;
-using Strongroom.Deployment.Clients;
-using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Disk.Clients;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.WebConsole.Activity;
 
 namespace Strongroom.WebConsole.Tests.Browser;

@@ -3,7 +3,8 @@ using Microsoft.Playwright;
 using Strongroom.Aws.Clients;
 using Strongroom.Aws.Identities;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.WebConsole.Logins;
 
 namespace Strongroom.WebConsole.Tests.Browser;

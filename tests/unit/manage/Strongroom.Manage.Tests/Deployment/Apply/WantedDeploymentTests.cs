@@ -1,5 +1,5 @@
 using Strongroom.Deployment;
-using Strongroom.Deployment.Setup.Apply;
+using Strongroom.Deployment.Disk.Setup;
 
 namespace Strongroom.Manage.Tests.Deployment.Apply;
 

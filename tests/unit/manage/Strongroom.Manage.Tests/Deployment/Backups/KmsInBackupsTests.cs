@@ -1,5 +1,7 @@
 using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.Parts;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Servers;
 using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Deployment.Servers.Kms;

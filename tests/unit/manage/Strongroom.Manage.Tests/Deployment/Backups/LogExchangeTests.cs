@@ -1,6 +1,7 @@
 using System.Text;
 using Strongroom.Audit;
 using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Servers.Trail;
 using Strongroom.Trail;
 

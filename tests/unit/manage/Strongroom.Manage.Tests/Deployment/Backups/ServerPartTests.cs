@@ -1,5 +1,5 @@
-using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.Parts;
+using Strongroom.Deployment.Disk;
 
 namespace Strongroom.Manage.Tests.Deployment.Backups;
 

@@ -2,6 +2,8 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Clusters.Certificates;
+using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Setup.Ceremony;
 

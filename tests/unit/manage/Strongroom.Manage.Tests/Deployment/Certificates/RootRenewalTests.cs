@@ -1,8 +1,10 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Deployment;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Servers;
-using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Deployment.Setup.Ceremony;
 
 namespace Strongroom.Manage.Tests.Deployment.Certificates;

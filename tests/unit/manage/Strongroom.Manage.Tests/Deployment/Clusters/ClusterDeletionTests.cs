@@ -1,8 +1,9 @@
 using System.Text.Json;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Clusters.Deleting;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Backups;
 
 namespace Strongroom.Manage.Tests.Deployment.Clusters;
 

@@ -1,4 +1,5 @@
-using Strongroom.Deployment;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Servers.Endpoint;
 
 namespace Strongroom.Manage.Tests.Deployment.Endpoint;

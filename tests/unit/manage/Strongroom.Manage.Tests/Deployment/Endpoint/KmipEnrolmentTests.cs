@@ -2,9 +2,9 @@ using System.Net;
 using Microsoft.AspNetCore.Http;
 using Strongroom.Aws.Clients;
 using Strongroom.Aws.Records;
-using Strongroom.Deployment;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Servers;
-using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Deployment.Servers.KmipServing;
 
 namespace Strongroom.Manage.Tests.Deployment.Endpoint;

@@ -1,4 +1,5 @@
 using Strongroom.Deployment;
+using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Servers;
 using Strongroom.Xks;
 

@@ -1,11 +1,11 @@
-using Strongroom.Deployment;
 using Strongroom.Deployment.Clusters.Certificates;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Health;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines;
-using Strongroom.Deployment.Machines.Etcd;
 
 namespace Strongroom.Manage.Tests.Deployment.Health;
 

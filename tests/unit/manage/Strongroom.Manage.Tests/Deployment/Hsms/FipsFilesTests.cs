@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Disk.Hsms;
 
 namespace Strongroom.Manage.Tests.Deployment.Hsms;
 

@@ -1,6 +1,7 @@
 using System.Net;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Disk;
 
 namespace Strongroom.Manage.Tests.Deployment.Hsms;
 

@@ -1,6 +1,11 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Deployment;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Hsms.Adding;
+using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Machines.Joining;
+using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Manage.Tests.Deployment.Hsms;
 

@@ -1,7 +1,8 @@
 using System.Text.Json.Nodes;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Backups.Parts;
-using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Deployment.Disk.Clusters;
 
 namespace Strongroom.Manage.Tests.Deployment.Hsms;
 

@@ -1,6 +1,7 @@
 using System.Text;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Clusters.KeyRules;
+using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Wire;
 
 namespace Strongroom.Manage.Tests.Deployment.KeyRules;

@@ -1,7 +1,8 @@
 using System.Net;
 using Strongroom.Deployment;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Machines;
-using Strongroom.Deployment.Machines.Etcd;
 using Strongroom.Deployment.Machines.Joining;
 
 namespace Strongroom.Manage.Tests.Deployment.Machines;

@@ -1,5 +1,9 @@
 using Strongroom.Deployment;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Health;
+using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Procedures;
+using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Manage.Tests.Deployment.Procedures;
 

@@ -2,11 +2,13 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Clusters.KeyRules;
 using Strongroom.Deployment.Clusters.Settings;
 using Strongroom.Deployment.Clusters.Sharing;
-using Strongroom.Deployment.Servers.Kms;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Files;
 using Strongroom.WebConsole;
 

@@ -3,8 +3,9 @@ using Strongroom.Aws.Records;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Clusters.Settings;
 using Strongroom.Deployment.Clusters.Sharing;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Findings;
-using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Files;
 using Strongroom.WebConsole;
 

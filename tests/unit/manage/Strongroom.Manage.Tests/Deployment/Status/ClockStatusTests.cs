@@ -1,4 +1,4 @@
-using Strongroom.Deployment;
+using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Files;
 

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Strongroom.Deployment;
+using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Processes;
 using Strongroom.Files;

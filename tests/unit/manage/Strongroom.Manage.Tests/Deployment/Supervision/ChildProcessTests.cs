@@ -2,6 +2,7 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Globalization;
 using System.IO.Pipes;
+using Strongroom.Deployment.Disk.Processes;
 using Strongroom.Deployment.Processes;
 using Strongroom.Files;
 

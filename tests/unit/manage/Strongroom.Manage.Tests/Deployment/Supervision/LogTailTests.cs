@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Processes.Logs;
+using Strongroom.Deployment.Disk.Processes;
 
 namespace Strongroom.Manage.Tests.Deployment.Supervision;
 

@@ -1,5 +1,5 @@
-using Strongroom.Deployment;
-using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Processes;
 
 namespace Strongroom.Manage.Tests.Deployment.Supervision;
 

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Microsoft.Extensions.Logging.Abstractions;
+using Strongroom.Deployment.Disk.Processes;
 using Strongroom.Deployment.Processes;
-using Strongroom.Deployment.Processes.Logs;
 using Strongroom.Deployment.Processes.Supervision;
 
 namespace Strongroom.Manage.Tests.Deployment.Supervision;

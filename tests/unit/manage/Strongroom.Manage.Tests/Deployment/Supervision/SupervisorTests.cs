@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Microsoft.Extensions.Logging.Abstractions;
-using Strongroom.Deployment;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Processes;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Processes.Supervision;
 

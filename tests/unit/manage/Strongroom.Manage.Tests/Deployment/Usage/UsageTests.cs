@@ -1,4 +1,5 @@
 using Strongroom.Deployment.Clusters.Usage;
+using Strongroom.Deployment.Disk.Clusters;
 
 namespace Strongroom.Manage.Tests.Deployment.Usage;
 

@@ -1,0 +1,18 @@
+using System.Security.Cryptography;
+
+namespace Strongroom.Deployment.Disk.Backups;
+
+/// <summary>Identifies a backup, whatever its file is called.</summary>
+public static class BackupFingerprint
+{
+    // The start of a backup contains its cluster, its time and its random key.
+    private const int IdentifyingBytes = 4096;
+
+    /// <summary>Returns a hash in hexadecimal digits.</summary>
+    public static string Of(string backup)
+    {
+        var start = new byte[IdentifyingBytes];
+        using var file = File.OpenRead(backup);
+        return Convert.ToHexStringLower(SHA256.HashData(start.AsSpan(0, file.ReadAtLeast(start, start.Length, throwOnEndOfStream: false))));
+    }
+}

@@ -1,0 +1,42 @@
+using System.Buffers.Binary;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
+namespace Strongroom.Deployment.Disk.Backups;
+
+/// <summary>The set of shares that opens a backup. Only the HSM verifies it.</summary>
+/// <param name="Set">The set's id.</param>
+/// <param name="Threshold">How many shares are needed.</param>
+public sealed record BackupShares(string Set, int Threshold)
+{
+    private const int MaxBytes = 1 << 20;
+
+    /// <summary>Reads the frame that follows the backup's first line.</summary>
+    /// <returns>Null if the frame does not describe shares.</returns>
+    public static BackupShares? Read(string path)
+    {
+        var buffer = new byte[MaxBytes];
+        using var file = File.OpenRead(path);
+        var start = buffer.AsSpan(0, file.ReadAtLeast(buffer, buffer.Length, throwOnEndOfStream: false));
+        var frames = start[(start.IndexOf((byte)'\n') + 1)..];
+        try
+        {
+            if (!BinaryPrimitives.TryReadUInt32BigEndian(frames, out var length) || length > frames.Length - sizeof(uint))
+            {
+                return null;
+            }
+
+            var set = JsonNode.Parse(frames.Slice(sizeof(uint), (int)length))?["set"];
+            if (set?["id"] is not { } id || set["threshold"] is not { } threshold)
+            {
+                return null;
+            }
+
+            return new(id.GetValue<string>(), threshold.GetValue<int>());
+        }
+        catch (Exception other) when (other is JsonException or InvalidOperationException or ArgumentException)
+        {
+            return null;
+        }
+    }
+}

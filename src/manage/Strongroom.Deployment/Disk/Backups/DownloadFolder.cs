@@ -1,0 +1,78 @@
+using System.Security.Cryptography;
+using Strongroom.Deployment.Backups.Uploads;
+using Strongroom.Files;
+
+namespace Strongroom.Deployment.Disk.Backups;
+
+/// <summary>A folder with a fetched backup, and the root key that opens it.</summary>
+internal sealed class DownloadFolder(string folder)
+{
+    public const string RootKeyName = "root.key";
+
+    // Lets only one thread shred the root key.
+    private readonly Lock _shredding = new();
+
+    // Lists the backups that an HSM has found unusable. A pipe has the secret of only one backup, so the next run must begin with the next backup.
+    private string SkippedFile => Path.Combine(folder, "skipped");
+
+    private string RootKeyFile => Path.Combine(folder, RootKeyName);
+
+    public static DownloadFolder OfRestore(Layout layout) => new(Path.Combine(layout.Root, "restore-download"));
+
+    /// <summary>Also creates DIR, with the default mode.</summary>
+    public void Create()
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(folder)!);
+        Directory.CreateDirectory(folder, PrivateFile.OwnerOnlyDirectory);
+    }
+
+    public string FileOf(string backup) => Path.Combine(folder, backup + RegionUpload.Ending);
+
+    public async Task<string[]> ReadSkippedAsync(CancellationToken cancel) => File.Exists(SkippedFile) ? await File.ReadAllLinesAsync(SkippedFile, cancel) : [];
+
+    /// <summary>Lists a backup as unusable, and deletes its file.</summary>
+    public async Task SkipAsync(string backup, CancellationToken cancel)
+    {
+        await File.AppendAllLinesAsync(SkippedFile, [backup], cancel);
+        File.Delete(FileOf(backup));
+    }
+
+    /// <summary>Returns the path of the root key; null if there is none.</summary>
+    public string? FindRootKey() => File.Exists(RootKeyFile) ? RootKeyFile : null;
+
+    /// <summary>Writes the key in plaintext, clears the array, and returns the file's path.</summary>
+    public string WriteRootKey(byte[] rootKey)
+    {
+        DurableFile.Replace(RootKeyFile, rootKey, PrivateFile.OwnerOnly);
+        CryptographicOperations.ZeroMemory(rootKey);
+        return RootKeyFile;
+    }
+
+    public void ShredRootKey()
+    {
+        lock (_shredding)
+        {
+            if (FindRootKey() is { } rootKey)
+            {
+                PrivateFile.Shred(rootKey);
+            }
+        }
+    }
+
+    // The root key is in plaintext, so it must not stay after a failure. The next run fetches everything again, and needs only the skipped list.
+    public void DeleteDownloads()
+    {
+        if (!Directory.Exists(folder))
+        {
+            return;
+        }
+
+        ShredRootKey();
+
+        Array.ForEach([.. Directory.GetFiles(folder).Except([SkippedFile])], File.Delete);
+        if (!File.Exists(SkippedFile))
+        {
+            Directory.Delete(folder);
+        }
+    }
+}

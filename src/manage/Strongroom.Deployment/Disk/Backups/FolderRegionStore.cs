@@ -1,0 +1,135 @@
+using Strongroom.Deployment.Backups.Repositories;
+
+namespace Strongroom.Deployment.Disk.Backups;
+
+/// <summary>A store in a folder, for example on a disk that other machines have mounted too.</summary>
+/// <param name="isMarked">See <see cref="RegionRecord.IsMarked"/>.</param>
+internal sealed class FolderRegionStore(string folder, bool isMarked = false) : IRegionStore
+{
+    private const string MarkName = ".strongroom-store";
+
+    private const string Draft = ".storing";
+
+    // No upload lasts that long. The draft is from a process that was killed.
+    private static readonly TimeSpan DraftIsLeftAfter = TimeSpan.FromDays(2);
+
+    public static bool Exists(RegionRecord store) => Directory.Exists(store.Store);
+
+    public static void Mark(string folder)
+    {
+        Directory.CreateDirectory(Path.Combine(folder, MarkName));
+        DiskSync.Directory(folder);
+    }
+
+    /// <summary>Creates a folder in the store, with its parents. They get the store's mode, so that the same machines can use them.</summary>
+    public void CreateFolders(params string[] names)
+    {
+        var path = RequireMounted();
+        foreach (var name in names)
+        {
+            if (!Directory.Exists(path = Path.Combine(path, name)))
+            {
+                var mode = File.GetUnixFileMode(folder);
+                Directory.CreateDirectory(path);
+                TrySetMode(() => File.SetUnixFileMode(path, mode & ~UnixFileMode.SetGroup));
+                DiskSync.DirectoryOf(path);
+            }
+        }
+    }
+
+    public Task<IReadOnlyList<StoredFile>> ListAsync(bool withVersions, CancellationToken cancel) =>
+        Task.FromResult<IReadOnlyList<StoredFile>>([
+            .. from file in new DirectoryInfo(RequireMounted()).EnumerateFiles()
+            where !file.Name.EndsWith(Draft, StringComparison.Ordinal) && file.Exists
+            select new StoredFile(file.Name, file.Length, file.LastWriteTimeUtc),
+        ]);
+
+    public async Task PutAsync(string name, Stream content, CancellationToken cancel)
+    {
+        // Another machine may write the same name at the same time.
+        var draft = Path.Combine(RequireMounted(), $"{name}.{ResourceName.Draw()}{Draft}");
+        var options = new FileStreamOptions
+        {
+            Mode = FileMode.CreateNew,
+            Access = FileAccess.Write,
+            UnixCreateMode = PrivateFile.OwnerOnly,
+        };
+        try
+        {
+            await using (var file = new FileStream(draft, options))
+            {
+                LetGroupRead(file);
+                await content.CopyToAsync(file, cancel);
+                await file.FlushAsync(cancel);
+                DiskSync.File(file.SafeFileHandle, draft);
+            }
+
+            DurableFile.Rename(draft, Path.Combine(folder, name));
+        }
+        catch when (File.Exists(draft))
+        {
+            File.Delete(draft);
+            throw;
+        }
+
+        foreach (var left in Directory.GetFiles(folder, "*" + Draft).Where(file => DateTime.UtcNow - File.GetLastWriteTimeUtc(file) > DraftIsLeftAfter))
+        {
+            File.Delete(left);
+        }
+    }
+
+    public async Task GetAsync(string name, string? version, Stream target, CancellationToken cancel)
+    {
+        await using var file = File.OpenRead(Path.Combine(folder, name));
+        await file.CopyToAsync(target, cancel);
+    }
+
+    public Task DeleteAsync(string name, CancellationToken cancel)
+    {
+        try
+        {
+            File.Delete(Path.Combine(RequireMounted(), name));
+        }
+        catch (UnauthorizedAccessException refusal)
+        {
+            throw new DeletionRefusedException(refusal.Message, refusal);
+        }
+
+        DiskSync.Directory(folder);
+        return Task.CompletedTask;
+    }
+
+    public void Dispose() { }
+
+    private string RequireMounted()
+    {
+        if (isMarked && !Directory.Exists(Path.Combine(folder, MarkName)) && !Directory.EnumerateFiles(folder, "backup-*.json").Any())
+        {
+            throw new IOException($"{folder} has no backups, and lacks the mark {MarkName}. So the store is not mounted there, or was emptied.");
+        }
+
+        return folder;
+    }
+
+    // Machines with different user ids share a folder through its group. The mode is set explicitly, because the service's umask removes the group's rights.
+    private void LetGroupRead(FileStream file) =>
+        TrySetMode(() =>
+        {
+            if (File.GetUnixFileMode(folder).HasFlag(UnixFileMode.GroupWrite))
+            {
+                File.SetUnixFileMode(file.SafeFileHandle, PrivateFile.OwnerOnly | UnixFileMode.GroupRead);
+            }
+        });
+
+    private static void TrySetMode(Action set)
+    {
+        try
+        {
+            set();
+        }
+        catch (UnauthorizedAccessException)
+        {
+            // Some network file systems have fixed modes.
+        }
+    }
+}

@@ -1,0 +1,85 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json;
+using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Backups.Uploads;
+using Strongroom.Files;
+
+namespace Strongroom.Deployment.Disk.Backups;
+
+/// <summary>Lists a region's former stores. Each has a file former-….json until its backups are copied, and then copied-….json until it has no originals.</summary>
+internal sealed class FormerStoreFiles(Layout layout, string region)
+{
+    private const string Uncopied = "former-",
+        Copied = "copied-",
+        Download = ".copying";
+
+    private readonly string _folder = Path.Combine(layout.Regions, region);
+
+    /// <param name="Backups">The ids of the originals that are still there.</param>
+    /// <param name="Failed">When the last deletion failed; null if it did not.</param>
+    internal sealed record Originals(RegionRecord Store, string[] Backups, DateTimeOffset? Failed = null, string? Cause = null);
+
+    /// <summary>The files of the former stores from which backups must still be copied.</summary>
+    public string[] Pending => Directory.GetFiles(_folder, Uncopied + "*.json");
+
+    /// <summary>The former stores that still have originals, and the file that lists them.</summary>
+    public IEnumerable<(string File, Originals Left)> WithOriginals =>
+        Directory.GetFiles(_folder, Copied + "*.json").Select(file => (file, ReadOriginals(file)));
+
+    public void Add(RegionRecord former) =>
+        PrivateFile.Write(FileOf(Uncopied, former), JsonSerializer.Serialize(former, RegionJson.Default.RegionRecord) + "\n");
+
+    /// <summary>Lets only one process copy. Both commands and the servers do that.</summary>
+    public IDisposable Lock() => FileLock.Take(Path.Combine(_folder, "moving.lock"));
+
+    /// <summary>Replaces one of the <see cref="Pending"/> files by the list of its store's originals.</summary>
+    public void NoteCopied(string pending, RegionRecord former, string[] originals)
+    {
+        var list = FileOf(Copied, former);
+        Write(list, new(former, [.. originals.Union(File.Exists(list) ? ReadOriginals(list).Backups : [])]));
+        File.Delete(pending);
+    }
+
+    /// <summary>The path of a backup on its way between two stores.</summary>
+    public string DownloadOf(BackupEntry backup) => Path.Combine(_folder, backup.Backup + Download);
+
+    public void DeleteDownloads() => Array.ForEach(Directory.GetFiles(_folder, "*" + Download), File.Delete);
+
+    /// <summary>Replaces a file of <see cref="WithOriginals"/>. Deletes it if no originals are left.</summary>
+    public static void Write(string file, Originals left)
+    {
+        if (left.Backups is [])
+        {
+            File.Delete(file);
+        }
+        else
+        {
+            PrivateFile.Write(file, JsonSerializer.Serialize(left, RegionJson.Default.Originals) + "\n");
+        }
+    }
+
+    private static Originals ReadOriginals(string file)
+    {
+        try
+        {
+            if (SavedJson.Read(file, RegionJson.Default.Originals) is not { Store.Store: not null, Backups: not null } left)
+            {
+                throw new JsonException("It is incomplete.");
+            }
+
+            return left;
+        }
+        catch (JsonException error)
+        {
+            throw new RefusalException($"{file} can't be read: {error.Message}", inner: error);
+        }
+    }
+
+    private string FileOf(string state, RegionRecord store)
+    {
+        var hash = SHA256.HashData(Encoding.UTF8.GetBytes(JsonSerializer.Serialize(store, RegionJson.Default.RegionRecord) + "\n"));
+        return Path.Combine(_folder, $"{state}{Convert.ToHexStringLower(hash)[..8]}.json");
+    }
+}

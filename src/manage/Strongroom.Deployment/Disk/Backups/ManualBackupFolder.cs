@@ -1,0 +1,18 @@
+using System.Globalization;
+
+namespace Strongroom.Deployment.Disk.Backups;
+
+/// <summary>DIR/backups: the backups that commands have made without a region. They never expire.</summary>
+internal sealed class ManualBackupFolder(Layout layout)
+{
+    public string[] List() => Directory.Exists(layout.Backups) ? Directory.GetFiles(layout.Backups, "*.backup") : [];
+
+    /// <summary>Creates the folder, and returns the path for a new backup.</summary>
+    /// <param name="isTemporary">Whether the caller deletes the file again. It then gets a name that no other backup has.</param>
+    public string NewBackup(string cluster, DateTimeOffset now, bool isTemporary)
+    {
+        Directory.CreateDirectory(layout.Backups, PrivateFile.OwnerOnlyDirectory);
+        var suffix = isTemporary ? $"-{Guid.NewGuid():N}" : "";
+        return Path.Combine(layout.Backups, string.Create(CultureInfo.InvariantCulture, $"{cluster}-{now:yyyyMMdd'T'HHmmss'Z'}{suffix}.backup"));
+    }
+}

@@ -1,0 +1,272 @@
+using System.Text;
+using System.Text.Json;
+using Strongroom.Deployment.Backups.Creation;
+using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Backups.Uploads;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Servers.Endpoint;
+
+namespace Strongroom.Deployment.Disk.Backups;
+
+/// <summary>
+/// DIR/regions/REGION: the region's backups while they are being written, the location of the region's store, and the key that all deployments share that use
+/// this store.
+/// </summary>
+public sealed class RegionFiles(Layout layout)
+{
+    private const string Copying = ".copying";
+
+    /// <summary>The regions that have a store outside DIR.</summary>
+    public IReadOnlyList<string> Stored =>
+        !Directory.Exists(layout.Regions)
+            ? []
+            :
+            [
+                .. Directory
+                    .EnumerateDirectories(layout.Regions)
+                    .Select(folder => Path.GetFileName(folder))
+                    .Where(region => File.Exists(RecordFile(region)))
+                    .Order(StringComparer.Ordinal),
+            ];
+
+    /// <summary>
+    /// The path for a new backup in a region's folder, where the CloudHSM API finds it. The root keys that open the backup are copied now, so that they are
+    /// kept even if the HSMs are deleted.
+    /// </summary>
+    /// <param name="hsms">The cluster's HSMs. One of them writes the backup.</param>
+    public static string NewBackup(Layout layout, string region, IEnumerable<HsmRecord> hsms)
+    {
+        ArgumentNullException.ThrowIfNull(layout);
+        new RootKeyCopies(layout).Keep(hsms);
+        Directory.CreateDirectory(layout.RegionBackups(region), PrivateFile.OwnerOnlyDirectory);
+        return Path.Combine(layout.RegionBackups(region), $"backup-{ResourceName.Draw()}.backup");
+    }
+
+    /// <summary>The region in which a deployment's store is set if the operator names none.</summary>
+    public string HomeRegion => new EndpointFiles(layout).Read()?.Region ?? EndpointRecord.DefaultRegion;
+
+    /// <summary>
+    /// Returns the region whose store gets a region's new backups: the region itself if it has a store, or else the deployment's store. That is the store of
+    /// the <see cref="HomeRegion"/>, or else the first one. Returns null if the deployment has no store.
+    /// </summary>
+    public string? TargetOf(string region)
+    {
+        if (File.Exists(RecordFile(region)))
+        {
+            return region;
+        }
+
+        var stored = Stored;
+        if (stored.Count > 1 && stored.Contains(HomeRegion))
+        {
+            return HomeRegion;
+        }
+
+        return stored.Count == 0 ? null : stored[0];
+    }
+
+    /// <summary>Returns the region whose store has a backup, or will get it. Returns null if it stays in DIR.</summary>
+    public string? StoreOf(BackupEntry backup) => backup.Store is { } name && File.Exists(RecordFile(name)) ? name : TargetOf(backup.Region);
+
+    /// <summary>Returns the regions whose stores have backups of an HSM. If its root of trust was a file, the card of each backup contains that key.</summary>
+    internal string[] FindRegionsWith(string hsm) =>
+        [.. new ApiRecordFile(layout).Read().Backups.Where(backup => backup.Hsm == hsm).Select(StoreOf).OfType<string>().Distinct()];
+
+    /// <summary>Returns the store that gets a region's new backups. Returns null if they stay in DIR.</summary>
+    public RegionRecord? ReadTarget(string region) => TargetOf(region) is { } name ? Read(name) : null;
+
+    /// <returns>Null if the region has no store of its own.</returns>
+    /// <exception cref="RefusalException">The region's record can't be read.</exception>
+    public RegionRecord? Read(string region) => ReadFile(RecordFile(region));
+
+    /// <summary>The region that gets a cluster's automatic backups.</summary>
+    public string RegionOf(DeployedCluster cluster)
+    {
+        ArgumentNullException.ThrowIfNull(cluster);
+        return new ApiRecordFile(layout).Read().Find(cluster.Cluster) is { Deleted: null, Account: not Ownership.Nobody } entry ? entry.Region : HomeRegion;
+    }
+
+    /// <summary>Sets a region's store on this machine. Call <see cref="FormerStores.CopyToAsync"/> afterwards.</summary>
+    internal void Replace(string region, RegionRecord record, string key)
+    {
+        Directory.CreateDirectory(layout.RegionBackups(region), PrivateFile.OwnerOnlyDirectory);
+        if (ReadIfIntact(region) is { } former && former != record)
+        {
+            new FormerStoreFiles(layout, region).Add(former);
+        }
+
+        PrivateFile.Write(KeyFile(region), key + "\n");
+        PrivateFile.Write(RecordFile(region), JsonSerializer.Serialize(record, RegionJson.Default.RegionRecord) + "\n");
+        RequestCheck(region);
+    }
+
+    internal static RegionRecord? ReadFile(string file)
+    {
+        if (!File.Exists(file))
+        {
+            return null;
+        }
+
+        try
+        {
+            return SavedJson.Read(file, RegionJson.Default.RegionRecord) switch
+            {
+                { Format: RegionRecord.CurrentFormat, Store: not null } record => record,
+                { Format: > RegionRecord.CurrentFormat } record => throw new RefusalException(
+                    $"{file} has format {record.Format}; this version knows {RegionRecord.CurrentFormat}.",
+                    Problem.NewerFormat
+                ),
+                _ => throw new RefusalException($"{file} is incomplete."),
+            };
+        }
+        catch (JsonException error)
+        {
+            throw new RefusalException($"{file} can't be read: {error.Message}", inner: error);
+        }
+    }
+
+    /// <summary>Whether a backup's file is in DIR, although the deployment has a store.</summary>
+    internal bool IsWaiting(BackupEntry backup) => HasFileOf(backup) && StoreOf(backup) is not null;
+
+    /// <summary>The place of a backup in DIR.</summary>
+    internal string FileOf(BackupEntry backup) => FileOf(backup.Region, backup.Backup);
+
+    internal byte[] ReadKey(string region) => Convert.FromHexString(File.ReadAllText(KeyFile(region)).Trim());
+
+    internal string RecordFile(string region) => Path.Combine(layout.Regions, region, "region.json");
+
+    internal string KeyFile(string region) => Path.Combine(layout.Regions, region, "region.key");
+
+    /// <exception cref="RefusalException">region.key does not contain a region key.</exception>
+    internal string ReadKeyText(string region) => RegionKeyFile.Parse(File.ReadAllText(KeyFile(region)), KeyFile(region));
+
+    /// <summary>When the region got its store, UTC. A date in 1601 if it has none.</summary>
+    internal DateTime StoreChosen(string region) => File.GetLastWriteTimeUtc(RecordFile(region));
+
+    /// <summary>Asks the servers to list a region's store and to read its newest backups now.</summary>
+    internal void RequestCheck(string region)
+    {
+        try
+        {
+            PrivateFile.Write(RequestFile(region), ResourceName.Draw() + "\n");
+        }
+        catch (IOException full) when (DiskRoom.IsMissing(full))
+        {
+            // The servers still check the store at the regular time.
+        }
+    }
+
+    /// <summary>Returns a text that changes with the store's settings, and with each <see cref="RequestCheck"/>.</summary>
+    internal string ReadVersion(string region)
+    {
+        try
+        {
+            return File.ReadAllText(RecordFile(region)) + (File.Exists(RequestFile(region)) ? File.ReadAllText(RequestFile(region)) : "");
+        }
+        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
+        {
+            return ""; // The next use of the store reports settings that can't be read.
+        }
+    }
+
+    internal bool HasFileOf(BackupEntry backup) => HasFileOf(backup.Region, backup.Backup);
+
+    internal bool HasFileOf(string region, string backup) => File.Exists(FileOf(region, backup));
+
+    /// <summary>Creates the folder for a backup, and returns the backup's path.</summary>
+    internal string PrepareFileOf(BackupEntry backup)
+    {
+        Directory.CreateDirectory(layout.RegionBackups(backup.Region), PrivateFile.OwnerOnlyDirectory);
+        return FileOf(backup);
+    }
+
+    /// <summary>The name under which a <see cref="NewBackup"/> is written. The servers ignore it until <see cref="Publish"/>.</summary>
+    internal static string DraftOf(string file) => file + ".made";
+
+    internal static void Publish(string file) => DurableFile.Rename(DraftOf(file), file);
+
+    /// <summary>Call <see cref="PrepareFileOf"/> first.</summary>
+    internal async Task WriteCopyAsync(string source, BackupEntry copy, CancellationToken cancel)
+    {
+        var draft = FileOf(copy) + Copying;
+        await DurableCopy.WriteAsync(source, draft, cancel);
+        DurableFile.Rename(draft, FileOf(copy));
+    }
+
+    /// <summary>Moves a backup's file to another region, and returns whether it is there. A backup in a store outside DIR stays in its region.</summary>
+    internal bool TryMove(BackupEntry backup, string region)
+    {
+        var moved = backup with { Region = region };
+        if (backup.Region != region && HasFileOf(backup))
+        {
+            DurableFile.Rename(FileOf(backup), PrepareFileOf(moved));
+        }
+
+        return HasFileOf(moved);
+    }
+
+    /// <summary>Deletes a backup's file in DIR, and the draft of an interrupted copy.</summary>
+    internal void DeleteFileOf(BackupEntry backup)
+    {
+        if (Directory.Exists(layout.RegionBackups(backup.Region)))
+        {
+            File.Delete(FileOf(backup));
+            File.Delete(FileOf(backup) + Copying);
+        }
+    }
+
+    /// <summary>Returns the ids of a cluster's backups in a region's folder.</summary>
+    internal string[] ListBackups(string region, string cluster)
+    {
+        var folder = layout.RegionBackups(region);
+        return
+        [
+            .. from file in Directory.Exists(folder) ? Directory.GetFiles(folder, "*" + RegionUpload.Ending) : []
+            let id = Path.GetFileNameWithoutExtension(file)
+            where ResourceName.IsOf(id, "backup-") && BackupFile.ReadOrNull(file)?.Cluster == cluster
+            select id,
+        ];
+    }
+
+    /// <summary>Returns the backups in the folders of all regions, except those with known ids.</summary>
+    internal FoundBackup[] FindBackups(IReadOnlySet<string> known)
+    {
+        if (!Directory.Exists(layout.Regions))
+        {
+            return [];
+        }
+
+        return
+        [
+            .. from region in Directory.EnumerateDirectories(layout.Regions).Select(folder => Path.GetFileName(folder))
+            where Directory.Exists(layout.RegionBackups(region))
+            from file in new DirectoryInfo(layout.RegionBackups(region)).EnumerateFiles("backup-*" + RegionUpload.Ending)
+            let id = file.Name[..^RegionUpload.Ending.Length]
+            where !known.Contains(id) && ResourceName.IsOf(id, "backup-")
+            let backup = BackupFile.ReadOrNull(file.FullName)
+            where backup is not null
+            select new FoundBackup(id, region, backup, file.Length, backup.Made ?? file.LastWriteTimeUtc)
+            {
+                Position = BackupPosition.Find(layout, file.FullName),
+            },
+        ];
+    }
+
+    private string FileOf(string region, string backup) => Path.Combine(layout.RegionBackups(region), backup + RegionUpload.Ending);
+
+    private string RequestFile(string region) => Path.Combine(layout.Regions, region, "check-request");
+
+    // A damaged file must not prevent its replacement.
+    private RegionRecord? ReadIfIntact(string region)
+    {
+        try
+        {
+            return Read(region);
+        }
+        catch (RefusalException damaged) when (damaged.Problem != Problem.NewerFormat)
+        {
+            return null;
+        }
+    }
+}

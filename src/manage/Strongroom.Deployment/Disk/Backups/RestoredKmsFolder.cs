@@ -1,0 +1,83 @@
+using System.Net;
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Records;
+using Strongroom.Deployment.Backups.Parts;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Kms.Maintenance;
+using Strongroom.Store;
+using Strongroom.Store.Etcd;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Disk.Backups;
+
+/// <summary>The folder in which a backup's KMS waits until it is put into use.</summary>
+internal sealed class RestoredKmsFolder(Layout layout)
+{
+    private readonly string _folder = layout.RestoredKms.Root;
+
+    public bool Exists => Directory.Exists(_folder);
+
+    public string? Cluster => File.Exists(ClusterFile) && HasArrived ? File.ReadAllText(ClusterFile).Trim() : null;
+
+    public bool ReplacesKms => IsUntouched && File.Exists(ReplacesFile);
+
+    // After a failed restore, the folder has only the cluster's id. Folders from earlier releases lack the id.
+    public bool HasArrived => Directory.Exists(_folder) && Directory.EnumerateDirectories(_folder).Any();
+
+    // The folder kms is moved first. Once it has left, the folders in DIR are those of the backup.
+    public bool IsUntouched => Directory.Exists(Path.Combine(_folder, "kms"));
+
+    private string ClusterFile => Path.Combine(_folder, "cluster");
+
+    // Exists if the waiting KMS replaces the one that the deployment had for the same cluster.
+    private string ReplacesFile => Path.Combine(_folder, "replaces-kms");
+
+    public bool Has(string serverFolder) => Path.Exists(Path.Combine(_folder, serverFolder));
+
+    public string[] ReadMovedRecords()
+    {
+        var file = Path.Combine(_folder, "moved-records");
+        return File.Exists(file) ? File.ReadAllLines(file) : [];
+    }
+
+    public void Reserve(string cluster, bool replacesKms)
+    {
+        Directory.CreateDirectory(_folder, PrivateFile.OwnerOnlyDirectory);
+        PrivateFile.Write(ClusterFile, cluster + "\n");
+        if (replacesKms)
+        {
+            PrivateFile.Write(ReplacesFile, "");
+        }
+        else
+        {
+            File.Delete(ReplacesFile);
+        }
+    }
+
+    /// <summary>Creates a folder that is never moved. So <see cref="HasArrived"/> stays true for a repeated run, until <see cref="Delete"/>.</summary>
+    public void BeginMove() => Directory.CreateDirectory(layout.RestoredKms.Client);
+
+    /// <summary>Puts the endpoint's CA into use, unless an earlier run has done that.</summary>
+    public void MoveAuthority()
+    {
+        var target = new EndpointFiles(layout).Authority;
+        var restored = Path.Combine(_folder, Path.GetRelativePath(layout.Root, target));
+        if (File.Exists(restored))
+        {
+            PrivateFile.Write(target, File.ReadAllText(restored), PrivateFile.Everyone);
+            File.Delete(restored);
+        }
+    }
+
+    public void MoveServerFolders()
+    {
+        foreach (var folder in ServerPart.All.Select(part => part.Folder).Where(folder => Directory.Exists(Path.Combine(_folder, folder))))
+        {
+            Directory.Move(Path.Combine(_folder, folder), Path.Combine(layout.Root, folder));
+        }
+
+        DiskSync.Directory(layout.Root);
+    }
+
+    public void Delete() => Directory.Delete(_folder, recursive: true);
+}

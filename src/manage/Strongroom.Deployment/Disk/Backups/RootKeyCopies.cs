@@ -1,0 +1,90 @@
+using Strongroom.Deployment.Backups.Records;
+
+namespace Strongroom.Deployment.Disk.Backups;
+
+/// <summary>
+/// DIR/backup-keys: copies of the root keys that open the backups of the CloudHSM API. They are kept after the HSMs were deleted. An HSM with a passphrase has
+/// no such key.
+/// </summary>
+public sealed class RootKeyCopies(Layout layout)
+{
+    /// <summary>The path of the copy for an HSM.</summary>
+    public string FileOf(string hsm) => layout.RootKeyCopy(hsm);
+
+    /// <summary>
+    /// Copies the keys of HSMs that may write a backup. This must be done before they write it, because they may be deleted at any time after that.
+    /// </summary>
+    public void Keep(IEnumerable<HsmRecord> hsms)
+    {
+        foreach (var hsm in hsms.Select(hsm => hsm.Id).Where(hsm => File.Exists(layout.RootKey(hsm)) && !File.Exists(FileOf(hsm.Value))))
+        {
+            Directory.CreateDirectory(layout.BackupKeys, PrivateFile.OwnerOnlyDirectory);
+            DurableFile.Replace(FileOf(hsm.Value), File.ReadAllBytes(layout.RootKey(hsm)), PrivateFile.OwnerOnly);
+        }
+    }
+
+    /// <summary>
+    /// Copies the keys of HSMs that are to be deleted, if a region has backups of them. This is needed for backups that a person or a command of an earlier
+    /// release has copied there.
+    /// </summary>
+    public void KeepUsed(IEnumerable<HsmRecord> hsms) => KeepUsedIn(layout.Regions, hsms);
+
+    /// <summary>Copies the keys of the HSMs that have made the backups in a folder.</summary>
+    internal void KeepUsedIn(string folder, IEnumerable<HsmRecord> hsms)
+    {
+        if (Directory.Exists(folder))
+        {
+            var makers = Directory
+                .GetFiles(folder, "*.backup", SearchOption.AllDirectories)
+                .Select(BackupFile.ReadOrNull)
+                .Select(backup => backup?.Hsm)
+                .ToHashSet();
+            Keep(hsms.Where(hsm => makers.Contains(hsm.Hsm)));
+        }
+    }
+
+    /// <summary>Keeps the root key from the card of another machine's backup, unless that HSM's key is already here.</summary>
+    internal void Add(string hsm, byte[] rootKey)
+    {
+        if (!File.Exists(FileOf(hsm)))
+        {
+            Directory.CreateDirectory(layout.BackupKeys, PrivateFile.OwnerOnlyDirectory);
+            DurableFile.Replace(FileOf(hsm), rootKey, PrivateFile.OwnerOnly);
+        }
+    }
+
+    /// <returns>Null if there is no copy for this HSM.</returns>
+    internal async Task<byte[]?> ReadAsync(string hsm, CancellationToken cancel) =>
+        File.Exists(FileOf(hsm)) ? await File.ReadAllBytesAsync(FileOf(hsm), cancel) : null;
+
+    // Checks the existing backup files too, not only the API's records, because backups without their key would be lost. A file that can't be read may need any
+    // of the keys, so then no key is deleted.
+    internal void DeleteUnused(IEnumerable<BackupEntry> kept)
+    {
+        if (!Directory.Exists(layout.BackupKeys) || !Directory.Exists(layout.Regions))
+        {
+            return;
+        }
+
+        var backups = new[] { layout.Regions, layout.Backups }
+            .Where(Directory.Exists)
+            .SelectMany(folder => Directory.GetFiles(folder, "*.backup", SearchOption.AllDirectories))
+            .Select(BackupFile.ReadOrNull)
+            .ToArray();
+        if (backups.Contains(null))
+        {
+            return;
+        }
+
+        var used = backups
+            .Select(backup => backup!.Hsm)
+            .Concat(DeploymentFile.Read(layout).Hsms.Select(hsm => hsm.Hsm))
+            .Concat(kept.Select(backup => backup.Hsm).OfType<string>())
+            .Select(FileOf)
+            .ToHashSet();
+        foreach (var key in Directory.GetFiles(layout.BackupKeys).Where(key => !used.Contains(key)))
+        {
+            PrivateFile.Shred(key);
+        }
+    }
+}

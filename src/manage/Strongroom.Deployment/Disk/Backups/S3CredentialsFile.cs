@@ -1,0 +1,36 @@
+using Amazon.Runtime;
+using Amazon.Runtime.CredentialManagement;
+using Amazon.S3;
+
+namespace Strongroom.Deployment.Disk.Backups;
+
+/// <summary>An operator's file with an access key, in the format of the AWS CLI.</summary>
+internal static class S3CredentialsFile
+{
+    // The file is read each time the store is opened, so new credentials need no command. The parser's messages can quote a secret.
+    public static AWSCredentials Read(string file)
+    {
+        try
+        {
+            if (
+                File.Exists(file)
+                && new SharedCredentialsFile(file).TryGetProfile("default", out var profile)
+                && profile.Options is { AccessKey.Length: > 0, SecretKey.Length: > 0 } key
+                && $"{key.AccessKey}{key.Token}".All(letter => letter is > ' ' and <= '~')
+            )
+            {
+                return key.Token is { Length: > 0 } token
+                    ? new SessionAWSCredentials(key.AccessKey, key.SecretKey, token)
+                    : new BasicAWSCredentials(key.AccessKey, key.SecretKey);
+            }
+        }
+        catch (Exception malformed) when (malformed is InvalidDataException or ArgumentException or InvalidOperationException or AmazonClientException)
+        {
+            // The message below says what the file needs.
+        }
+
+        throw new IOException(
+            $"{file} {(File.Exists(file) ? "has no valid access key" : "is missing")}. It needs the lines [default], aws_access_key_id = …, aws_secret_access_key = …"
+        );
+    }
+}

@@ -1,0 +1,85 @@
+using System.Net;
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Records;
+using Strongroom.Deployment.Backups.Parts;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Kms.Maintenance;
+using Strongroom.Store;
+using Strongroom.Store.Etcd;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Disk.Backups;
+
+/// <summary>The folders of the <see cref="ServerPart"/>s, as backups see them. Dates are UTC, and are in 1601 if the file is missing.</summary>
+internal sealed class ServerFolders(Layout layout)
+{
+    private const int MaxCopyLength = 2 << 20;
+
+    // The servers rewrite these files although nobody changes anything.
+    private static readonly string[] TracesOfUse = ["time.json", "key-uses.json"];
+
+    private readonly KmsFiles _kms = new(layout);
+    private readonly EndpointFiles _endpoint = new(layout);
+
+    public bool HasKms => Directory.Exists(_kms.Folder);
+
+    public DateTime Started => File.GetLastWriteTimeUtc(layout.ServersSocket);
+
+    public DateTime KmsConfigured => File.GetLastWriteTimeUtc(_kms.RecordFile);
+
+    public DateTime AnchorWritten => File.GetLastWriteTimeUtc(_kms.Anchor);
+
+    /// <summary>Whether the machine's copy of the KMS's records is too large for a backup.</summary>
+    public static bool IsTooLarge(string copy) => new FileInfo(copy).Length > MaxCopyLength;
+
+    /// <summary>Returns the names of the folders that exist, in the order of a restore.</summary>
+    public string[] List() => [.. ServerPart.All.Select(part => part.Folder).Where(folder => Path.Exists(Path.Combine(layout.Root, folder)))];
+
+    public string[] FilesOf(ServerPart part)
+    {
+        var folder = Path.Combine(layout.Root, part.Folder);
+        return Directory.Exists(folder) ? Directory.GetFiles(folder) : [];
+    }
+
+    /// <summary>The dates of the files whose changes a restore needs. The copy of the records counts only while it has changes that the KMS lacks.</summary>
+    public IEnumerable<DateTime> ReadDatesOfSettings() =>
+        from file in ServerPart.All.SelectMany(part => part.KeptIn(layout))
+        let name = Path.GetFileName(file)
+        where !TracesOfUse.Contains(name) && (name != DeploymentRecords.FileName || _endpoint.Records.Local is not { Revision: > 0, Queue: [] })
+        select File.GetLastWriteTimeUtc(file);
+
+    public IEnumerable<WireBackupFile> FindForBackup(Func<string, bool> isNeedless) =>
+        ServerPart
+            .All.SelectMany(part => part.KeptIn(layout))
+            .Where(file => !isNeedless(file))
+            .Prepend(new SetAsideRecords(_kms.Folder, null).PendingFile)
+            .Prepend(_kms.Anchor)
+            .Prepend(_endpoint.Authority)
+            .Where(File.Exists)
+            .Select(file => new WireBackupFile(Path.GetRelativePath(layout.Root, file), file));
+
+    /// <summary>Whether the KMS has created a file that a restore needs since these files were listed.</summary>
+    public bool HasLateFile(WireBackupFile[] listed) => _kms.LateFiles.Where(File.Exists).Any(late => listed.All(one => one.Path != late));
+
+    /// <summary>Moves these folders and the copy of the KMS's anchor into a new folder, and returns its path.</summary>
+    public string MoveAside(string[] taken, TimeProvider time)
+    {
+        var aside = Enumerable
+            .InfiniteSequence(time.GetUtcNow().ToUnixTimeSeconds(), 1)
+            .Select(second => Path.Combine(layout.Root, $"before-restore-{second}"))
+            .First(folder => !Path.Exists(folder));
+        Directory.CreateDirectory(aside, PrivateFile.OwnerOnlyDirectory);
+        if (File.Exists(_kms.AnchorCopy))
+        {
+            File.Move(_kms.AnchorCopy, Path.Combine(aside, Path.GetFileName(_kms.AnchorCopy)));
+        }
+
+        foreach (var folder in taken)
+        {
+            Directory.Move(Path.Combine(layout.Root, folder), Path.Combine(aside, folder));
+        }
+
+        DiskSync.Directory(aside);
+        return aside;
+    }
+}

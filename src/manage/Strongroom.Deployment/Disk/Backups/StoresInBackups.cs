@@ -1,0 +1,73 @@
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Disk.Backups;
+
+/// <summary>Backups contain the location and the key of each region's store, so that the backups of a restored cluster leave its machine again.</summary>
+public sealed class StoresInBackups(Layout layout, DeployedCluster cluster)
+{
+    /// <summary>The folder of these files in a backup. The HSM's program knows it too.</summary>
+    internal const string Folder = "regions";
+
+    // Stands for the name of the cluster's region, because the restored cluster may be in another one.
+    private const string Own = "own";
+
+    // A backup can have 64 files, including those of the KMS.
+    private const int MaxRegions = 12;
+
+    private readonly RegionFiles _regions = new(layout);
+
+    /// <summary>The folder into which an HSM restores these files if it restores no KMS.</summary>
+    public string Arrival { get; } = Path.Combine(layout.Clusters, cluster.Cluster);
+
+    internal IEnumerable<WireBackupFile> Find()
+    {
+        var own = _regions.Stored.Count == 0 ? null : _regions.RegionOf(cluster);
+        return from region in _regions.Stored.OrderBy(region => region != own).Take(MaxRegions)
+            from file in new[] { _regions.KeyFile(region), _regions.RecordFile(region) }
+            where File.Exists(file)
+            select new WireBackupFile($"{Folder}/{(region == own ? Own : region)}/{Path.GetFileName(file)}", file);
+    }
+
+    /// <summary>Moves the files that an HSM has restored together with a KMS to <see cref="Arrival"/>.</summary>
+    public void TakeFrom(string kmsArrival)
+    {
+        if (Directory.Exists(Path.Combine(kmsArrival, Folder)))
+        {
+            Discard();
+            Directory.Move(Path.Combine(kmsArrival, Folder), Path.Combine(Arrival, Folder));
+        }
+    }
+
+    /// <summary>Sets the restored stores for the regions that have none. This can be repeated after an interruption.</summary>
+    public void Install()
+    {
+        foreach (var restored in Directory.Exists(Path.Combine(Arrival, Folder)) ? Directory.GetDirectories(Path.Combine(Arrival, Folder)) : [])
+        {
+            var name = Path.GetFileName(restored);
+            var region = name == Own ? _regions.RegionOf(cluster) : name;
+            if (!_regions.Stored.Contains(region))
+            {
+                Directory.CreateDirectory(layout.RegionBackups(region), PrivateFile.OwnerOnlyDirectory);
+                foreach (var file in new[] { _regions.KeyFile(region), _regions.RecordFile(region) })
+                {
+                    var source = Path.Combine(restored, Path.GetFileName(file));
+                    if (File.Exists(source))
+                    {
+                        DurableFile.Rename(source, file);
+                    }
+                }
+            }
+        }
+
+        Discard();
+    }
+
+    /// <summary>Deletes the restored files.</summary>
+    public void Discard()
+    {
+        if (Directory.Exists(Path.Combine(Arrival, Folder)))
+        {
+            Directory.Delete(Path.Combine(Arrival, Folder), recursive: true);
+        }
+    }
+}

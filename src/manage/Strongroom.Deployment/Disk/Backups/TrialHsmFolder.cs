@@ -1,0 +1,64 @@
+using Strongroom.Deployment.Backups.Restore;
+using Strongroom.Deployment.Backups.TestRestore;
+
+namespace Strongroom.Deployment.Disk.Backups;
+
+/// <summary>The temporary folder of a backup test, and the lock that allows only one test at a time.</summary>
+internal sealed class TrialHsmFolder(Layout layout)
+{
+    public string Root => layout.BackupTest.Root;
+
+    // Shorter than the paths of the deployment's HSMs, so the path of the socket fits.
+    public string State => Path.Combine(Root, "hsm");
+
+    public bool Exists => Directory.Exists(Root);
+
+    /// <summary>Returns null if a test is running.</summary>
+    public IDisposable? TryLock()
+    {
+        var file = Root + ".lock";
+        try
+        {
+            return new FileStream(file, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+        }
+        catch (IOException) when (File.Exists(file))
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Whether the folder exists although no test is running.</summary>
+    public bool IsLeftBehind()
+    {
+        using var turn = Exists ? TryLock() : null;
+        return turn is not null && Exists;
+    }
+
+    public void Create() => Directory.CreateDirectory(Root, PrivateFile.OwnerOnlyDirectory);
+
+    /// <returns>The file's path.</returns>
+    public string SaveTrustAnchor(string pem)
+    {
+        var file = Path.Combine(Root, "customerCA.crt");
+        PrivateFile.Write(file, pem);
+        return file;
+    }
+
+    /// <summary>Moves the HSM's audit log out of the folder, and returns its new path.</summary>
+    public string KeepAuditLog(HsmId hsm)
+    {
+        var kept = Path.Combine(layout.TestedBackups, hsm.Value);
+        Directory.Move(Path.Combine(State, "audit"), kept);
+        DiskSync.DirectoryOf(kept);
+        return kept;
+    }
+
+    public void Delete()
+    {
+        if (Exists)
+        {
+            PrivateFile.Shred(Path.Combine(Root, NewestBackup.RootKeyName));
+            Directory.Delete(Root, recursive: true);
+        }
+    }
+}

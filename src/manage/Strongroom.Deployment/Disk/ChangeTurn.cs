@@ -1,0 +1,55 @@
+namespace Strongroom.Deployment.Disk;
+
+/// <summary>
+/// Lets only one command at a time create, join, remove or delete HSMs of a deployment. Each of these takes several steps. Without this lock, two commands at
+/// the same time could continue with the half-finished work of the other. The turn also ends when the process ends.
+/// </summary>
+public sealed class ChangeTurn : IDisposable
+{
+    // A command may wait for a passphrase that a person types.
+    private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(10);
+    private readonly FileStream _held;
+
+    private ChangeTurn(FileStream held) => _held = held;
+
+    /// <summary>Waits until no other command changes the deployment's HSMs.</summary>
+    /// <param name="waits">Called once if another command has the turn.</param>
+    /// <exception cref="RefusalException">Another command has had the turn for ten minutes.</exception>
+    public static async Task<ChangeTurn> TakeAsync(Layout layout, TimeProvider time, CancellationToken cancel, Action? waits = null)
+    {
+        ArgumentNullException.ThrowIfNull(layout);
+        Directory.CreateDirectory(layout.Root);
+        for (var poll = new PollTimer(MaxWait, time); ; await poll.PauseAsync(cancel))
+        {
+            if (TryTake(layout) is { } turn)
+            {
+                return turn;
+            }
+
+            waits?.Invoke();
+            waits = null;
+            if (poll.IsOver)
+            {
+                throw new RefusalException(
+                    $"Another command has been changing the HSMs of {layout.Root} for {MaxWait.TotalMinutes:0} minutes. Wait until it has ended, or stop it. Then repeat this command."
+                );
+            }
+        }
+    }
+
+    /// <summary>Ends the turn.</summary>
+    public void Dispose() => _held.Dispose();
+
+    private static ChangeTurn? TryTake(Layout layout)
+    {
+        var path = Path.Combine(layout.Root, "changes.lock");
+        try
+        {
+            return new ChangeTurn(new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None));
+        }
+        catch (IOException) when (File.Exists(path))
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,134 @@
+using System.Collections.Concurrent;
+using System.Net.Security;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
+using Strongroom.Client;
+
+namespace Strongroom.Deployment.Disk;
+
+/// <summary>strongroom-pkcs11.json: the settings with which applications on a machine connect to their clusters and recognize them.</summary>
+public sealed record ClientConfiguration(ClientConfiguration.Cluster[] Clusters, ClientConfiguration.Logging Log)
+{
+    private static readonly ConcurrentDictionary<(string File, string Cluster), SslStreamCertificateContext?> LastCertificates = new();
+
+    /// <summary>A cluster. Applications see it as one slot with a token.</summary>
+    /// <param name="ClusterId">The cluster's id, cluster-….</param>
+    /// <param name="CaFile">The path of the customer's CA certificate, in PEM.</param>
+    /// <param name="ClusterKeySha256">The SHA-256 of the SubjectPublicKeyInfo in the cluster's certificate, in hex.</param>
+    public sealed record Cluster(
+        string ClusterId,
+        string Label,
+        string CaFile,
+        [property: JsonPropertyName("cluster_key_sha256")] string ClusterKeySha256,
+        Hsm[] Hsms
+    );
+
+    /// <summary>The address of an HSM.</summary>
+    public sealed record Hsm(string Address, int Port);
+
+    /// <summary>The library's log. The level is error, warn, info, debug or trace.</summary>
+    public sealed record Logging(string File, string Level);
+
+    public static string PathIn(Layout layout) => Path.Combine(layout.Client, "strongroom-pkcs11.json");
+
+    /// <summary>Writes the file to the path that DIR/env names. Every user can read it.</summary>
+    public void Write(Layout layout) =>
+        PrivateFile.Write(PathIn(layout), JsonSerializer.Serialize(this, DeploymentJson.Default.ClientConfiguration) + "\n", PrivateFile.Everyone);
+
+    /// <summary>
+    /// The client certificate that a configure tool has set for the cluster's clients on this machine. The deployment's own services present it too. Null if
+    /// there is none. While the files are not usable, this is the certificate that this process has read last.
+    /// </summary>
+    public static SslStreamCertificateContext? CertificateFor(Layout layout, string cluster)
+    {
+        try
+        {
+            return LastCertificates[(PathIn(layout), cluster)] = File.Exists(PathIn(layout))
+                ? HsmClientOptions.FromFile(PathIn(layout), cluster).ClientCertificate
+                : null;
+        }
+        catch (Exception error) when (error is InvalidDataException or IOException or UnauthorizedAccessException)
+        {
+            // The file lists other clusters, or the files are being changed right now.
+            return LastCertificates.GetValueOrDefault((PathIn(layout), cluster));
+        }
+    }
+
+    /// <summary>
+    /// Updates the paths after DIR was moved. Paths under <paramref name="old"/>, the previous DIR, are replaced by the current ones, even if a configure tool
+    /// wrote them.
+    /// </summary>
+    public static void FollowMove(Layout layout, string old)
+    {
+        if (!File.Exists(PathIn(layout)) || SavedJson.ReadNode(PathIn(layout)) is not { } document)
+        {
+            return;
+        }
+
+        foreach (
+            var value in Values(document)
+                .Where(value => value.GetValueKind() == JsonValueKind.String && value.GetValue<string>().StartsWith(old + "/", StringComparison.Ordinal))
+                .ToArray()
+        )
+        {
+            var moved = layout.Root + value.GetValue<string>()[old.Length..];
+            if (value.Parent is JsonArray list)
+            {
+                list[value.GetElementIndex()] = moved;
+            }
+            else
+            {
+                value.Parent![value.GetPropertyName()] = moved;
+            }
+        }
+
+        PrivateFile.Write(PathIn(layout), document.ToJsonString(new JsonSerializerOptions { WriteIndented = true }) + "\n", PrivateFile.Everyone);
+    }
+
+    /// <summary>Replaces the addresses of a cluster's HSMs. Everything else stays, including what a configure tool wrote.</summary>
+    public static void SetHsms(Layout layout, string cluster, Hsm[] hsms)
+    {
+        if (SavedJson.ReadNode(PathIn(layout)) is not JsonObject document || document["clusters"] is not JsonArray clusters)
+        {
+            return;
+        }
+
+        foreach (var known in clusters.OfType<JsonObject>().Where(known => known["cluster_id"]?.GetValue<string>() == cluster))
+        {
+            known["hsms"] = new JsonArray([.. hsms.Select(hsm => new JsonObject { ["address"] = hsm.Address, ["port"] = hsm.Port })]);
+        }
+
+        PrivateFile.Write(PathIn(layout), document.ToJsonString(new JsonSerializerOptions { WriteIndented = true }) + "\n", PrivateFile.Everyone);
+    }
+
+    /// <summary>Replaces individual addresses of a cluster's HSMs, even if a configure tool wrote them. HSMs on other machines keep their addresses.</summary>
+    /// <param name="cluster">The cluster's id.</param>
+    /// <param name="moved">The new addresses by the old ones.</param>
+    public static void MoveHsms(Layout layout, string cluster, IReadOnlyDictionary<string, string> moved)
+    {
+        if (!File.Exists(PathIn(layout)) || SavedJson.ReadNode(PathIn(layout)) is not JsonObject document || document["clusters"] is not JsonArray clusters)
+        {
+            return;
+        }
+
+        foreach (var hsm in clusters.OfType<JsonObject>().Where(known => known["cluster_id"]?.GetValue<string>() == cluster).SelectMany(HsmsOf))
+        {
+            hsm["address"] = moved.GetValueOrDefault(hsm["address"]!.GetValue<string>()) ?? hsm["address"]!.GetValue<string>();
+        }
+
+        PrivateFile.Write(PathIn(layout), document.ToJsonString(new JsonSerializerOptions { WriteIndented = true }) + "\n", PrivateFile.Everyone);
+
+        static IEnumerable<JsonObject> HsmsOf(JsonObject known) =>
+            (known["hsms"] as JsonArray ?? []).OfType<JsonObject>().Where(hsm => hsm["address"]?.GetValueKind() == JsonValueKind.String);
+    }
+
+    private static IEnumerable<JsonValue> Values(JsonNode? node) =>
+        node switch
+        {
+            JsonObject members => members.SelectMany(member => Values(member.Value)),
+            JsonArray items => items.SelectMany(Values),
+            JsonValue value => [value],
+            _ => [],
+        };
+}

@@ -1,0 +1,40 @@
+using Strongroom.Deployment.Clients;
+using Strongroom.Deployment.Disk.Servers;
+
+namespace Strongroom.Deployment.Disk.Clients;
+
+/// <summary>
+/// DIR/client/env. With this file, applications of any user find the cluster and the endpoint for AWS clients. It contains no secrets. Each application adds
+/// its own PIN or access key.
+/// </summary>
+internal static class ApplicationEnvironment
+{
+    private static string PathIn(Layout layout) => Path.Combine(layout.Client, "env");
+
+    /// <summary>Writes the file. Deletes it if the deployment has neither a cluster nor an endpoint for applications.</summary>
+    public static void Write(Layout layout)
+    {
+        var endpoint = new EndpointFiles(layout).Read();
+        var hasCluster = File.Exists(ClientConfiguration.PathIn(layout));
+        if (!hasCluster && endpoint is null)
+        {
+            File.Delete(PathIn(layout));
+            return;
+        }
+
+        var text = string.Join(
+            '\n',
+            [
+                "# Written by strongroom for applications. It has no secret: each application sets its own STRONGROOM_PIN (user:password) or access key.",
+                .. ShellEnvironment.Begin(layout),
+                .. hasCluster ? ShellEnvironment.Cluster(layout, ClientFiles.TokenLabel) : [],
+                .. endpoint is null ? [] : EndpointEnvironment.Address(endpoint.Url, endpoint.Region),
+                "",
+            ]
+        );
+        if (!File.Exists(PathIn(layout)) || File.ReadAllText(PathIn(layout)) != text)
+        {
+            PrivateFile.Write(PathIn(layout), text, PrivateFile.Everyone);
+        }
+    }
+}

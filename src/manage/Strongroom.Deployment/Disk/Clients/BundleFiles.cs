@@ -1,0 +1,68 @@
+using System.Security.Cryptography;
+using System.Text.Json;
+using Strongroom.Deployment.Clients.Apps;
+using Strongroom.Files;
+
+namespace Strongroom.Deployment.Disk.Clients;
+
+/// <summary>Reads and writes bundles: an operator's FILE, its draft FILE.new, and DIR/installed.json on a client.</summary>
+internal static class BundleFiles
+{
+    private const int MaxBytes = 256 << 10;
+
+    public static Bundle Read(string file)
+    {
+        try
+        {
+            if (new FileInfo(file).Length > MaxBytes)
+            {
+                throw new JsonException("it is too large");
+            }
+
+            var bundle = SavedJson.Read(file, BundleJson.Default.Bundle) ?? throw new JsonException("it is empty");
+            if (bundle.Format > Bundle.CurrentFormat)
+            {
+                throw new RefusalException(
+                    $"{file} has format {bundle.Format}; this version knows {Bundle.CurrentFormat}.",
+                    "Upgrade Strongroom on this machine."
+                );
+            }
+
+            if (bundle.FindInvalidMember() is { } member)
+            {
+                throw new JsonException($"{member} is missing or not valid");
+            }
+
+            return bundle;
+        }
+        catch (Exception broken) when (broken is JsonException or CryptographicException)
+        {
+            throw new RefusalException($"{file} is not a bundle: {broken.Message.TrimEnd('.')}.", "`strongroom app create` writes one.", broken);
+        }
+    }
+
+    public static void Write(string file, Bundle bundle) => PrivateFile.Write(file, JsonSerializer.Serialize(bundle, BundleJson.Default.Bundle) + "\n");
+
+    public static Bundle? ReadDraft(string file) => File.Exists(DraftOf(file)) ? Read(DraftOf(file)) : null;
+
+    public static void WriteDraft(string file, Bundle bundle) => Write(DraftOf(file), bundle);
+
+    public static void DeleteDraft(string file) => File.Delete(DraftOf(file));
+
+    /// <summary>Gives the draft its final name. Fails if that file exists.</summary>
+    public static void FinishDraft(string file)
+    {
+        File.Move(DraftOf(file), file);
+        DiskSync.DirectoryOf(file);
+    }
+
+    /// <summary>Describes the credentials in DIR/env, without their secrets. Null if DIR/env is missing, or does not come from a bundle.</summary>
+    public static Bundle? ReadInstalled(Layout layout) =>
+        File.Exists(layout.EnvironmentFile) && File.Exists(InstalledIn(layout)) ? Read(InstalledIn(layout)) : null;
+
+    public static void WriteInstalled(Layout layout, Bundle withoutSecrets) => Write(InstalledIn(layout), withoutSecrets);
+
+    private static string DraftOf(string file) => file + ".new";
+
+    private static string InstalledIn(Layout layout) => Path.Combine(layout.Root, "installed.json");
+}

@@ -1,0 +1,177 @@
+using Strongroom.Aws.Clients;
+using Strongroom.Aws.Identities;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Disk.Setup;
+using Strongroom.Deployment.Setup.Development;
+
+namespace Strongroom.Deployment.Disk.Clients;
+
+/// <summary>
+/// The environment variables that a shell needs so that AWS clients use this deployment, and none of them connects to AWS by mistake. The requests of every
+/// service go to the endpoint. The region is not a region of AWS. The only trusted CA is the endpoint's CA, so a client that connects to AWS anyway sends
+/// nothing there.
+/// </summary>
+public static class EndpointEnvironment
+{
+    // As in the names of the variables AWS_ENDPOINT_URL_….
+    private static readonly string[] Services = ["STS", "CLOUDHSM_V2", "KMS"];
+
+    // The AWS CLI in Debian 12 (2.9) does not know these variables. If the user also gives --endpoint-url, it comes later on the command line and is used.
+    private const string Wrapper = """
+        #!/bin/sh
+        # Written by strongroom. Calls the next aws on PATH with this deployment's endpoint, because versions before 2.13 ignore AWS_ENDPOINT_URL and would call AWS.
+        IFS=:
+        for folder in $PATH; do
+            # A shell that has sourced the env of two deployments has two of these files on PATH.
+            if [ -x "$folder/aws" ] && ! grep -q '^# Written by strongroom' "$folder/aws"; then
+                [ -n "${AWS_ENDPOINT_URL:-}" ] || exec "$folder/aws" "$@"
+                exec "$folder/aws" --endpoint-url "$AWS_ENDPOINT_URL" "$@"
+            fi
+        done
+        echo "aws: the AWS CLI is not installed (Debian's package awscli)" >&2
+        exit 127
+
+        """;
+
+    // The service is the first word that is neither an option nor an option's value.
+    private const string ChooseEndpoint = """
+        is_value=
+        for word; do
+            case $is_value$word in
+                --*=* | --debug | --no-* | --cli-auto-prompt) ;;
+                --*) is_value=/ ;;
+                /*) is_value= ;;
+                kms | sts | iam | cloudhsmv2) AWS_ENDPOINT_URL=$AWS_ENDPOINT_URL_KMS; break ;;
+                *) break ;;
+            esac
+        done
+
+        """;
+
+    /// <summary>Writes the file that DIR/env sources, and DIR/bin/aws. Does nothing if there is no endpoint.</summary>
+    public static void Write(Layout layout)
+    {
+        var files = new EndpointFiles(layout);
+        if (files.Read() is not { } endpoint)
+        {
+            return;
+        }
+
+        // The server and a command may both do this after a change. The one that writes last must have read last.
+        using var turn = FileLock.Take(files.Environment + ".lock");
+        if (DevelopmentRecord.Exists(layout) && DevelopmentMode.IsOn(layout))
+        {
+            // An issued access key is checked, so it would fail beside a fixture's dummy session token.
+            Write(layout, endpoint.Url, endpoint.Region, ("test", "test"), DevelopmentRecord.Read(layout).SetsOnlyOwnEndpoints);
+            return;
+        }
+
+        Write(layout, endpoint.Url, endpoint.Region, AdministratorKey(files) is { } key ? (key.Id, key.Secret) : null);
+    }
+
+    /// <summary>Writes these files for any endpoint and access key.</summary>
+    internal static void Write(Layout layout, string url, string region, (string Id, string Secret)? key, bool onlyOwn = false)
+    {
+        var files = new EndpointFiles(layout);
+        string[] credentials = key is { } given
+            ? [$"export AWS_ACCESS_KEY_ID={ShellWord.Quote(given.Id)}", $"export AWS_SECRET_ACCESS_KEY={ShellWord.Quote(given.Secret)}"]
+            : ["unset AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY"];
+        WriteChanged(
+            files.Environment,
+            string.Join(
+                '\n',
+                [
+                    "# Written by strongroom. DIR/env sources it. AWS's clients use this deployment, whatever the shell had set before.",
+                    "unset AWS_SESSION_TOKEN AWS_SECURITY_TOKEN AWS_PROFILE AWS_DEFAULT_PROFILE",
+                    .. credentials,
+                    .. onlyOwn ? OwnAddresses(url, region) : Address(url, region),
+                    "",
+                ]
+            ),
+            PrivateFile.OwnerOnly
+        );
+        WriteChanged(
+            Path.Combine(layout.Programs, "aws"),
+            onlyOwn ? Wrapper.Replace("IFS=:", ChooseEndpoint + "IFS=:", StringComparison.Ordinal) : Wrapper,
+            PrivateFile.Everyone | UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute
+        );
+        ShellEnvironment.IncludeEndpoint(layout);
+    }
+
+    /// <summary>The lines with which AWS clients find the endpoint. STRONGROOM_DIR must be set before them.</summary>
+    internal static string[] Address(string url, string region) =>
+        [
+            $"export AWS_REGION={ShellWord.Quote(region)}",
+            "export AWS_DEFAULT_REGION=\"$AWS_REGION\"",
+            $"export AWS_ENDPOINT_URL={ShellWord.Quote(url)}",
+            .. Services.Select(service => $"export AWS_ENDPOINT_URL_{service}=\"$AWS_ENDPOINT_URL\""),
+            "export AWS_IGNORE_CONFIGURED_ENDPOINT_URLS=false",
+            "export AWS_CA_BUNDLE=\"$STRONGROOM_DIR/client/endpoint-ca.crt\"",
+        ];
+
+    /// <summary>The same variables for a program that Strongroom starts itself.</summary>
+    /// <exception cref="RefusalException">There is no endpoint, or its administrator has no access key.</exception>
+    public static IReadOnlyDictionary<string, string> Variables(Layout layout)
+    {
+        var files = new EndpointFiles(layout);
+        var endpoint = files.Read() ?? throw new RefusalException($"{layout.Root} has no endpoint for AWS's clients.");
+        var key = AdministratorKey(files) ?? throw new RefusalException($"The user {EndpointFiles.Administrator} has no access key any more.");
+        return new Dictionary<string, string>
+        {
+            ["AWS_ACCESS_KEY_ID"] = key.Id,
+            ["AWS_SECRET_ACCESS_KEY"] = key.Secret,
+            ["AWS_SESSION_TOKEN"] = "",
+            ["AWS_PROFILE"] = "",
+            ["AWS_REGION"] = endpoint.Region,
+            ["AWS_DEFAULT_REGION"] = endpoint.Region,
+            ["AWS_ENDPOINT_URL"] = endpoint.Url,
+            ["AWS_IGNORE_CONFIGURED_ENDPOINT_URLS"] = "false",
+            ["AWS_CA_BUNDLE"] = files.Authority,
+        };
+    }
+
+    /// <summary>Returns access to this deployment's KMS. It has the shell's credentials if they are for this deployment, and otherwise those of DIR/env.</summary>
+    /// <param name="shell">Returns the value of an environment variable.</param>
+    public static KmsAccess KmsAccessOf(Layout layout, Func<string, string?> shell)
+    {
+        var files = new EndpointFiles(layout);
+        var endpoint = files.Read() ?? throw EndpointFiles.Missing(layout);
+        var identities = files.Identities;
+        var isForHere =
+            shell("AWS_ACCESS_KEY_ID") is { Length: > 0 } id
+            && (
+                shell("AWS_ENDPOINT_URL") == endpoint.Url
+                || shell("AWS_ENDPOINT_URL_KMS") == endpoint.Url
+                || identities.Read().Record.Users.Any(user => user.Keys.Any(key => key.Id == id))
+            );
+        return KmsAccess.Read(isForHere || AdministratorKey(files) is null ? OfShell : Variables(layout).GetValueOrDefault);
+
+        string? OfShell(string name) =>
+            name switch
+            {
+                "AWS_ENDPOINT_URL_KMS" => endpoint.Url,
+                "AWS_CA_BUNDLE" => files.Authority,
+                "AWS_DEFAULT_REGION" => shell(name) ?? endpoint.Region,
+                _ => shell(name),
+            };
+    }
+
+    private static string[] OwnAddresses(string url, string region) =>
+        [
+            $"export AWS_REGION={ShellWord.Quote(region)}",
+            "export AWS_DEFAULT_REGION=\"$AWS_REGION\"",
+            .. Services.Append("IAM").Select(service => $"export AWS_ENDPOINT_URL_{service}={ShellWord.Quote(url)}"),
+            "export AWS_IGNORE_CONFIGURED_ENDPOINT_URLS=false",
+        ];
+
+    private static AccessKey? AdministratorKey(EndpointFiles files) =>
+        files.Records.Read().UserOfFirstAccount(EndpointFiles.Administrator)?.Keys.FirstOrDefault();
+
+    private static void WriteChanged(string file, string text, UnixFileMode mode)
+    {
+        if (!File.Exists(file) || File.ReadAllText(file) != text)
+        {
+            PrivateFile.Write(file, text, mode);
+        }
+    }
+}

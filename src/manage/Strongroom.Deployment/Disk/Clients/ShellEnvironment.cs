@@ -1,0 +1,140 @@
+namespace Strongroom.Deployment.Disk.Clients;
+
+/// <summary>DIR/env. A shell sources this file to use the cluster. It may contain the password of a crypto user, so only its owner can read it.</summary>
+public static class ShellEnvironment
+{
+    private const string DirectoryLine = "export STRONGROOM_DIR=";
+    private const string ModuleLine = "export STRONGROOM_PKCS11_MODULE=";
+    private const string ConfigurationLine = "export STRONGROOM_PKCS11_CONFIG=";
+    private const string PathLine = """case ":$PATH:" in *":$STRONGROOM_DIR/bin:"*) ;; *) export PATH="$STRONGROOM_DIR/bin:$PATH" ;; esac""";
+    private const string SharedEndpointLine = """if [ -r "$STRONGROOM_DIR/endpoint/env" ]; then . "$STRONGROOM_DIR/endpoint/env"; fi""";
+    private const string OwnEndpointLine = """if [ -r "$STRONGROOM_DIR/endpoint-env" ]; then . "$STRONGROOM_DIR/endpoint-env"; fi""";
+
+    // Without these lines, a shell that has sourced the env of another deployment would still use that deployment's users, or send requests to its KMS. AWS's
+    // variables are unset only if they belong to that deployment's endpoint.
+    private const string EarlierLine = "STRONGROOM_EARLIER=${STRONGROOM_DIR:-}";
+    private const string LeaveEarlier = """
+        if [ -n "$STRONGROOM_EARLIER" ] && [ "$STRONGROOM_EARLIER" != "$STRONGROOM_DIR" ]; then
+            # Leave nothing of the deployment whose env was sourced before.
+            unset STRONGROOM_PKCS11_MODULE STRONGROOM_PKCS11_CONFIG STRONGROOM_CLI_CONFIG STRONGROOM_TOKEN_LABEL
+            # A restored copy of the same cluster has the same users.
+            if [ "$(grep -os 'cluster-[a-z2-7]*' "$STRONGROOM_EARLIER/client/strongroom-pkcs11.json")" != "$(grep -os 'cluster-[a-z2-7]*' "$STRONGROOM_DIR/client/strongroom-pkcs11.json")" ]; then
+                unset STRONGROOM_PIN CLOUDHSM_PIN CLOUDHSM_ROLE
+            fi
+            if [ "${AWS_CA_BUNDLE:-}" = "$STRONGROOM_EARLIER/client/endpoint-ca.crt" ]; then
+                unset AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY AWS_REGION AWS_DEFAULT_REGION AWS_CA_BUNDLE AWS_IGNORE_CONFIGURED_ENDPOINT_URLS
+                unset AWS_ENDPOINT_URL AWS_ENDPOINT_URL_STS AWS_ENDPOINT_URL_CLOUDHSM_V2 AWS_ENDPOINT_URL_KMS
+            fi
+            case ":$PATH:" in *":$STRONGROOM_EARLIER/bin:"*)
+                PATH=":$PATH:"
+                PATH="${PATH%%":$STRONGROOM_EARLIER/bin:"*}:${PATH#*":$STRONGROOM_EARLIER/bin:"}"
+                PATH="${PATH#:}"
+                PATH="${PATH%:}" ;;
+            esac
+        fi
+        unset STRONGROOM_EARLIER
+        """;
+
+    /// <summary>Writes DIR/env.</summary>
+    /// <param name="tokenLabel">The label of the cluster's PKCS#11 token.</param>
+    /// <param name="pin"><c>user:password</c> of the crypto user as which applications log in. If null, the user of the file must set it.</param>
+    public static void Write(Layout layout, string tokenLabel, string? pin)
+    {
+        string[] login = pin is null
+            ? []
+            : [$"export STRONGROOM_PIN={ShellWord.Quote(pin)}", "export CLOUDHSM_PIN=\"$STRONGROOM_PIN\"", "export CLOUDHSM_ROLE=crypto-user"];
+        PrivateFile.Write(
+            layout.EnvironmentFile,
+            string.Join('\n', [Title(layout), .. Begin(layout), .. Cluster(layout, tokenLabel), .. login, EndpointLine(layout), ""])
+        );
+        ApplicationEnvironment.Write(layout);
+    }
+
+    /// <summary>
+    /// Makes DIR/env source the variables for AWS clients. If the deployment has no cluster, DIR/env contains only this and the lines that set the deployment
+    /// and PATH.
+    /// </summary>
+    internal static void IncludeEndpoint(Layout layout)
+    {
+        string[] lines = File.Exists(layout.EnvironmentFile) ? File.ReadAllLines(layout.EnvironmentFile) : [Title(layout), .. Begin(layout)];
+        if (!lines.Contains(EndpointLine(layout)))
+        {
+            PrivateFile.Write(layout.EnvironmentFile, string.Join('\n', [.. lines.Where(line => line != SharedEndpointLine), EndpointLine(layout), ""]));
+        }
+
+        ApplicationEnvironment.Write(layout);
+    }
+
+    /// <summary>Makes DIR/env stop sourcing a file that the servers' user will be able to write.</summary>
+    internal static void LeaveSharedFolder(Layout layout)
+    {
+        var lines = File.Exists(layout.EnvironmentFile) ? File.ReadAllLines(layout.EnvironmentFile) : [];
+        if (lines.Contains(SharedEndpointLine))
+        {
+            PrivateFile.Write(layout.EnvironmentFile, string.Join('\n', lines.Select(line => line == SharedEndpointLine ? OwnEndpointLine : line)) + "\n");
+        }
+    }
+
+    /// <summary>
+    /// DIR/env and the files in DIR/client contain absolute paths, because shells and the PKCS#11 library need them. After DIR or the programs were moved, this
+    /// method writes the new paths. It also adds the lines that files of earlier releases lack. Everything else in the files stays. Without DIR/env, it does
+    /// nothing.
+    /// </summary>
+    public static void FollowMove(Layout layout)
+    {
+        var lines = File.Exists(layout.EnvironmentFile) ? File.ReadAllLines(layout.EnvironmentFile) : [];
+        if (lines.FirstOrDefault(line => line.StartsWith(DirectoryLine, StringComparison.Ordinal)) is not { } directory)
+        {
+            return;
+        }
+
+        var old = Unquote(directory[DirectoryLine.Length..]);
+        if (old != layout.Root)
+        {
+            ClientConfiguration.FollowMove(layout, old);
+        }
+
+        var paths = PathLines(layout);
+        string[] current = [.. lines.Select(line => paths.FirstOrDefault(path => line.StartsWith(path.Begins, StringComparison.Ordinal)).Line ?? line)];
+        if (!current.Contains(EarlierLine))
+        {
+            var at = Array.FindIndex(current, line => line.StartsWith(DirectoryLine, StringComparison.Ordinal));
+            current = [.. current[..at], EarlierLine, current[at], .. LeaveEarlier.Split('\n'), .. current[(at + 1)..]];
+        }
+
+        if (!current.SequenceEqual(lines))
+        {
+            PrivateFile.Write(layout.EnvironmentFile, string.Join('\n', current) + "\n");
+        }
+
+        ApplicationEnvironment.Write(layout);
+    }
+
+    /// <summary>The first lines. They set the deployment, remove the variables of another one, and add Strongroom's commands to PATH.</summary>
+    internal static string[] Begin(Layout layout) => [EarlierLine, Directory(layout), .. LeaveEarlier.Split('\n'), PathLine];
+
+    /// <summary>The lines with which programs find the cluster.</summary>
+    internal static string[] Cluster(Layout layout, string tokenLabel) =>
+        [
+            Module(),
+            Configuration(layout),
+            "export STRONGROOM_CLI_CONFIG=\"$STRONGROOM_PKCS11_CONFIG\"",
+            $"export STRONGROOM_TOKEN_LABEL={ShellWord.Quote(tokenLabel)}",
+        ];
+
+    private static string EndpointLine(Layout layout) => layout.HasServersUser ? OwnEndpointLine : SharedEndpointLine;
+
+    private static string Unquote(string word) => word.StartsWith('\'') ? word[1..^1].Replace("'\\''", "'", StringComparison.Ordinal) : word;
+
+    // The lines of DIR/env that contain absolute paths, each with the text with which it begins in every release.
+    private static (string Begins, string Line)[] PathLines(Layout layout) =>
+        [("# Written by strongroom", Title(layout)), (DirectoryLine, Directory(layout)), (ModuleLine, Module()), (ConfigurationLine, Configuration(layout))];
+
+    private static string Title(Layout layout) => $"# Written by strongroom. Use it with: . {ShellWord.Quote(layout.EnvironmentFile)}";
+
+    private static string Directory(Layout layout) => DirectoryLine + ShellWord.Quote(layout.Root);
+
+    private static string Module() => ModuleLine + ShellWord.Quote(InstalledPrograms.Pkcs11Module);
+
+    private static string Configuration(Layout layout) => ConfigurationLine + ShellWord.Quote(ClientConfiguration.PathIn(layout));
+}

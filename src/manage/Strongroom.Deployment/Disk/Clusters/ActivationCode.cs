@@ -1,0 +1,29 @@
+using System.Text;
+using Strongroom.Deployment.Procedures.Reporting;
+
+namespace Strongroom.Deployment.Disk.Clusters;
+
+/// <summary>
+/// A cluster's one-time activation code, for commands that create a cluster and activate it later. The HSM shows the code only once, so it
+/// is stored in DIR/customer until the activation.
+/// </summary>
+public sealed class ActivationCode(Layout layout)
+{
+    private string PathOfCode => Path.Combine(layout.Customer, "activation-code");
+
+    public bool IsKept => File.Exists(PathOfCode);
+
+    public void Keep(string code) => PrivateFile.Write(PathOfCode, code + "\n");
+
+    /// <exception cref="RefusalException">The code was not stored, because another command created the cluster and showed the code to its user.</exception>
+    public byte[] Read(DeployedCluster cluster) =>
+        IsKept
+            ? Encoding.UTF8.GetBytes(File.ReadAllText(PathOfCode).Trim())
+            : throw new RefusalException(
+                $"{cluster.Cluster} waits for its activation code, which is not in {PathOfCode}.",
+                $"If you have the code:\n{OwnCommand.In(layout, "cluster activate", "--cluster", cluster.Cluster)}\nIf nobody has it, nobody has used the cluster. Delete it, then repeat this command:\n{OwnCommand.In(layout, "cluster delete", "--cluster", cluster.Cluster)}"
+            );
+
+    /// <summary>Deletes the code. After the activation it has no use.</summary>
+    public void Delete() => File.Delete(PathOfCode);
+}

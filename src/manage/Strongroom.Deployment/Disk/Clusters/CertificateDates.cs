@@ -1,0 +1,66 @@
+using System.Collections.Concurrent;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+
+namespace Strongroom.Deployment.Disk.Clusters;
+
+/// <summary>Reads when certificates expire. Each method returns null if it finds no certificate.</summary>
+public static class CertificateDates
+{
+    private const int MaxFileBytes = 4 << 20;
+    private const int MaxParsed = 1000;
+
+    // By the hash of the text. Each health check reads all certificates, and parsing them would take most of its time.
+    private static readonly ConcurrentDictionary<string, Validity[]> Parsed = new();
+
+    /// <summary>A chain is valid until its first certificate expires.</summary>
+    public static DateTimeOffset? OfChain(string file) => Read(file).Min(one => one.End);
+
+    /// <summary>Returns from when all certificates of a chain are valid.</summary>
+    public static DateTimeOffset? StartOfChain(string file) => Read(file).Max(one => one.Start);
+
+    /// <summary>A list of trusted CAs can contain old ones that nobody uses. It is useless when the last one has expired.</summary>
+    public static DateTimeOffset? OfAuthorities(string file) => Read(file).Max(one => one.End);
+
+    /// <summary>Does the same as <see cref="OfAuthorities"/> for PEM text.</summary>
+    public static DateTimeOffset? OfAuthoritiesText(string pem) => Parse(() => pem).Max(one => one.End);
+
+    private static Validity[] Read(string file) => Parse(() => new FileInfo(file).Length <= MaxFileBytes ? SavedText.ReadPemFile(file) : "");
+
+    private static Validity[] Parse(Func<string> pem)
+    {
+        var all = new X509Certificate2Collection();
+        try
+        {
+            var text = pem();
+            if (Parsed.Count > MaxParsed)
+            {
+                Parsed.Clear();
+            }
+
+            return Parsed.GetOrAdd(Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(text))), _ =>
+            {
+                all.ImportFromPem(text);
+                return [.. all.Select(one => new Validity(one.NotBefore.ToUniversalTime(), EndOf(one)))];
+            });
+        }
+        catch (Exception failed) when (IsUnreadable(failed))
+        {
+            return [];
+        }
+        finally
+        {
+            all.ToList().ForEach(certificate => certificate.Dispose());
+        }
+    }
+
+    internal static DateTimeOffset? EndOf(X509Certificate2 certificate) => new DateTimeOffset(certificate.NotAfter.ToUniversalTime());
+
+    internal static bool IsUnreadable(Exception failed) => failed is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException;
+
+    private sealed record Validity(DateTimeOffset? Start, DateTimeOffset? End);
+}

@@ -1,0 +1,124 @@
+using System.Text.Json;
+using Strongroom.Deployment.Disk.Machines;
+using Strongroom.Deployment.Machines.Etcd;
+
+namespace Strongroom.Deployment.Disk.Clusters;
+
+/// <summary>Where the records of a cluster of DIR are stored.</summary>
+public sealed class ClusterStore(Layout layout, DeployedCluster cluster)
+{
+    private const string EtcdScheme = "etcd://";
+
+    /// <summary>
+    /// The location for hsm.json of a new HSM. If the cluster uses an etcd that <c>up</c> does not run, the location comes from hsm.json of the cluster's other
+    /// HSMs, because etcd's addresses may have been changed there.
+    /// </summary>
+    public string Location => cluster.Etcd is { } members ? new OwnEtcdFiles(layout, Id).AccessTo(members).StoreOf(Id) : ForeignEtcd ?? layout.Store(Id);
+
+    /// <summary>HOST:PORT of each member of the etcd. Empty if the records are in SQLite.</summary>
+    public IReadOnlyList<string> EtcdMembers => MembersIn(Location);
+
+    /// <summary>The location of the KMS's records if several machines have a KMS server. It is in the same etcd as the cluster's records.</summary>
+    public string KmsLocation => OfKms(Location);
+
+    /// <summary>
+    /// The same location for a KMS server of this machine, which itself follows changes of etcd's members. The location contains the members that hsm.json
+    /// names, and the file contains the current members. The file is null if <c>up</c> runs the etcd, or if there is none.
+    /// </summary>
+    public (string Location, string? MembersFile) FollowedKmsLocation =>
+        Foreign is { } foreign ? (OfKms(foreign.Store), MembersFileOf(foreign.Hsm)) : (KmsLocation, null);
+
+    /// <summary>Whether HSMs on other machines can use the same records.</summary>
+    public bool IsEtcd => cluster.Etcd is not null || ForeignEtcd is not null;
+
+    /// <summary>The location that hsm.json contains for an etcd that <c>up</c> does not run, with the current members. Null if there is no such etcd.</summary>
+    public string? ForeignEtcd => Foreign is { } foreign ? WithMembersOfToday(foreign.Hsm, foreign.Store) : null;
+
+    /// <summary>The members and certificate files of <see cref="ForeignEtcd"/>.</summary>
+    public EtcdAccess? ForeignAccess => ForeignEtcd is { } location ? EtcdAccess.Parse(location) : null;
+
+    /// <summary>Whether an HSM's records are in an etcd, so that its cluster may have HSMs on other machines.</summary>
+    internal static bool UsesEtcd(string hsm) => ClusterOf(hsm) is not null && StoreOf(hsm)!.StartsWith(EtcdScheme, StringComparison.Ordinal);
+
+    // The state directory of an HSM whose hsm.json names such an etcd, and the location in that file.
+    private (string Hsm, string Store)? Foreign
+    {
+        get
+        {
+            if (cluster.Etcd is not null)
+            {
+                return null;
+            }
+
+            foreach (var hsm in DeploymentFile.Read(layout).Hsms.Where(hsm => hsm.Cluster == cluster.Cluster))
+            {
+                var folder = layout.Hsm(hsm.Id);
+                if (StoreOf(folder) is { } store && store.StartsWith(EtcdScheme, StringComparison.Ordinal))
+                {
+                    return (folder, store);
+                }
+            }
+
+            return null;
+        }
+    }
+
+    private ClusterId Id => cluster.Id;
+
+    /// <summary>The cluster whose records an HSM uses.</summary>
+    /// <returns>Null if the HSM's settings are missing or damaged, or name a location that no command has chosen.</returns>
+    internal static string? ClusterOf(string hsm)
+    {
+        try
+        {
+            return StoreOf(hsm) is { } store ? NameIn(store) : null;
+        }
+        catch (RefusalException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Returns the location of the KMS's records beside a location of this cluster's records in etcd.</summary>
+    internal string OfKms(string location) => location.Replace($"/{cluster.Cluster}?", $"/{cluster.Cluster}-kms?", StringComparison.Ordinal);
+
+    // The HSM writes this file when members of etcd are replaced.
+    private static string MembersFileOf(string hsm) => Path.Combine(hsm, FollowedAddresses.EtcdFileName);
+
+    private static string WithMembersOfToday(string hsm, string store)
+    {
+        var end = store.IndexOf('/', EtcdScheme.Length);
+        return end < 0
+            ? store
+            : $"{EtcdScheme}{string.Join(',', FollowedAddresses.Read(MembersFileOf(hsm), store[EtcdScheme.Length..end].Split(',')).Current)}{store[end..]}";
+    }
+
+    // The location is etcd://MEMBERS/CLUSTER?OPTIONS, or a path that ends with /clusters/CLUSTER/store.db. The path may be from the time before DIR was moved.
+    private static string? NameIn(string location)
+    {
+        if (location.StartsWith(EtcdScheme, StringComparison.Ordinal))
+        {
+            return location[EtcdScheme.Length..].Split('?')[0].Split('/') is [_, var name] ? name : null;
+        }
+
+        return location.Split('/') is [.., "clusters", var cluster, _] ? cluster : null;
+    }
+
+    // Null if the file does not exist, for example because a deletion was interrupted.
+    private static string? StoreOf(string hsm)
+    {
+        var file = Path.Combine(hsm, "hsm.json");
+        try
+        {
+            using var settings = JsonDocument.Parse(File.Exists(file) ? File.ReadAllText(file) : "{}");
+            return settings.RootElement.TryGetProperty("store", out var store) ? store.GetString() : null;
+        }
+        catch (Exception broken) when (broken is IOException or JsonException or InvalidOperationException)
+        {
+            throw new RefusalException($"{file} can't be read: {broken.Message}", inner: broken);
+        }
+    }
+
+    private static string[] MembersIn(string location) =>
+        location.StartsWith(EtcdScheme, StringComparison.Ordinal) ? location[EtcdScheme.Length..location.IndexOf('/', EtcdScheme.Length)].Split(',') : [];
+}

@@ -1,0 +1,106 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Strongroom.Deployment.Disk.Setup;
+using Strongroom.Deployment.Setup.Ceremony;
+
+namespace Strongroom.Deployment.Disk.Clusters;
+
+/// <summary>The customer's own CA, which signs the certificates of clusters. It consists of customerCA.crt and customerCA.key in a folder.</summary>
+public sealed class CustomerAuthority(string folder)
+{
+    private const int Years = 10;
+    public string CertificateFile => Path.Combine(folder, "customerCA.crt");
+
+    public string KeyFile => Path.Combine(folder, "customerCA.key");
+
+    public bool Exists => File.Exists(CertificateFile) && File.Exists(KeyFile);
+
+    /// <summary>Creates the CA if there is none.</summary>
+    /// <param name="now">The start of the validity.</param>
+    /// <param name="passphrase">Encrypts the CA's key (PKCS #8, PBKDF2). If it is empty, the key is not encrypted. Use that only for development.</param>
+    public void CreateMissing(DateTimeOffset now, string name, ReadOnlySpan<byte> passphrase = default)
+    {
+        if (Exists)
+        {
+            return;
+        }
+
+        Directory.CreateDirectory(folder, PrivateFile.OwnerOnlyDirectory);
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP384);
+        var subject = new X500DistinguishedNameBuilder();
+        subject.AddCommonName(name);
+        var request = new CertificateRequest(subject.Build(), key, HashAlgorithmName.SHA384);
+        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(certificateAuthority: true, hasPathLengthConstraint: false, 0, critical: true));
+        request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, critical: true));
+        request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
+        using var certificate = request.CreateSelfSigned(now.AddMinutes(-5), now.AddYears(Years));
+        PrivateFile.Write(
+            KeyFile,
+            (passphrase.IsEmpty ? key.ExportPkcs8PrivateKeyPem() : key.ExportEncryptedPkcs8PrivateKeyPem(passphrase, AuthorityKeyFile.Protection)) + "\n"
+        );
+        PrivateFile.Write(CertificateFile, certificate.ExportCertificatePem() + "\n", PrivateFile.Everyone);
+    }
+
+    /// <summary>Signs a cluster's certificate signing request.</summary>
+    /// <param name="requestPem">The request (PKCS #10). Only its name and key are used.</param>
+    /// <param name="passphrase">The passphrase of the CA's key; empty if the key is not encrypted.</param>
+    /// <param name="now">The start of the validity.</param>
+    /// <returns>The certificate in PEM.</returns>
+    /// <exception cref="RefusalException">The CA's key can't be opened.</exception>
+    public string SignCluster(string requestPem, ReadOnlySpan<byte> passphrase, DateTimeOffset now)
+    {
+        var asked = CertificateRequest.LoadSigningRequestPem(requestPem, HashAlgorithmName.SHA256);
+        return Issue(new CertificateRequest(asked.SubjectName, asked.PublicKey, HashAlgorithmName.SHA256), passphrase, now);
+    }
+
+    public bool HasCertificate => File.Exists(CertificateFile);
+
+    public string ReadCertificate() => File.ReadAllText(CertificateFile);
+
+    /// <summary>Lets only the owner read a key that openssl has written.</summary>
+    public void ProtectKey() => File.SetUnixFileMode(KeyFile, PrivateFile.OwnerOnly);
+
+    private string Issue(CertificateRequest request, ReadOnlySpan<byte> passphrase, DateTimeOffset now)
+    {
+        using var authority = X509CertificateLoader.LoadCertificateFromFile(CertificateFile);
+        using var key = OpenKey(passphrase);
+        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(certificateAuthority: false, hasPathLengthConstraint: false, 0, critical: true));
+        request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, critical: true));
+        request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid("1.3.6.1.5.5.7.3.1")], critical: false)); // serverAuth
+        request.CertificateExtensions.Add(
+            X509AuthorityKeyIdentifierExtension.CreateFromCertificate(authority, includeKeyIdentifier: true, includeIssuerAndSerial: false)
+        );
+        using var certificate = request.Create(
+            authority.SubjectName,
+            X509SignatureGenerator.CreateForECDsa(key),
+            now.AddMinutes(-5) > authority.NotBefore ? now.AddMinutes(-5) : authority.NotBefore,
+            now.AddYears(Years) < authority.NotAfter ? now.AddYears(Years) : authority.NotAfter,
+            CertificateSerial.Draw()
+        );
+        return certificate.ExportCertificatePem() + "\n";
+    }
+
+    private ECDsa OpenKey(ReadOnlySpan<byte> passphrase)
+    {
+        var key = ECDsa.Create();
+        try
+        {
+            var pem = File.ReadAllText(KeyFile);
+            if (pem.Contains("BEGIN ENCRYPTED PRIVATE KEY", StringComparison.Ordinal))
+            {
+                key.ImportFromEncryptedPem(pem, passphrase);
+            }
+            else
+            {
+                key.ImportFromPem(pem);
+            }
+
+            return key;
+        }
+        catch (Exception error) when (error is CryptographicException or ArgumentException)
+        {
+            key.Dispose();
+            throw new RefusalException($"The CA's key {KeyFile} can't be opened: {error.Message}", inner: error);
+        }
+    }
+}

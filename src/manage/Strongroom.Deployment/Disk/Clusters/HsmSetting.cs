@@ -1,0 +1,72 @@
+using System.Text.Json.Nodes;
+using Strongroom.Deployment.Clusters.Sharing;
+using Strongroom.Deployment.Procedures.Reporting;
+
+namespace Strongroom.Deployment.Disk.Clusters;
+
+/// <summary>
+/// A member of hsm.json that is the same for all HSMs of a cluster. Only an HSM can check it, and an invalid value would keep all HSMs from starting. So an
+/// edit is shared only after its HSM has started with it.
+/// </summary>
+internal sealed class HsmSetting(Layout layout, HsmRecord hsm, string member) : SharedSetting($"hsm/{member}", layout.HsmSettings(hsm.Id))
+{
+    // The HSM creates this socket just after it has read and checked its settings.
+    private readonly string _socket = layout.ControlSocket(hsm.Id);
+
+    public override string Title => $"\"{member}\" in {FileName}";
+
+    public override bool IsLeftOutOfTrials => true;
+
+    public override string? PendingCheck => File.GetLastWriteTimeUtc(_socket) < File.GetLastWriteTimeUtc(FileName) ? Restart : null;
+
+    private string Restart => OwnCommand.In(layout, "hsm restart", "--cluster", hsm.Cluster, "--hsm", hsm.Hsm);
+
+    /// <summary>An HSM that has not joined yet is left out. It gets the <see cref="InheritedSettings"/> when it joins.</summary>
+    public static IEnumerable<SharedSetting> All(Layout layout, string cluster) =>
+        from hsm in DeploymentFile.Read(layout).Hsms
+        where hsm.Cluster == cluster && layout.HasJoined(hsm.Id)
+        from member in InheritedSettings.Members
+        select new HsmSetting(layout, hsm, member);
+
+    public override string? RestartFor(DateTime written) => File.Exists(_socket) && File.GetLastWriteTimeUtc(_socket) < written ? Restart : null;
+
+    public override JsonNode? Read()
+    {
+        var value = SavedJson.ReadNode(FileName)?[member];
+        if (value is not JsonObject audit)
+        {
+            return value;
+        }
+
+        ReplaceAuthorities(audit, SettingFile.ReadAuthorities);
+        var chosen = new JsonObject(audit.Where(InheritedSettings.IsChosen).Select(one => KeyValuePair.Create(one.Key, one.Value?.DeepClone())));
+        return chosen.Count > 0 ? chosen : null;
+    }
+
+    public override void Write(JsonNode? value)
+    {
+        if (member == InheritedSettings.Audit)
+        {
+            string[] own = [.. InheritedSettings.AuthorityFiles(SavedJson.ReadNode(FileName))];
+            value ??= new JsonObject();
+            ReplaceAuthorities(value, pem => SettingFile.WriteAuthorities(pem, own, Path.GetDirectoryName(FileName)!));
+        }
+
+        SettingFile.WriteMember(FileName, member, value);
+    }
+
+    private static void ReplaceAuthorities(JsonNode audit, Func<string, string> replace)
+    {
+        foreach (var receiver in (audit["forward"] as JsonArray ?? []).OfType<JsonObject>())
+        {
+            if ((string?)receiver["ca"] is { } authority)
+            {
+                receiver["ca"] = replace(authority);
+            }
+            else
+            {
+                receiver.Remove("ca");
+            }
+        }
+    }
+}

@@ -1,0 +1,99 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
+namespace Strongroom.Deployment.Disk.Clusters;
+
+/// <summary>
+/// The members of hsm.json that a new HSM takes from the cluster's other HSMs, so that it is not weaker than they are: the settings of the audit log, and
+/// the limit of wrong passphrases. Nothing in them is secret. <see cref="HsmSetting"/> shares later changes.
+/// </summary>
+/// <param name="Json">An object with these members.</param>
+/// <param name="ReceiverAuthorities">The CAs of the audit log's receivers in PEM, by the paths in <paramref name="Json"/>.</param>
+public sealed record InheritedSettings(string Json, Dictionary<string, string> ReceiverAuthorities)
+{
+    internal const string Audit = "audit";
+    internal static readonly string[] Members = [Audit, "zeroizeAfterFailedUnseals"];
+
+    // The values that `strongroom-hsm create` writes. Nobody has chosen them.
+    private static readonly JsonNode Defaults = JsonNode.Parse("""{"mode": "kernel", "capacityMiB": 8192, "segmentMiB": 32, "forward": []}""")!;
+
+    /// <summary>Reads the settings of the cluster's HSMs on this machine. If they differ, each member comes from the first HSM in which somebody has set it.</summary>
+    /// <param name="except">The id of the new HSM.</param>
+    /// <exception cref="RefusalException">The settings of an HSM can't be read.</exception>
+    public static InheritedSettings Of(Layout layout, DeployedCluster cluster, string except)
+    {
+        var all = new JsonObject();
+        foreach (var hsm in DeploymentFile.Read(layout).Hsms.Where(hsm => hsm.Cluster == cluster.Cluster && hsm.Hsm != except))
+        {
+            // An HSM that has lost its folder is no reason to refuse its replacement.
+            var file = layout.HsmSettings(hsm.Id);
+            if (File.Exists(file))
+            {
+                AddChosen(all, Read(file));
+            }
+        }
+
+        return new(all.ToJsonString(), AuthorityFiles(all).Distinct().Where(File.Exists).ToDictionary(file => file, SavedText.ReadPemFile));
+    }
+
+    /// <summary>Returns the files with the CAs of the receivers that a hsm.json names.</summary>
+    public static IEnumerable<string> AuthorityFiles(JsonNode? settings) => Receivers(settings).Select(receiver => (string?)receiver["ca"]).OfType<string>();
+
+    /// <summary>Writes the settings into the hsm.json of an HSM that has not joined yet. Members that somebody has already set there are kept.</summary>
+    public void GiveTo(Layout layout, HsmId hsm)
+    {
+        var given = JsonNode.Parse(Json)!.AsObject();
+        foreach (var (receiver, index) in Receivers(given).Select((receiver, index) => (receiver, index)))
+        {
+            if ((string?)receiver["ca"] is { } path && ReceiverAuthorities.TryGetValue(path, out var pem) && !StaysAvailable(layout, path, pem))
+            {
+                var copy = Path.Combine(layout.Hsm(hsm), $"receiver-{index + 1}-ca.crt");
+                PrivateFile.Write(copy, pem);
+                receiver["ca"] = copy;
+            }
+        }
+
+        var own = Read(layout.HsmSettings(hsm));
+        if (AddChosen(own, given))
+        {
+            PrivateFile.Write(layout.HsmSettings(hsm), own.ToJsonString(new JsonSerializerOptions { WriteIndented = true }) + "\n");
+        }
+    }
+
+    /// <summary>Whether a setting of the audit log differs from its default.</summary>
+    internal static bool IsChosen(KeyValuePair<string, JsonNode?> setting) =>
+        setting.Value is not null && !string.Equals(setting.Value.ToJsonString(), Defaults[setting.Key]?.ToJsonString(), StringComparison.OrdinalIgnoreCase);
+
+    // Another machine may not have the file, and a file in the folder of an HSM is deleted with that HSM.
+    private static bool StaysAvailable(Layout layout, string path, string pem) =>
+        !path.StartsWith(layout.Hsms + "/", StringComparison.Ordinal) && File.Exists(path) && SavedText.ReadPemFile(path) == pem;
+
+    // Returns whether it has changed the target.
+    private static bool AddChosen(JsonObject target, JsonObject source)
+    {
+        var added = Members.Where(member => IsChosen(source[member]) && !IsChosen(target[member])).ToArray();
+        foreach (var member in added)
+        {
+            target[member] = source[member]!.DeepClone();
+        }
+
+        return added.Length > 0;
+    }
+
+    private static bool IsChosen(JsonNode? member) => member is JsonObject audit ? audit.Any(IsChosen) : member is not null;
+
+    private static IEnumerable<JsonObject> Receivers(JsonNode? settings) =>
+        ((settings?[Audit] as JsonObject)?["forward"] as JsonArray ?? []).OfType<JsonObject>();
+
+    private static JsonObject Read(string file)
+    {
+        try
+        {
+            return SavedJson.ReadNode(file) as JsonObject ?? throw new JsonException("it is not an object");
+        }
+        catch (Exception broken) when (broken is IOException or JsonException)
+        {
+            throw new RefusalException($"Cannot read the audit settings in {file}: {broken.Message}. Correct the file, and repeat the command.", inner: broken);
+        }
+    }
+}

@@ -1,0 +1,115 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Strongroom.Deployment.Clusters.KeyRules;
+
+namespace Strongroom.Deployment.Disk.Clusters;
+
+/// <summary>key-rules.json: the rules for keys, by cluster and by account. People write this file; docs/security/evidence.md describes it.</summary>
+public sealed partial record KeyRuleFile(IReadOnlyDictionary<string, KeyRule> Clusters, IReadOnlyDictionary<string, KeyRule> Accounts)
+{
+    /// <summary>The name of the rule for all clusters or accounts that have no rule of their own.</summary>
+    public const string Others = "*";
+
+    private const int MaxRotation = 36_500;
+
+    public static KeyRuleFile None { get; } = new(new Dictionary<string, KeyRule>(), new Dictionary<string, KeyRule>());
+
+    public static string PathIn(Layout layout) => Path.Combine(layout.Root, "key-rules.json");
+
+    /// <summary>Reads the deployment's own file. Returns <see cref="None"/> if it has none.</summary>
+    public static KeyRuleFile Read(Layout layout) => File.Exists(PathIn(layout)) ? Read(PathIn(layout)) : None;
+
+    /// <exception cref="RefusalException">The file is not valid. An unknown name is an error, because a misspelled rule would hide violations.</exception>
+    public static KeyRuleFile Read(string path)
+    {
+        try
+        {
+            var file = Members(SavedJson.ReadNode(path), "the file", ["format", "clusters", "accounts"]);
+            if (file.TryGetPropertyValue("format", out var format) && Value<int>(format) != 1)
+            {
+                throw new JsonException("this version reads only format 1");
+            }
+
+            return new KeyRuleFile(Rules(file, "clusters", ClusterName()), Rules(file, "accounts", AccountName()));
+        }
+        catch (Exception error) when (error is JsonException or ArgumentException) // ArgumentException: an object has a name twice
+        {
+            throw new RefusalException($"Cannot read the key rules in {path}: {error.Message}", inner: error);
+        }
+    }
+
+    public KeyRule? OfCluster(string cluster) => Clusters.GetValueOrDefault(cluster) ?? Clusters.GetValueOrDefault(Others);
+
+    public KeyRule? OfAccount(string account) => Accounts.GetValueOrDefault(account) ?? Accounts.GetValueOrDefault(Others);
+
+    private static Dictionary<string, KeyRule> Rules(JsonObject file, string kind, Regex names) =>
+        (file.TryGetPropertyValue(kind, out var rules) ? Members(rules, kind, null) : []).ToDictionary(
+            one => one.Key == Others || names.IsMatch(one.Key) ? one.Key : throw new JsonException($"\"{one.Key}\" in {kind} is not a valid id or \"*\""),
+            one => Rule(one.Value, $"{kind}.{one.Key}", isOfCluster: kind == "clusters")
+        );
+
+    private static KeyRule Rule(JsonNode? node, string place, bool isOfCluster)
+    {
+        var rule = new KeyRule();
+        foreach (var (name, value) in Members(node, place, [KeyRule.RotationName, KeyRule.NonExtractableName, KeyRule.SecondApproverName, "except"]))
+        {
+            rule = name switch
+            {
+                KeyRule.RotationName => rule with
+                {
+                    RotateWithinDays = Value<int>(value) is int days and >= 1 and <= MaxRotation
+                        ? days
+                        : throw new JsonException($"{place}.{name} must be a whole number from 1 to {MaxRotation}"),
+                },
+                KeyRule.NonExtractableName => rule with { NonExtractable = Flag(value, $"{place}.{name}") },
+                KeyRule.SecondApproverName when isOfCluster => rule with { SecondApprover = Flag(value, $"{place}.{name}") },
+                KeyRule.SecondApproverName => throw new JsonException($"{place}.{name}: KMS keys have no approvers. Set this rule for a cluster"),
+                _ => rule with { Except = Keys(value, $"{place}.{name}", isOfCluster) },
+            };
+        }
+
+        return rule;
+    }
+
+    private static string[] Keys(JsonNode? node, string place, bool isOfCluster)
+    {
+        var wrong = $"{place} must be a list of {(isOfCluster ? "key references such as \"0x0000000000000001\"" : "KMS key ids")}";
+        return
+        [
+            .. (node as JsonArray ?? throw new JsonException(wrong)).Select(item =>
+                item is JsonValue value && value.TryGetValue(out string? key) && (isOfCluster ? KeyReference() : KmsKeyId()).IsMatch(key)
+                    ? key.ToLowerInvariant()
+                    : throw new JsonException(wrong)
+            ),
+        ];
+    }
+
+    private static JsonObject Members(JsonNode? node, string place, string[]? known)
+    {
+        var members = node as JsonObject ?? throw new JsonException($"{place} must be a JSON object");
+        if (members.Select(member => member.Key).FirstOrDefault(name => known?.Contains(name) == false) is { } unknown)
+        {
+            throw new JsonException($"unknown name \"{unknown}\" in {place}. Known names: {string.Join(", ", known!)}");
+        }
+
+        return members;
+    }
+
+    private static bool Flag(JsonNode? node, string place) => Value<bool>(node) ?? throw new JsonException($"{place} must be true or false");
+
+    private static T? Value<T>(JsonNode? node)
+        where T : struct => node is JsonValue value && value.TryGetValue(out T read) ? read : null;
+
+    [GeneratedRegex("^cluster-[2-7a-zA-Z]{11,16}\\z")]
+    private static partial Regex ClusterName();
+
+    [GeneratedRegex("^[0-9]{12}\\z")]
+    private static partial Regex AccountName();
+
+    [GeneratedRegex("^0x[0-9a-fA-F]{16}\\z")]
+    private static partial Regex KeyReference();
+
+    [GeneratedRegex("^(mrk-[0-9a-fA-F]{32}|[0-9a-fA-F-]{36})\\z")]
+    private static partial Regex KmsKeyId();
+}

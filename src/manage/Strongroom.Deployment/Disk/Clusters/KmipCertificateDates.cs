@@ -1,0 +1,66 @@
+using System.Text.Json;
+using Microsoft.Extensions.Logging;
+using Strongroom.Deployment.Clusters.Certificates;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Kms.Kmip;
+
+namespace Strongroom.Deployment.Disk.Clusters;
+
+/// <summary>
+/// A copy of the dates on which the certificates of KMIP clients expire. The servers' process writes it, because the <c>CertificateTable</c>
+/// has no credentials for the KMS. The copy grants nothing, and is not in backups.
+/// </summary>
+public sealed class KmipCertificateDates(Layout layout)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+    private readonly string _file = Path.Combine(new KmsFiles(layout).Folder, "kmip-certificates");
+
+    // Only the loop of RunAsync uses this.
+    private Row[]? _written;
+
+    internal sealed record Row(string Client, string Fingerprint, DateTimeOffset Expires, bool IsReplaced);
+
+    /// <param name="clients">Returns null while the KMS does not serve. The last copy is then kept.</param>
+    public Task RunAsync(Func<IReadOnlyList<KmipClient>?> clients, ILogger log, TimeProvider time, CancellationToken stop) =>
+        Background.RepeatAsync(
+            Interval,
+            time,
+            _ =>
+            {
+                if (clients() is { } known)
+                {
+                    Write(known, time.GetUtcNow());
+                }
+
+                return Task.CompletedTask;
+            },
+            error => error is IOException or UnauthorizedAccessException,
+            log.KmipDatesNotWritten,
+            stop
+        );
+
+    /// <summary>Updates the copy. A certificate with a successor is listed until it has expired and the client has used a valid one.</summary>
+    public void Write(IReadOnlyList<KmipClient> clients, DateTimeOffset now)
+    {
+        Row[] rows =
+        [
+            .. from client in clients
+            from one in client.Certificates
+            let isReplaced = one != client.Certificates[^1]
+            where
+                !isReplaced
+                || one.NotAfter >= now
+                || !client.Certificates.Any(other => other.NotAfter >= now && other.LastUsed > one.LastUsed.GetValueOrDefault())
+            select new Row(client.Name, one.Fingerprint, one.NotAfter, isReplaced),
+        ];
+        if (File.Exists(_file) ? _written?.SequenceEqual(rows) != true : rows.Length > 0)
+        {
+            PrivateFile.Write(_file, JsonSerializer.Serialize(rows, KmipDatesJson.Default.RowArray));
+            _written = rows;
+        }
+    }
+
+    internal IEnumerable<DatedCertificate> Read() =>
+        from row in (File.Exists(_file) ? SavedJson.Read(_file, KmipDatesJson.Default.RowArray) : null) ?? []
+        select new DatedCertificate(row.IsReplaced ? CertificateKind.OldKmipClient : CertificateKind.KmipClient, row.Client, row.Fingerprint, row.Expires);
+}

@@ -1,0 +1,78 @@
+using System.Net;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Strongroom.Deployment.Clusters.Sharing;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Servers.Kms;
+
+namespace Strongroom.Deployment.Disk.Clusters;
+
+/// <summary>A member of kms.json that is the same for all servers. Client certificates are not shared, because they identify a machine.</summary>
+public sealed class KmsSetting : SharedSetting
+{
+    private static readonly string[] Members =
+    [
+        "quotas",
+        "trail_gigabytes",
+        "trail_days",
+        "proxy_addresses",
+        "proxy_timeout_ms",
+        "proxy_authorities",
+        "attestation_authorities",
+    ];
+
+    private readonly KmsFiles _files;
+    private readonly string _member;
+
+    private KmsSetting(KmsFiles files, string member)
+        : base($"kms/{member}", files.RecordFile) => (_files, _member) = (files, member);
+
+    public override string Title => $"\"{_member}\" in {FileName}";
+
+    public override bool IsRestoredAsFile => true;
+
+    private bool NamesAuthorities => _member.EndsWith("_authorities", StringComparison.Ordinal);
+
+    public override JsonNode? Read()
+    {
+        if (ReadMember() is not { } value)
+        {
+            return null;
+        }
+
+        if (NamesAuthorities)
+        {
+            return SettingFile.ReadAuthorities((string)value!);
+        }
+
+        if (_member is "trail_gigabytes" or "trail_days" && (int)value < 1)
+        {
+            throw new RefusalException($"{_member} must be at least 1.");
+        }
+
+        if (_member == "proxy_addresses" && !value.AsObject().All(host => IPEndPoint.TryParse((string?)host.Value ?? "", out _)))
+        {
+            throw new RefusalException("Each value in proxy_addresses must be an IP address with a port.");
+        }
+
+        return value;
+    }
+
+    public override void Write(JsonNode? value)
+    {
+        if (NamesAuthorities && value is not null)
+        {
+            value = SettingFile.WriteAuthorities((string)value!, (string?)ReadMember() is { } own ? [own] : [], _files.Folder);
+        }
+
+        SettingFile.WriteMember(FileName, _member, value);
+    }
+
+    internal static IEnumerable<SharedSetting> All(Layout layout)
+    {
+        var files = new KmsFiles(layout);
+        return File.Exists(files.RecordFile) ? Members.Select(member => new KmsSetting(files, member)) : [];
+    }
+
+    private JsonNode? ReadMember() => JsonSerializer.SerializeToNode(_files.Read(), KmsJson.Default.KmsRecord!)?[_member];
+}

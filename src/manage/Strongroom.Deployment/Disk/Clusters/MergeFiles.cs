@@ -1,0 +1,77 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Records;
+using Strongroom.Deployment.Clusters.Sharing;
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Procedures.Reporting;
+
+namespace Strongroom.Deployment.Disk.Clusters;
+
+/// <summary>The files in which this machine remembers how its settings relate to one store. Backups don't contain them.</summary>
+/// <param name="folder">Has common-settings, with the <see cref="CommonValue"/>s.</param>
+/// <param name="restoreFolder">Has restored-settings, from a restore until the machine's settings agree with the store.</param>
+internal sealed class MergeFiles(Layout layout, string folder, string restoreFolder)
+{
+    private const string Trial = "trial";
+
+    public string CommonFile => Path.Combine(folder, "common-settings");
+
+    public bool IsRestored => File.Exists(RestoreFile);
+
+    /// <summary>Ask this only if <see cref="IsRestored"/> is true.</summary>
+    public bool IsTrial => File.ReadAllText(RestoreFile) == Trial;
+
+    private string RestoreFile => Path.Combine(restoreFolder, "restored-settings");
+
+    public static MergeFiles OfCluster(Layout layout, string cluster)
+    {
+        var folder = Path.Combine(layout.Clusters, cluster);
+        return new(layout, folder, folder);
+    }
+
+    /// <summary>A restore moves the common values aside together with the machine's copy of the records.</summary>
+    public static MergeFiles OfKms(Layout layout, DeploymentRecords records) => new(layout, records.Folder, layout.Root);
+
+    /// <summary>Lets this machine's files win against the records that a restore brings.</summary>
+    /// <param name="isTrial">Whether to remove the stores for backups and the audit settings from these records, unless this machine has its own.</param>
+    public void BeginRestore(bool isTrial)
+    {
+        Directory.CreateDirectory(restoreFolder, PrivateFile.OwnerOnlyDirectory);
+        PrivateFile.Write(RestoreFile, isTrial ? Trial : "");
+    }
+
+    public void EndRestore() => File.Delete(RestoreFile);
+
+    public IDisposable Lock() => FileLock.Take(CommonFile + ".lock");
+
+    /// <summary>Returns a text that changes when the common values or the file of a setting are written.</summary>
+    public string ReadDates(IEnumerable<SharedSetting> settings) =>
+        string.Join(' ', settings.Select(setting => setting.FileName).Append(CommonFile).Distinct().Select(file => File.GetLastWriteTimeUtc(file).Ticks));
+
+    public CommonValue? CommonOf(SharedSetting setting) => ReadCommon().GetValueOrDefault(KeyOf(setting));
+
+    public void Remember(SharedSetting setting, SharedValue? value, DateTime? written)
+    {
+        var common = ReadCommon();
+        common[KeyOf(setting)] = new(SharedValue.HashOf(value?.Json), value?.Revision ?? 0, written);
+        PrivateFile.Write(CommonFile, JsonSerializer.Serialize(common, SharingJson.Default.DictionaryStringCommonValue) + "\n");
+    }
+
+    private string KeyOf(SharedSetting setting) => $"{setting.Name} {Path.GetRelativePath(layout.Root, setting.FileName)}";
+
+    private Dictionary<string, CommonValue> ReadCommon()
+    {
+        try
+        {
+            return File.Exists(CommonFile) ? SavedJson.Read(CommonFile, SharingJson.Default.DictionaryStringCommonValue) ?? [] : [];
+        }
+        catch (JsonException)
+        {
+            return []; // Without it, two different values are a conflict. So nothing is overwritten.
+        }
+    }
+}

@@ -1,0 +1,91 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Strongroom.Aws.Records;
+using Strongroom.Deployment.Clusters.Sharing;
+
+namespace Strongroom.Deployment.Disk.Clusters;
+
+/// <summary>Changes JSON files that people also edit.</summary>
+internal static class SettingFile
+{
+    /// <summary>Replaces or adds a member of a file that has other members. The rest of the file stays, including comments.</summary>
+    public static void WriteMember(string file, string name, JsonNode? value)
+    {
+        var text = SavedText.ToUtf8(File.ReadAllBytes(file));
+        var json = value?.ToJsonString() ?? "null";
+        var (start, end, isThere) = Find(text, name);
+        var middle = isThere ? json : $"\n  \"{name}\": {json},";
+        PrivateFile.Write(file, Encoding.UTF8.GetString(text.AsSpan(0, start)) + middle + Encoding.UTF8.GetString(text.AsSpan(end)));
+    }
+
+    /// <summary>Returns the certificates of a PEM file, and nothing else of it. Other machines get them instead of the file's path.</summary>
+    /// <exception cref="RefusalException">The file has no certificate.</exception>
+    public static string ReadAuthorities(string file)
+    {
+        var found = new X509Certificate2Collection();
+        try
+        {
+            found.ImportFromPem(SavedText.ReadPemFile(file));
+            if (found.Count == 0)
+            {
+                throw new RefusalException($"{file} contains no certificate.");
+            }
+
+            return found.ExportCertificatePems() + "\n";
+        }
+        catch (CryptographicException broken)
+        {
+            throw new RefusalException($"{file} can't be read: {broken.Message}", inner: broken);
+        }
+        finally
+        {
+            foreach (var certificate in found)
+            {
+                certificate.Dispose();
+            }
+        }
+    }
+
+    /// <summary>Returns a file with these certificates: one of this machine's own files, or else a new one in a folder.</summary>
+    public static string WriteAuthorities(string pem, IEnumerable<string> own, string folder)
+    {
+        if (own.FirstOrDefault(file => File.Exists(file) && ReadAuthorities(file) == pem) is { } same)
+        {
+            return same;
+        }
+
+        var copy = Path.Combine(folder, $"ca-{SharedValue.HashOf(pem)![..16]}.crt");
+        PrivateFile.Write(copy, pem);
+        return copy;
+    }
+
+    /// <summary>When the setting's file was last written, UTC.</summary>
+    public static DateTime LastChangeOf(SharedSetting setting) => File.GetLastWriteTimeUtc(setting.FileName);
+
+    /// <summary>When this machine's copy of the KMS's records was last written, UTC.</summary>
+    public static DateTime LastChangeOf(DeploymentRecords records) => File.GetLastWriteTimeUtc(Path.Combine(records.Folder, DeploymentRecords.FileName));
+
+    // The start and end of the member's value. Without such a member, both are the place after the opening brace.
+    private static (int Start, int End, bool IsThere) Find(ReadOnlySpan<byte> text, string name)
+    {
+        var reader = new Utf8JsonReader(text, new JsonReaderOptions { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip });
+        reader.Read();
+        var first = (int)reader.BytesConsumed;
+        while (reader.Read() && reader.TokenType == JsonTokenType.PropertyName)
+        {
+            var isMeant = reader.ValueTextEquals(name);
+            reader.Read();
+            var start = (int)reader.TokenStartIndex;
+            reader.Skip();
+            if (isMeant)
+            {
+                return (start, (int)reader.BytesConsumed, true);
+            }
+        }
+
+        return (first, first, false);
+    }
+}

@@ -1,0 +1,95 @@
+using System.Globalization;
+using System.Text.Json;
+using Strongroom.Deployment.Clusters.Usage;
+
+namespace Strongroom.Deployment.Disk.Clusters;
+
+/// <summary>DIR/usage.json, and how its numbers are added up. Only <c>strongroom serve</c> writes it.</summary>
+public static class UsageFile
+{
+    private const double SecondsOfHour = 3600,
+        BytesOfGib = 1 << 30;
+
+    // While the machine is off, only its clock measures the time, and somebody may have set the clock. So at most this time is counted.
+    private static readonly TimeSpan MaxDowntime = TimeSpan.FromDays(31);
+
+    public static string PathIn(Layout layout) => Path.Combine(layout.Root, "usage.json");
+
+    /// <exception cref="RefusalException">The file can't be read.</exception>
+    public static UsageRecord Read(Layout layout)
+    {
+        var path = PathIn(layout);
+        if (!File.Exists(path))
+        {
+            return UsageRecord.Empty;
+        }
+
+        try
+        {
+            return SavedJson.Read(path, UsageJson.Default.UsageRecord) switch
+            {
+                { Months: not null, Format: UsageRecord.CurrentFormat } record => record,
+                { Format: > UsageRecord.CurrentFormat } newer => throw new RefusalException(
+                    $"{path} has format {newer.Format}; this version knows {UsageRecord.CurrentFormat}.",
+                    Problem.NewerFormat
+                ),
+                _ => throw new RefusalException($"{path} is incomplete."),
+            };
+        }
+        catch (JsonException error)
+        {
+            throw new RefusalException($"{path} can't be read: {error.Message}", inner: error);
+        }
+    }
+
+    public static void Write(Layout layout, UsageRecord record) =>
+        PrivateFile.Write(PathIn(layout), JsonSerializer.Serialize(record, UsageJson.Default.UsageRecord) + "\n");
+
+    /// <summary>Adds the use since the last measurement to the record, and returns the new record.</summary>
+    /// <param name="now">The current moment, without operations.</param>
+    public static UsageRecord Add(UsageRecord before, UsageMark now, IEnumerable<UsageSnapshot> clusters)
+    {
+        ArgumentNullException.ThrowIfNull(before);
+        ArgumentNullException.ThrowIfNull(now);
+        var month = now.Time.UtcDateTime.ToString("yyyy-MM", CultureInfo.InvariantCulture);
+        var hours = before.Last is { } last ? Seconds(last, now) / SecondsOfHour : 0;
+        var (months, operations) = (before.Months.ToList(), new Dictionary<string, ulong>());
+        foreach (var cluster in clusters)
+        {
+            var done = 0UL;
+            foreach (var (hsm, count) in cluster.Hsms)
+            {
+                // An HSM that was started again counts from 0. An HSM that does not answer is asked again later.
+                var known = before.Last?.Operations.GetValueOrDefault(hsm) ?? 0;
+                if (count is { } counted)
+                {
+                    done += counted >= known ? counted - known : counted;
+                }
+
+                operations[hsm] = count ?? known;
+            }
+
+            var at = months.FindIndex(one => one.Month == month && one.Cluster == cluster.Cluster);
+            var old = at < 0 ? new UsageMonth(month, cluster.Cluster, cluster.Account, 0, 0, 0) : months[at];
+            var grown = old with
+            {
+                HsmHours = old.HsmHours + (hours * cluster.Hsms.Count),
+                Operations = old.Operations + done,
+                BackupGibHours = old.BackupGibHours + (hours * cluster.BackupBytes / BytesOfGib),
+            };
+            if (at < 0)
+            {
+                months.Add(grown);
+            }
+            else
+            {
+                months[at] = grown;
+            }
+        }
+
+        return new UsageRecord(UsageRecord.CurrentFormat, now with { Operations = operations }, [.. months]);
+    }
+
+    private static double Seconds(UsageMark before, UsageMark now) =>
+        before.Boot == now.Boot ? Math.Max(0, now.Uptime - before.Uptime) : Math.Clamp((now.Time - before.Time).TotalSeconds, 0, MaxDowntime.TotalSeconds);
+}

@@ -1,0 +1,115 @@
+using System.Text.Json;
+
+namespace Strongroom.Deployment.Disk;
+
+/// <summary>
+/// strongroom.json. Each change replaces the whole file, so readers need no lock. Changes take a lock, so that two commands at the same time don't overwrite
+/// each other's changes.
+/// </summary>
+public static class DeploymentFile
+{
+    private const long MaxFileLength = 16 << 20;
+
+    private static readonly ParsedFile<DeploymentRecord> Parsed = new(DeploymentJson.Default.DeploymentRecord);
+
+    /// <summary>Reads the record. It is empty if DIR does not have the file yet.</summary>
+    public static DeploymentRecord Read(Layout layout)
+    {
+        var file = new FileInfo(layout.DeploymentFile);
+        if (!file.Exists)
+        {
+            if (HasRunHsms(layout))
+            {
+                throw new RefusalException(
+                    $"{file.FullName} is missing, although {layout.Root} has HSMs. Put back a copy, or restore a backup into an empty folder."
+                );
+            }
+
+            return DeploymentRecord.Empty;
+        }
+
+        if (file.Length > MaxFileLength)
+        {
+            throw new RefusalException($"{layout.DeploymentFile} is larger than {MaxFileLength} bytes; it was not written by strongroom.");
+        }
+
+        try
+        {
+            var record = Parsed.Read(file);
+            return record switch
+            {
+                { Clusters: not null, Hsms: not null, Format: DeploymentRecord.CurrentFormat } => record,
+                { Format: > DeploymentRecord.CurrentFormat } => throw new RefusalException(
+                    $"{layout.DeploymentFile} has format {record.Format}; this version knows {DeploymentRecord.CurrentFormat}.",
+                    Problem.NewerFormat
+                ),
+                _ => throw new RefusalException($"{layout.DeploymentFile} is incomplete."),
+            };
+        }
+        catch (JsonException error)
+        {
+            throw new RefusalException($"{layout.DeploymentFile} can't be read: {error.Message}", inner: error);
+        }
+    }
+
+    /// <summary>Replaces the record by the result of <paramref name="change"/>.</summary>
+    public static DeploymentRecord Change(Layout layout, Func<DeploymentRecord, DeploymentRecord> change)
+    {
+        using var held = Lock(layout.DeploymentFile + ".lock");
+        var changed = change(Read(layout));
+        PrivateFile.Write(layout.DeploymentFile, JsonSerializer.Serialize(changed, DeploymentJson.Default.DeploymentRecord) + "\n");
+        return changed;
+    }
+
+    /// <summary>Changes the entry of a cluster, and adds it if it is new.</summary>
+    internal static DeployedCluster Change(Layout layout, DeployedCluster cluster, Func<DeployedCluster, DeployedCluster> change)
+    {
+        return Change(layout, deployment => deployment with { Clusters = ChangeOrAdd(deployment.Clusters) }).Clusters.First(IsMeant);
+
+        bool IsMeant(DeployedCluster known) => known.Cluster == cluster.Cluster;
+
+        DeployedCluster[] ChangeOrAdd(DeployedCluster[] clusters)
+        {
+            if (!clusters.Any(IsMeant))
+            {
+                return [.. clusters, change(cluster)];
+            }
+
+            return [.. clusters.Select(known => IsMeant(known) ? change(known) : known)];
+        }
+    }
+
+    public static bool Exists(Layout layout) => File.Exists(layout.DeploymentFile);
+
+    /// <summary>Returns why the file can't be written. Null if it can, or if it does not exist.</summary>
+    internal static string? FindWriteFault(Layout layout)
+    {
+        try
+        {
+            using var file = File.OpenHandle(layout.DeploymentFile, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
+            return null;
+        }
+        catch (Exception error) when (error is UnauthorizedAccessException or IOException)
+        {
+            return error is FileNotFoundException or DirectoryNotFoundException ? null : error.Message;
+        }
+    }
+
+    // The supervisor creates an HSM's log, and starts only the HSMs that this file lists. A reset in development mode deletes this file first.
+    private static bool HasRunHsms(Layout layout) =>
+        !File.Exists(layout.DevelopmentFile)
+        && Directory.Exists(layout.Hsms)
+        && Directory.EnumerateDirectories(layout.Hsms).Any(folder => File.Exists(Path.Combine(folder, "hsm.log")));
+
+    private static IDisposable Lock(string path)
+    {
+        try
+        {
+            return FileLock.Take(path);
+        }
+        catch (IOException error)
+        {
+            throw new RefusalException($"{path} could not be locked: {error.Message}", inner: error);
+        }
+    }
+}

@@ -1,0 +1,116 @@
+using System.Diagnostics;
+using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Processes;
+
+namespace Strongroom.Deployment.Disk.Hsms;
+
+/// <summary>A FIPS provider of OpenSSL on this machine, as "fips" in hsm.json names it.</summary>
+/// <param name="Module">The absolute path of fips.so.</param>
+/// <param name="Config">The absolute path of the file that <c>openssl fipsinstall</c> wrote for it.</param>
+/// <param name="Certificate">The number of its CMVP certificate, as the operator states it.</param>
+public sealed record FipsFiles(string Module, string Config, int? Certificate = null)
+{
+    /// <summary>The options of <c>strongroom-hsm create</c>.</summary>
+    public string[] Options =>
+        [
+            "--fips-module",
+            Module,
+            "--fips-config",
+            Config,
+            .. Certificate is { } number ? ["--fips-certificate", number.ToString(CultureInfo.InvariantCulture)] : (string[])[],
+        ];
+
+    /// <summary>Returns null if the HSM has none. If its file can't be read, the HSM itself reports that.</summary>
+    public static FipsFiles? Of(Layout layout, HsmId hsm)
+    {
+        try
+        {
+            return Parse(SavedJson.ReadNode(layout.HsmSettings(hsm))?["fips"]);
+        }
+        catch (Exception broken) when (broken is IOException or UnauthorizedAccessException or JsonException or InvalidOperationException or FormatException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Returns the provider that <c>strongroom fips use</c> has chosen for new HSMs, or null.</summary>
+    /// <exception cref="RefusalException">The file is damaged.</exception>
+    public static FipsFiles? OfMachine(Layout layout)
+    {
+        try
+        {
+            return File.Exists(MachineFile(layout)) ? Parse(SavedJson.ReadNode(MachineFile(layout))) : null;
+        }
+        catch (Exception broken) when (broken is JsonException or InvalidOperationException or FormatException)
+        {
+            throw new RefusalException($"{MachineFile(layout)} is damaged: {broken.Message} Run `strongroom fips use` again.", inner: broken);
+        }
+    }
+
+    /// <summary>Makes this the provider that <see cref="OfMachine"/> returns.</summary>
+    internal void SaveForMachine(Layout layout) => PrivateFile.Write(MachineFile(layout), ToJson() + "\n");
+
+    internal static string MachineFile(Layout layout) => Path.Combine(layout.Root, "fips.json");
+
+    public static FipsFiles? Parse(JsonNode? json) =>
+        json is null ? null : new((string?)json["module"] ?? "", (string?)json["config"] ?? "", (int?)json["certificate"]);
+
+    public JsonObject ToJson()
+    {
+        var json = new JsonObject { ["module"] = Module, ["config"] = Config };
+        if (Certificate is { } number)
+        {
+            json["certificate"] = number;
+        }
+
+        return json;
+    }
+
+    /// <summary>A repeated command continues with the HSM that it has created. That HSM must have the module that the command names now.</summary>
+    /// <param name="options">Those of <c>strongroom-hsm create</c>.</param>
+    /// <param name="remedy">Null if the HSM can get another module.</param>
+    internal static HsmRecord Require(Layout layout, HsmRecord hsm, IReadOnlyList<string> options, string? remedy = null)
+    {
+        var present = Of(layout, hsm.Id)?.Options ?? [];
+        var differs = options
+            .Zip(options.Skip(1), (name, value) =>
+                (Name: name, Value: name is "--fips-module" or "--fips-config" && value is not "" ? Path.GetFullPath(value) : value)
+            )
+            .Where(option => option.Name.StartsWith("--fips-", StringComparison.Ordinal))
+            .Except(present.Zip(present.Skip(1)))
+            .Any();
+        if (!differs)
+        {
+            return hsm;
+        }
+
+        throw new RefusalException(
+            $"{hsm.Hsm} already exists without this FIPS provider. {(remedy is null ? "Name the provider, restart the HSM" : "Delete it")}, and repeat the command.",
+            remedy ?? HowToName(layout)
+        );
+    }
+
+    public static string HowToName(Layout layout) => OwnCommand.In(layout, "fips use", "--fips-module", "FILE", "--fips-config", "FILE");
+
+    /// <summary>Returns why a service could not read a file, although a command can. Its units hide some folders, and its servers have their own user.</summary>
+    internal static string? FindHidden(string file)
+    {
+        if (ServiceUnit.FindHiddenFolder(file) is { } folder)
+        {
+            return $"the service can't see {file}, because it is below {folder}. Move it, for example to /opt/fips";
+        }
+
+        for (var (path, right) = (file, UnixFileMode.OtherRead); Path.Exists(path); (path, right) = (Path.GetDirectoryName(path)!, UnixFileMode.OtherExecute))
+        {
+            if (!File.GetUnixFileMode(path).HasFlag(right))
+            {
+                return $"the servers' user can't read {file}. Run: chmod o+{(path == file ? 'r' : 'x')} {path}";
+            }
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,82 @@
+using System.Net;
+using System.Text;
+using System.Text.Json;
+
+namespace Strongroom.Deployment.Disk.Hsms;
+
+/// <summary>The members of an HSM's hsm.json that commands change. The HSM reads the file when it starts, so it may still serve at another address.</summary>
+internal static class HsmSettings
+{
+    private const string Address = "address";
+
+    /// <returns>Null if the file does not exist or has no valid address.</returns>
+    public static string? ReadAddress(Layout layout, HsmId hsm)
+    {
+        try
+        {
+            return IPAddress.TryParse(SavedJson.ReadNode(layout.HsmSettings(hsm))?[Address]?.GetValue<string>(), out var address) ? address.ToString() : null;
+        }
+        catch (Exception broken) when (broken is IOException or UnauthorizedAccessException or JsonException or InvalidOperationException)
+        {
+            return null; // The HSM itself reports what is wrong with the file.
+        }
+    }
+
+    /// <summary>Adds or replaces the FIPS provider, in the same way as <see cref="WriteAddress"/>.</summary>
+    public static void WriteFips(Layout layout, HsmId hsm, FipsFiles fips) => WriteJson(layout, hsm, "fips", fips.ToJson().ToJsonString(), mayAdd: true);
+
+    /// <summary>Replaces the address. Everything else stays, including an administrator's comments.</summary>
+    /// <exception cref="RefusalException">The file can't be read.</exception>
+    public static void WriteAddress(Layout layout, HsmId hsm, IPAddress address) => Write(layout, hsm, Address, address.ToString());
+
+    /// <summary>Replaces the name of the root of trust, in the same way as <see cref="WriteAddress"/>.</summary>
+    public static void WriteRootOfTrust(Layout layout, HsmId hsm, string name) => Write(layout, hsm, "rootOfTrust", name);
+
+    /// <summary>Replaces the location of the store, in the same way as <see cref="WriteAddress"/>.</summary>
+    public static void WriteStore(Layout layout, HsmId hsm, string location) =>
+        Write(layout, hsm, "store", JsonEncodedText.Encode(location, System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping).Value);
+
+    private static void Write(Layout layout, HsmId hsm, string field, string value) => WriteJson(layout, hsm, field, $"\"{value}\"", mayAdd: false);
+
+    private static void WriteJson(Layout layout, HsmId hsm, string field, string json, bool mayAdd)
+    {
+        var file = layout.HsmSettings(hsm);
+        try
+        {
+            var text = SavedText.ToUtf8(File.ReadAllBytes(file));
+            var (start, end) = Find(text, field);
+            var isPresent = start < end;
+            if (!isPresent && !mayAdd)
+            {
+                throw new JsonException($"it has no {field}");
+            }
+
+            var value = isPresent ? json : $"\n  \"{field}\": {json},";
+            PrivateFile.Write(file, $"{Encoding.UTF8.GetString(text.AsSpan(0, start))}{value}{Encoding.UTF8.GetString(text.AsSpan(end))}");
+        }
+        catch (Exception broken) when (broken is IOException or JsonException)
+        {
+            throw new RefusalException($"{file} can't be changed: {broken.Message}", inner: broken);
+        }
+    }
+
+    // The start and end of the value, including its quotation marks. If the field is missing, both are the place after the first brace.
+    private static (int Start, int End) Find(ReadOnlySpan<byte> text, string field)
+    {
+        var reader = new Utf8JsonReader(text, new JsonReaderOptions { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip });
+        reader.Read();
+        var first = (int)reader.BytesConsumed;
+        while (reader.Read())
+        {
+            if (reader is { TokenType: JsonTokenType.PropertyName, CurrentDepth: 1 } && reader.ValueTextEquals(field))
+            {
+                reader.Read();
+                var start = (int)reader.TokenStartIndex;
+                reader.Skip();
+                return (start, (int)reader.BytesConsumed);
+            }
+        }
+
+        return (first, first);
+    }
+}

@@ -1,0 +1,70 @@
+namespace Strongroom.Deployment.Disk.Hsms;
+
+/// <summary>DIR/hsms, which has a state directory for each HSM, and for each draft of one. The HSMs write the content themselves.</summary>
+public sealed class HsmStateFolders(Layout layout)
+{
+    /// <summary>Returns the state directories that have an hsm.json.</summary>
+    public IEnumerable<string> ListConfigured() => Directory.Exists(layout.Hsms) ? List().Where(folder => File.Exists(Path.Combine(folder, "hsm.json"))) : [];
+
+    public string[] List() => Directory.GetDirectories(layout.Hsms);
+
+    public bool Contains(HsmId hsm) => Directory.Exists(layout.Hsm(hsm));
+
+    public void Delete(HsmId hsm)
+    {
+        Directory.Delete(layout.Hsm(hsm), recursive: true);
+        DiskSync.Directory(layout.Hsms);
+    }
+
+    /// <summary>Creates a folder beside the HSM's final one, marks it as unfinished, and returns its path.</summary>
+    public string CreateDraft(HsmId hsm)
+    {
+        var draft = $"{layout.Hsm(hsm)}.{ResourceName.Draw()}";
+        Directory.CreateDirectory(draft, PrivateFile.OwnerOnlyDirectory);
+        PrivateFile.Write(MarkIn(draft), "");
+        return draft;
+    }
+
+    /// <summary>Moves a draft to its final place, and returns that path. Call <see cref="PrepareStart"/> next.</summary>
+    public string PlaceDraft(string draft, HsmId hsm)
+    {
+        Directory.Move(draft, layout.Hsm(hsm));
+        return layout.Hsm(hsm);
+    }
+
+    /// <summary>Makes the move durable, and creates the cluster's folder, in which the HSM may open its store.</summary>
+    public void PrepareStart(HsmId hsm, ClusterId cluster)
+    {
+        DiskSync.DirectoryOf(layout.Hsm(hsm));
+        Directory.CreateDirectory(layout.Cluster(cluster), PrivateFile.OwnerOnlyDirectory);
+    }
+
+    public static void MarkFinished(string folder) => File.Delete(MarkIn(folder));
+
+    /// <summary>A draft that has no mark yet is recognized by its name.</summary>
+    public static bool IsDraft(string folder)
+    {
+        var name = Path.GetFileName(folder).Split('.');
+        return File.Exists(MarkIn(folder)) || (name.Length == 2 && ResourceName.IsOf(name[0], "hsm-") && ResourceName.IsOf(name[1], ""));
+    }
+
+    public static void DeleteDraft(string folder) => Directory.Delete(folder, recursive: true);
+
+    private static string MarkIn(string folder) => Path.Combine(folder, "unfinished");
+
+    /// <summary>Deletes what an interrupted creation has left. Call this only for an HSM that strongroom.json does not list.</summary>
+    public void DeleteUnfinished(HsmId hsm)
+    {
+        if (Directory.Exists(layout.Hsm(hsm)))
+        {
+            Directory.Delete(layout.Hsm(hsm), recursive: true);
+        }
+    }
+
+    /// <summary>Returns the certificate of the audit log's key in PEM. Returns null if the HSM has none yet.</summary>
+    internal string? ReadAuditCertificate(HsmId hsm)
+    {
+        var file = Path.Combine(layout.Hsm(hsm), "audit", "hsm.crt");
+        return File.Exists(file) ? File.ReadAllText(file) : null;
+    }
+}

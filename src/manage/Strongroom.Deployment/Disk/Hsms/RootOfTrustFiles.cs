@@ -1,0 +1,90 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
+namespace Strongroom.Deployment.Disk.Hsms;
+
+/// <summary>
+/// The public facts in an HSM's root.json, and the other files of its root of trust. Only HSMs that use shares or a TPM, or whose root of trust was changed,
+/// have a root.json. Only the HSM verifies it.
+/// </summary>
+public static class RootOfTrustFiles
+{
+    /// <summary>Returns the id of the set of shares that opens an HSM, or null if it has none.</summary>
+    public static string? SetOf(string stateDirectory) => Read(stateDirectory, file => file["shares"]?["set"]?["id"]);
+
+    /// <summary>Returns the ARN of an HSM's external key, or its URI without the paths. Returns null if it has none.</summary>
+    public static string? ExternalKeyOf(string stateDirectory) => Read(stateDirectory, file => file["external"]?["key"]?["name"])?.Split('?')[0];
+
+    /// <summary>Returns the share-set.json of an HSM's shares, or null if it has none.</summary>
+    internal static string? SetFileOf(string stateDirectory) => ReadAs(stateDirectory, file => file["shares"]?["set"]?.ToJsonString());
+
+    /// <summary>Returns the names of all holders of an HSM's shares and the number that is needed, or null if it has no shares.</summary>
+    public static (string[] Holders, int Threshold)? HoldersOf(string stateDirectory) =>
+        ReadAs(stateDirectory, file =>
+            file["shares"]?["set"] is { } set && set["holders"] is JsonArray holders
+                ? Tuple.Create(holders.Select(holder => (string?)holder?["name"] ?? "").ToArray(), (int?)set["threshold"] ?? 0)
+                : null
+        )
+            ?.ToValueTuple();
+
+    /// <summary>
+    /// Returns the PCRs to which an HSM's key is bound, and for each whether the machine has measured anything into it. Returns null if the HSM
+    /// uses no TPM.
+    /// </summary>
+    public static IReadOnlyDictionary<string, bool>? PcrsOf(string stateDirectory) =>
+        ReadAs(stateDirectory, file =>
+            file["tpm"]?["pcrs"]?.AsObject().ToDictionary(pcr => pcr.Key, pcr => Convert.FromBase64String((string?)pcr.Value ?? "").Distinct().Count() > 1)
+        );
+
+    /// <summary>Whether an HSM has recorded a key or counter in a TPM that it has not removed yet.</summary>
+    public static bool HasTpmLeftovers(string stateDirectory)
+    {
+        try
+        {
+            return Directory.EnumerateFiles(stateDirectory, "tpm-entry-*.json").Any();
+        }
+        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
+        {
+            return false; // The HSM itself reports what is wrong with its directory.
+        }
+    }
+
+    /// <summary>Whether an HSM was zeroized, so that it never starts again.</summary>
+    public static bool IsZeroized(string stateDirectory) => File.Exists(Path.Combine(stateDirectory, "zeroized"));
+
+    /// <summary>Returns the copy of an HSM's root.key that opens the backups of the CloudHSM API, or null if there is none.</summary>
+    public static string? FindRootKeyCopy(Layout layout, string hsm) => File.Exists(layout.RootKeyCopy(hsm)) ? layout.RootKeyCopy(hsm) : null;
+
+    /// <summary>The number grows with each change of the root of trust that also replaces the cluster key.</summary>
+    internal static int CountWrappingKeys(string stateDirectory) => Directory.GetFiles(stateDirectory, "wrapping-key*.sealed").Length;
+
+    /// <summary>Returns a public value that changes with each change of an HSM's root of trust. Null if the HSM has no root.json.</summary>
+    internal static string? VersionOf(string stateDirectory) => Read(stateDirectory, file => file["tag"]);
+
+    /// <summary>Returns the name of an HSM's root of trust. Null if the HSM has no root.json.</summary>
+    internal static string? NameOf(string stateDirectory) => Read(stateDirectory, file => file["rootOfTrust"]);
+
+    /// <summary>Whether a TPM may still have a key or counter of the HSM.</summary>
+    internal static bool OccupiesTpm(string stateDirectory) =>
+        Read(stateDirectory, file => file["tpm"]?["device"]) is not null
+        || File.Exists(Path.Combine(stateDirectory, "left-in-tpm.json"))
+        || HasTpmLeftovers(stateDirectory);
+
+    internal static void ShredRootKey(string stateDirectory) => Array.ForEach(Directory.GetFiles(stateDirectory, "root.*"), PrivateFile.Shred);
+
+    private static string? Read(string stateDirectory, Func<JsonNode, JsonNode?> field) => ReadAs(stateDirectory, file => field(file)?.GetValue<string>());
+
+    private static T? ReadAs<T>(string stateDirectory, Func<JsonNode, T?> field)
+        where T : class
+    {
+        try
+        {
+            var path = Path.Combine(stateDirectory, "root.json");
+            return File.Exists(path) && SavedJson.ReadNode(path) is { } file ? field(file) : null;
+        }
+        catch (Exception broken) when (broken is IOException or UnauthorizedAccessException or JsonException or InvalidOperationException or FormatException)
+        {
+            return null; // The HSM itself reports what is wrong with the file.
+        }
+    }
+}

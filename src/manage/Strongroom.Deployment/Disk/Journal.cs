@@ -1,0 +1,90 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Strongroom.Deployment.Procedures;
+using Strongroom.Deployment.Upgrades;
+
+namespace Strongroom.Deployment.Disk;
+
+/// <summary>DIR/journal.json, which lists the unfinished procedures of this machine. It does not exist while there are none.</summary>
+public sealed class Journal(Layout layout)
+{
+    private readonly string _file = Path.Combine(layout.Root, "journal.json");
+
+    public JournalEntry? Find(string command, string cluster) => Array.Find(Read(), entry => entry.Command == command && entry.Cluster == cluster);
+
+    /// <exception cref="RefusalException">The file is damaged.</exception>
+    public JournalEntry[] Read()
+    {
+        try
+        {
+            var record = File.Exists(_file) ? SavedJson.Read(_file, JournalJson.Default.JournalRecord) : new(JournalRecord.CurrentFormat, []);
+            if (record is not { Format: JournalRecord.CurrentFormat } || record.Procedures.Contains(null))
+            {
+                throw new JsonException($"it does not have format {JournalRecord.CurrentFormat}");
+            }
+
+            return [.. record.Procedures.UnionBy(new EarlierReleases(layout).ReadProcedures(), entry => (entry.Command, entry.Cluster))];
+        }
+        catch (FileNotFoundException)
+        {
+            return []; // The last procedure has just ended.
+        }
+        catch (JsonException damaged)
+        {
+            throw new RefusalException($"{_file} can't be read: {damaged.Message}. Delete it, and repeat the command that was interrupted.", inner: damaged);
+        }
+    }
+
+    /// <param name="change">Gets null if there is no entry, and returns null to remove it.</param>
+    internal void Change(string command, string cluster, Func<JournalEntry?, JournalEntry?> change)
+    {
+        using var alone = FileLock.Take(_file + ".lock");
+        var entries = Read().ToLookup(entry => entry.Command == command && entry.Cluster == cluster);
+        JournalEntry[] changed = [.. entries[false].Append(change(entries[true].FirstOrDefault())).OfType<JournalEntry>()];
+        if (changed is [])
+        {
+            File.Delete(_file);
+            DiskSync.DirectoryOf(_file);
+        }
+        else
+        {
+            PrivateFile.Write(_file, JsonSerializer.Serialize(new(JournalRecord.CurrentFormat, changed), JournalJson.Default.JournalRecord) + "\n");
+        }
+
+        new EarlierReleases(layout).ForgetProcedures();
+    }
+
+    internal void End(string command, string cluster)
+    {
+        if (Find(command, cluster) is not null)
+        {
+            Change(command, cluster, _ => null);
+        }
+    }
+
+    /// <summary>Ends the procedures of a cluster that is deleted. A set-up belongs to the deployment's first cluster.</summary>
+    internal void EndAllOf(string cluster)
+    {
+        var isFirst = DeploymentFile.Read(layout).Clusters.FirstOrDefault()?.Cluster == cluster;
+        foreach (var entry in Read().Where(entry => entry.Cluster == cluster || (entry.Cluster == "" && isFirst)))
+        {
+            End(entry.Command, entry.Cluster);
+        }
+    }
+}
+
+/// <summary>The content of journal.json.</summary>
+internal sealed record JournalRecord(int Format, JournalEntry[] Procedures)
+{
+    public const int CurrentFormat = 1;
+}
+
+/// <summary>Reads and writes journal.json.</summary>
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true,
+    WriteIndented = true
+)]
+[JsonSerializable(typeof(JournalRecord))]
+internal sealed partial class JournalJson : JsonSerializerContext;

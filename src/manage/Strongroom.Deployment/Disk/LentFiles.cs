@@ -1,0 +1,127 @@
+using System.Security.Cryptography;
+using System.Text;
+
+namespace Strongroom.Deployment.Disk;
+
+/// <summary>
+/// DIR/lent: copies of the owner's certificates and keys that the servers need, and that their user can only read. The control plane keeps the copies up to
+/// date. The servers can change their own settings, so a path from these must never be lent: it could name an HSM's file.
+/// </summary>
+public sealed class LentFiles(Layout layout)
+{
+    private const string OfSource = ".source";
+    private const int MaxLength = 1 << 20;
+
+    internal string Folder { get; } = Path.Combine(layout.Root, "lent");
+
+    /// <summary>Returns the path that the servers must use for a file of their settings.</summary>
+    public string Find(string file)
+    {
+        var copy = CopyIn(Folder, file);
+        return File.Exists(copy) ? copy : file;
+    }
+
+    /// <summary>Returns the path of the copy, or that of the file if the servers have no user of their own.</summary>
+    public string Lend(string file)
+    {
+        if (!Directory.Exists(Folder))
+        {
+            return file;
+        }
+
+        using var turn = TakeTurn();
+        var copy = CopyIn(Folder, file);
+        PrivateFile.Write(copy + OfSource, file);
+
+        if (layout.HasServersUser)
+        {
+            Update(file, copy);
+        }
+
+        return layout.HasServersUser ? copy : file;
+    }
+
+    /// <summary>Call this before the servers' settings can have a path that the owner has not chosen. Only the first call has an effect.</summary>
+    /// <param name="findTrusted">Returns the files that the settings name until then.</param>
+    internal void Begin(Func<IEnumerable<string>> findTrusted)
+    {
+        using var turn = TakeTurn();
+        if (Directory.Exists(Folder))
+        {
+            return;
+        }
+
+        var draft = Folder + ".new";
+        PrivateFiles.CreateDirectory(draft);
+        foreach (var file in findTrusted())
+        {
+            PrivateFile.Write(CopyIn(draft, file) + OfSource, file);
+        }
+
+        Directory.Move(draft, Folder);
+        DiskSync.DirectoryOf(Folder);
+    }
+
+    /// <summary>Updates the copies, for example after a certificate was renewed.</summary>
+    public void Refresh()
+    {
+        if (!layout.HasServersUser || !Directory.Exists(Folder))
+        {
+            return;
+        }
+
+        using var turn = TakeTurn();
+        foreach (var source in Directory.GetFiles(Folder, "*" + OfSource))
+        {
+            Update(File.ReadAllText(source), source[..^OfSource.Length]);
+        }
+    }
+
+    /// <summary>Deletes the copies of all other files, except those that were lent since a time. A command lends a file before the settings name it.</summary>
+    internal void KeepOnly(IEnumerable<string> used, DateTime lentSince)
+    {
+        using var turn = TakeTurn();
+        foreach (var source in Directory.GetFiles(Folder, "*" + OfSource).Except(used.Select(file => CopyIn(Folder, file) + OfSource)))
+        {
+            if (File.GetLastWriteTimeUtc(source) < lentSince)
+            {
+                File.Delete(source[..^OfSource.Length]);
+                File.Delete(source);
+            }
+        }
+    }
+
+    private static void Update(string file, string copy)
+    {
+        var content = Read(file);
+        if (content is null)
+        {
+            File.Delete(copy);
+        }
+        else if (Read(copy)?.AsSpan().SequenceEqual(content) != true)
+        {
+            DurableFile.Replace(copy, content, PrivateFile.OwnerOnly);
+        }
+    }
+
+    // Without a copy, the servers try the file itself, and report why they can't read it.
+    private static byte[]? Read(string file)
+    {
+        try
+        {
+            using var stream = new FileStream(file, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+            var content = new byte[stream.CanSeek ? Math.Min(stream.Length, MaxLength) : 0];
+            stream.ReadExactly(content);
+            return content;
+        }
+        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
+    private IDisposable TakeTurn() => FileLock.Take(Folder + ".lock");
+
+    private static string CopyIn(string folder, string file) =>
+        Path.Combine(folder, Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(file)))[..32]);
+}

@@ -1,0 +1,75 @@
+using System.Text.Json;
+using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Deployment.Machines;
+using Strongroom.Files;
+
+namespace Strongroom.Deployment.Disk.Machines;
+
+/// <summary>What this machine has last seen of its cluster. The files are in DIR/clusters/CLUSTER/machine.</summary>
+internal sealed class MachineNotes(MemberFiles files)
+{
+    /// <summary>When the member of etcd last had a leader, by this machine's clock. Null if it is not known.</summary>
+    public DateTimeOffset? ContactTime => File.Exists(ContactFile) ? File.GetLastWriteTimeUtc(ContactFile) : null;
+
+    private string MachinesFile => Path.Combine(files.Folder, "machines.json");
+
+    private string ForkFile => Path.Combine(files.Folder, "fork.json");
+
+    private string ContactFile => Path.Combine(files.Folder, "last-contact");
+
+    public Machine[] ReadMachines()
+    {
+        try
+        {
+            return File.Exists(MachinesFile) ? SavedJson.Read(MachinesFile, MachineJson.Default.MachineArray)! : [];
+        }
+        catch (JsonException)
+        {
+            return []; // The servers write it again.
+        }
+    }
+
+    public void WriteMachines(Machine[] machines)
+    {
+        var text = JsonSerializer.Serialize(machines, MachineJson.Default.MachineArray);
+        if (!File.Exists(MachinesFile) || File.ReadAllText(MachinesFile) != text)
+        {
+            PrivateFile.Write(MachinesFile, text);
+        }
+    }
+
+    public ForkReport? ReadFork()
+    {
+        try
+        {
+            return File.Exists(ForkFile) ? SavedJson.Read(ForkFile, MachineJson.Default.ForkReport) : null;
+        }
+        catch (Exception unread) when (unread is JsonException or FileNotFoundException)
+        {
+            return null; // The servers write it again.
+        }
+    }
+
+    public void WriteFork(ForkReport report)
+    {
+        if (report != ReadFork())
+        {
+            PrivateFile.Write(ForkFile, JsonSerializer.Serialize(report, MachineJson.Default.ForkReport));
+        }
+    }
+
+    public void DeleteFork() => File.Delete(ForkFile);
+
+    public BackupPosition? ReadContact() => BackupPosition.Read(ContactFile);
+
+    /// <summary>Records a contact now. If the position has not changed, only the file's date is updated.</summary>
+    public void WriteContact(BackupPosition seen, bool hasChanged)
+    {
+        if (hasChanged || !File.Exists(ContactFile))
+        {
+            seen.Write(ContactFile);
+        }
+
+        File.SetLastWriteTimeUtc(ContactFile, DateTime.UtcNow);
+    }
+}

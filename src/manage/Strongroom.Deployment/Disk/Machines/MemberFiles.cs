@@ -1,0 +1,125 @@
+using System.Net;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+
+namespace Strongroom.Deployment.Disk.Machines;
+
+/// <summary>
+/// DIR/clusters/CLUSTER/machine: this machine's identity, the certificates of the machines that it trusts, and its member's data. There is no CA: each machine
+/// signs its own certificate, and the others pin it. So a stolen machine can certify nobody, and nothing expires while a machine is sealed.
+/// </summary>
+public sealed class MemberFiles(Layout layout, ClusterId cluster)
+{
+    private const string FolderName = "machine";
+
+    public string Folder { get; } = Path.Combine(layout.Cluster(cluster), FolderName);
+
+    public string Certificate => Path.Combine(Folder, "machine.crt");
+
+    public string Key => Path.Combine(Folder, "machine.key");
+
+    /// <summary>The certificates of all machines, including this one.</summary>
+    public string Trusted => Path.Combine(Folder, "trusted.crt");
+
+    public string Log => Path.Combine(Folder, "etcd.log");
+
+    /// <summary>Identifies the certificates with which the member has last started. etcd reads them only then.</summary>
+    public string LoadedTrust => File.Exists(LoadedFile) ? File.ReadAllText(LoadedFile) : "";
+
+    public bool IsTrustLoaded => LoadedTrust == HashOf(File.ReadAllText(Trusted));
+
+    private string LoadedFile => Path.Combine(Folder, "trusted.loaded");
+
+    // Exists from the creation of a learner until just before it gets a vote.
+    private string LearnerFile => Path.Combine(Folder, "learner");
+
+    public static string HashOf(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
+
+    public string DataOf(string store) => Path.Combine(Folder, $"data-{store}");
+
+    /// <summary>
+    /// Only a learner may start without data. A voter would forget what it has acknowledged, and could elect a leader that lacks those writes.
+    /// </summary>
+    public bool CanStart(string store)
+    {
+        var log = Path.Combine(DataOf(store), "member", "wal");
+        return File.Exists(LearnerFile) || (Directory.Exists(log) && Directory.GetFiles(log, "*.wal") is not []);
+    }
+
+    public void NoteLearner(bool isLearner)
+    {
+        if (isLearner)
+        {
+            PrivateFile.Write(LearnerFile, "");
+        }
+        else if (File.Exists(LearnerFile))
+        {
+            File.Delete(LearnerFile);
+            DiskSync.DirectoryOf(LearnerFile);
+        }
+    }
+
+    /// <summary>The folders with the data of this and of earlier etcds.</summary>
+    public string[] ListData() => Directory.Exists(Folder) ? Directory.GetDirectories(Folder, "data-*") : [];
+
+    /// <summary>Creates a new identity, which trusts only itself. The member must not run.</summary>
+    public void CreateIdentity(string name, IPAddress address)
+    {
+        Directory.CreateDirectory(layout.Cluster(cluster), PrivateFile.OwnerOnlyDirectory);
+        Directory.CreateDirectory(Folder, PrivateFile.OwnerOnlyDirectory);
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest($"CN={name}, OU={ResourceName.Draw()}", key, HashAlgorithmName.SHA256);
+        var names = new SubjectAlternativeNameBuilder();
+        names.AddIpAddress(address);
+
+        // etcd compares a peer's certificate with the address from which the peer connects.
+        if (IPAddress.IsLoopback(address))
+        {
+            names.AddIpAddress(IPAddress.Loopback);
+        }
+
+        request.CertificateExtensions.Add(names.Build());
+        request.CertificateExtensions.Add(new X509BasicConstraintsExtension(certificateAuthority: false, false, 0, critical: true));
+        request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new("1.3.6.1.5.5.7.3.1"), new("1.3.6.1.5.5.7.3.2")], critical: false));
+        using var certificate = request.CreateSelfSigned(DateTimeOffset.UnixEpoch.AddDays(1), DateTimeOffset.UnixEpoch.AddYears(7000));
+        var pem = certificate.ExportCertificatePem() + "\n";
+        PrivateFile.Write(Key, key.ExportPkcs8PrivateKeyPem() + "\n");
+        PrivateFile.Write(Certificate, pem);
+        Trust(pem);
+        NoteLoaded(pem);
+    }
+
+    public void Trust(string certificates)
+    {
+        if (!File.Exists(Trusted) || File.ReadAllText(Trusted) != certificates)
+        {
+            PrivateFile.Write(Trusted, certificates);
+        }
+    }
+
+    public void NoteLoaded(string certificates) => PrivateFile.Write(LoadedFile, HashOf(certificates));
+
+    internal static IEnumerable<MemberFiles> In(Layout layout) =>
+        from folder in Directory.Exists(layout.Clusters) ? Directory.GetDirectories(layout.Clusters) : []
+        where ResourceName.IsOf(Path.GetFileName(folder), "cluster-") && Directory.Exists(Path.Combine(folder, FolderName))
+        select new MemberFiles(layout, ClusterId.Parse(Path.GetFileName(folder)));
+
+    internal string ReadCertificate() => File.ReadAllText(Certificate);
+
+    internal string ReadTrusted() => File.ReadAllText(Trusted);
+
+    internal byte[] ReadKey() => File.ReadAllBytes(Key);
+
+    internal X509Certificate2 LoadIdentity() => X509Certificate2.CreateFromPemFile(Certificate, Key);
+
+    /// <summary>Deletes the data of all etcds but <paramref name="except"/>, which can be null.</summary>
+    internal void DeleteData(string? except)
+    {
+        NoteLearner(false);
+        foreach (var folder in ListData().Where(folder => except is null || folder != DataOf(except)))
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+    }
+}

@@ -1,0 +1,34 @@
+using System.Diagnostics;
+using System.Text.Json.Serialization.Metadata;
+
+namespace Strongroom.Deployment.Disk;
+
+/// <summary>Remembers the content of a file that the servers' loops read many times a second. Thread-safe.</summary>
+/// <typeparam name="T">Callers must not change it.</typeparam>
+internal sealed class ParsedFile<T>(JsonTypeInfo<T> type)
+    where T : class
+{
+    // Two writes in quick succession can have the same date. So only content that was read well after a date first appeared is reused.
+    private static readonly TimeSpan SettlesWithin = TimeSpan.FromSeconds(2);
+
+    private volatile Seen? _seen;
+
+    /// <inheritdoc cref="SavedJson.Read"/>
+    public T? Read(FileInfo file)
+    {
+        var stamp = (file.FullName, file.LastWriteTimeUtc, file.Length, file.UnixFileMode);
+        var seen = _seen is { } last && last.Stamp == stamp ? last : new(stamp, Stopwatch.GetTimestamp(), null);
+        if (seen.Content is { } known)
+        {
+            return known;
+        }
+
+        // A link's date does not change with its target.
+        var isSettled = Stopwatch.GetElapsedTime(seen.Since) > SettlesWithin && file.LinkTarget is null;
+        var content = SavedJson.Read(file.FullName, type);
+        _seen = seen with { Content = isSettled ? content : null };
+        return content;
+    }
+
+    private sealed record Seen((string, DateTime, long, UnixFileMode) Stamp, long Since, T? Content);
+}

@@ -1,0 +1,69 @@
+namespace Strongroom.Deployment.Disk.Processes;
+
+/// <summary>
+/// The file to which a program writes its standard output and error. The program itself has the file open, so it can continue without a supervisor.
+/// </summary>
+internal sealed class ChildLog(string path)
+{
+    private const long MaxFileLength = 16 << 20;
+    private const int MaxLineLength = 512;
+    private const int MaxRead = 64 * 1024;
+
+    // Where the output of the current process begins. Two threads use this field, but never at the same time.
+    private long _start;
+
+    /// <summary>Must be called before a new process starts.</summary>
+    public void Begin() => _start = new FileInfo(path) is { Exists: true, Length: var length } ? length : 0;
+
+    /// <summary>
+    /// The last line that the current process has written, at most 512 characters. It probably says why the process ended. Indented lines are ignored, because
+    /// they belong to a stack trace.
+    /// </summary>
+    public string LastLine()
+    {
+        try
+        {
+            using var stream = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+            var start = stream.Length < _start ? 0 : _start;
+            stream.Seek(Math.Max(start, stream.Length - MaxRead), SeekOrigin.Begin);
+            using var reader = new StreamReader(stream);
+            var lines = reader.ReadToEnd().Split('\n', StringSplitOptions.RemoveEmptyEntries);
+            var last = Array.FindLast(lines, line => !char.IsWhiteSpace(line[0])) ?? "";
+            return last.Length > MaxLineLength ? last[..MaxLineLength] : last;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return "";
+        }
+    }
+
+    /// <summary>
+    /// Copies a full file to <c>….1</c> and empties it. The program continues to write and does not notice this. Lines that it writes between the two steps are
+    /// lost.
+    /// </summary>
+    public void Rotate()
+    {
+        var draft = path + ".1.new";
+        try
+        {
+            if (new FileInfo(path) is not { Exists: true, Length: >= MaxFileLength })
+            {
+                return;
+            }
+
+            using var stream = new FileStream(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
+            using (var copy = new FileStream(draft, FileMode.Create, FileAccess.Write))
+            {
+                stream.CopyTo(copy);
+            }
+
+            File.Move(draft, path + ".1", overwrite: true);
+            stream.SetLength(0);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            // For example, the disk is full. The next call tries again.
+            File.Delete(draft);
+        }
+    }
+}

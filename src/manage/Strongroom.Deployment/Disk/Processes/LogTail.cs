@@ -1,0 +1,76 @@
+using System.Text;
+
+namespace Strongroom.Deployment.Disk.Processes;
+
+/// <summary>Reads the last lines of a log without reading the whole file.</summary>
+public static class LogTail
+{
+    private const int MaxBytes = 1 << 20;
+
+    /// <summary>Returns at most <paramref name="lines"/> lines from the last MiB. Empty if the file does not exist.</summary>
+    public static string[] Read(string path, int lines)
+    {
+        if (!File.Exists(path))
+        {
+            return [];
+        }
+
+        using var stream = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+        stream.Seek(-Math.Min(stream.Length, MaxBytes), SeekOrigin.End);
+        var buffer = new byte[MaxBytes];
+        var text = Encoding.UTF8.GetString(buffer, 0, stream.ReadAtLeast(buffer, MaxBytes, throwOnEndOfStream: false));
+        var all = text.TrimEnd('\n').Split('\n');
+        return text.Length == 0 ? [] : all[^Math.Min(lines, all.Length)..];
+    }
+
+    /// <summary>
+    /// Passes on each line that is appended to <paramref name="path"/> from now on, until this is cancelled. Continues after the file was rotated.
+    /// </summary>
+    public static Task FollowAsync(string path, Action<string> line, TimeProvider time, CancellationToken cancel) =>
+        FollowAsync(() => path, line, time, cancel);
+
+    /// <summary>The same for a log whose newest file changes.</summary>
+    public static async Task FollowAsync(Func<string> newest, Action<string> line, TimeProvider time, CancellationToken cancel)
+    {
+        var path = newest();
+        var position = File.Exists(path) ? new FileInfo(path).Length : 0;
+        var rest = "";
+        var decoder = Encoding.UTF8.GetDecoder(); // keeps the first bytes of a character until the rest is read
+        var poll = new PollTimer(TimeSpan.MaxValue, time) { Interval = TimeSpan.FromMilliseconds(200) };
+        for (var isLast = false; !isLast; )
+        {
+            // One more read follows the cancellation, for the last lines of a program that has ended.
+            isLast = cancel.IsCancellationRequested;
+
+            // Get the newest file before reading. So all lines that were appended before the next file began are read.
+            var next = newest();
+            var read = 0;
+            if (File.Exists(path))
+            {
+                using var stream = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+                position = stream.Length < position ? 0 : position;
+                stream.Seek(position, SeekOrigin.Begin);
+                var buffer = new byte[64 * 1024];
+                read = await stream.ReadAsync(buffer, CancellationToken.None);
+                position += read;
+                var text = new char[decoder.GetCharCount(buffer, 0, read)];
+                var pieces = (rest + new string(text, 0, decoder.GetChars(buffer, 0, read, text, 0))).Split('\n');
+                foreach (var piece in pieces[..^1])
+                {
+                    line(piece);
+                }
+
+                rest = pieces[^1];
+            }
+
+            if (read == 0 && next != path)
+            {
+                (path, position) = (next, 0);
+            }
+            else if (read == 0)
+            {
+                await poll.PauseAsync(cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+        }
+    }
+}

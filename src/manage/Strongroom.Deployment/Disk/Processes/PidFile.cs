@@ -1,0 +1,99 @@
+using System.Globalization;
+
+namespace Strongroom.Deployment.Disk.Processes;
+
+/// <summary>
+/// supervisor.lock and supervisor.pid. The lock shows that a supervisor runs, and the pid file contains its process id. Without the lock, the pid file is
+/// outdated and has no meaning. There are two files, because .NET's own advisory lock would prevent readers from reading the content.
+/// </summary>
+internal sealed class PidFile : IDisposable
+{
+    private static readonly TimeSpan ProbeWithin = TimeSpan.FromSeconds(1);
+
+    // A killed process keeps its files open until the kernel has released its memory.
+    private static readonly TimeSpan DyingWithin = TimeSpan.FromSeconds(10);
+    private readonly FileStream _held;
+    private readonly Layout _layout;
+
+    private PidFile(FileStream held, Layout layout) => (_held, _layout) = (held, layout);
+
+    /// <summary>Takes the lock and writes the id of this process. Null if another supervisor has the lock.</summary>
+    /// <param name="isServed">Whether another supervisor listens on its socket. If not, it may be ending, so this method waits longer.</param>
+    public static PidFile? TryTake(Layout layout, TimeProvider time, Func<bool>? isServed = null)
+    {
+        // A process that only asks for the supervisor's id takes the lock for a moment too. So one failed attempt does not mean that a supervisor runs.
+        var probe = new PollTimer(ProbeWithin, time);
+        var poll = new PollTimer(DyingWithin, time) { Interval = TimeSpan.FromMilliseconds(20) };
+        FileStream? held;
+        while ((held = TryLock(layout, FileShare.None)) is null)
+        {
+            if (poll.IsOver || (probe.IsOver && isServed?.Invoke() == true))
+            {
+                return null;
+            }
+
+            poll.Block();
+        }
+
+        PrivateFile.Write(layout.PidFile, $"{Environment.ProcessId}\n", PrivateFile.Everyone);
+        return new PidFile(held, layout);
+    }
+
+    /// <summary>
+    /// The process that supervises DIR now. Use this only in messages for people, because it may be the id of an earlier supervisor while a new one starts.
+    /// Null if there is no supervisor.
+    /// </summary>
+    public static int? Holder(Layout layout)
+    {
+        if (!File.Exists(LockFile(layout)))
+        {
+            return null;
+        }
+
+        // A shared lock, because several processes may ask at the same time. They must not mistake each other for a supervisor.
+        using (var free = TryLock(layout, FileShare.Read))
+        {
+            if (free is not null)
+            {
+                return null;
+            }
+        }
+
+        try
+        {
+            return int.TryParse(File.ReadAllText(layout.PidFile).Trim(), NumberStyles.None, CultureInfo.InvariantCulture, out var pid) ? pid : null;
+        }
+        catch (FileNotFoundException)
+        {
+            return null; // the supervisor is starting or ending at this moment
+        }
+    }
+
+    /// <summary>Whether DIR still contains the lock that this process holds. False if the lock file was removed, even if it was created again.</summary>
+    public bool IsInPlace() => Holder(_layout) == Environment.ProcessId;
+
+    public void Dispose()
+    {
+        if (IsInPlace())
+        {
+            File.Delete(_layout.PidFile);
+        }
+
+        _held.Dispose();
+    }
+
+    private static string LockFile(Layout layout) => Path.ChangeExtension(layout.PidFile, ".lock");
+
+    // In .NET, FileShare.None takes an exclusive lock, and FileShare.Read takes a shared one.
+    private static FileStream? TryLock(Layout layout, FileShare share)
+    {
+        try
+        {
+            return new FileStream(LockFile(layout), FileMode.OpenOrCreate, share == FileShare.None ? FileAccess.ReadWrite : FileAccess.Read, share);
+        }
+        catch (IOException) when (File.Exists(LockFile(layout)))
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,79 @@
+using System.Globalization;
+
+namespace Strongroom.Deployment.Disk.Processes;
+
+/// <summary>Reads facts about processes from /proc (proc(5)).</summary>
+internal static class ProcFiles
+{
+    private const int StateField = 0;
+    private const int StartField = 19;
+
+    public static IEnumerable<int> ListProcesses() => ListIds("/proc");
+
+    /// <summary>Returns the program and its arguments, each followed by a zero character. Empty if the process has ended or is hidden.</summary>
+    public static string ReadCommandLine(int pid) => Read(pid, "cmdline");
+
+    /// <summary>Returns the variables with which the process was started, as NAME=VALUE.</summary>
+    public static string[] ReadEnvironment(int pid) => Read(pid, "environ").Split('\0');
+
+    public static IEnumerable<string> ReadControlGroups(int pid) => Read(pid, "cgroup").Split('\n');
+
+    public static IEnumerable<string> ReadOwnControlGroups() => File.ReadLines("/proc/self/cgroup");
+
+    /// <summary>Returns the path of the process's program.</summary>
+    public static string? FindProgram(int pid) => new FileInfo($"/proc/{pid}/exe").LinkTarget;
+
+    /// <summary>Whether the program's file was deleted or replaced after the process had started.</summary>
+    public static bool IsProgramReplaced(int pid) => FindProgram(pid)?.EndsWith(" (deleted)", StringComparison.Ordinal) == true;
+
+    /// <summary>Returns the time of the process's start, in clock ticks. Null if it has ended.</summary>
+    public static string? ReadStart(int pid)
+    {
+        var fields = ReadStat(pid, "stat");
+        var hasEnded = fields.Length <= StartField || fields[StateField] is "Z" or "X";
+        return hasEnded ? null : fields[StartField];
+    }
+
+    /// <summary>Whether one of the process's threads is in an uninterruptible wait, as during a write or an fsync.</summary>
+    public static bool WaitsForDisk(int pid)
+    {
+        try
+        {
+            return ListIds($"/proc/{pid}/task").Any(thread => ReadStat(pid, $"task/{thread}/stat")[StateField] == "D");
+        }
+        catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+
+    private static IEnumerable<int> ListIds(string folder)
+    {
+        foreach (var entry in Directory.EnumerateDirectories(folder))
+        {
+            if (int.TryParse(Path.GetFileName(entry), NumberStyles.None, CultureInfo.InvariantCulture, out var id))
+            {
+                yield return id;
+            }
+        }
+    }
+
+    // Returns the fields of proc_pid_stat(5) after the program's name, which can contain any character.
+    private static string[] ReadStat(int pid, string file)
+    {
+        var text = Read(pid, file);
+        return text[(text.LastIndexOf(')') + 1)..].TrimStart().Split(' ');
+    }
+
+    private static string Read(int pid, string file)
+    {
+        try
+        {
+            return File.ReadAllText($"/proc/{pid}/{file}");
+        }
+        catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
+        {
+            return "";
+        }
+    }
+}

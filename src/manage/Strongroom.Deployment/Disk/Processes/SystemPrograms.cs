@@ -1,0 +1,26 @@
+using System.Runtime.InteropServices;
+
+namespace Strongroom.Deployment.Disk.Processes;
+
+/// <summary>Finds the programs of other packages on this machine.</summary>
+internal static class SystemPrograms
+{
+    /// <summary>The folders in which programs are searched.</summary>
+    public const string SearchPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+
+    /// <summary>Returns the path of a program, or null if it is not installed.</summary>
+    public static string? Find(string name) => SearchPath.Split(':').Select(folder => Path.Combine(folder, name)).FirstOrDefault(File.Exists);
+
+    /// <summary>Returns the path of util-linux's setpriv, or null.</summary>
+    public static string? FindSetpriv() => File.Exists("/usr/bin/setpriv") ? "/usr/bin/setpriv" : null;
+
+    // The .NET host searches only the registered folders. If the runtime is in another folder, for example in a home directory, DOTNET_ROOT must name it.
+    public static string? FindForeignRuntime()
+    {
+        var root = Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "..", "..", ".."));
+        string[] registered = File.Exists("/etc/dotnet/install_location")
+            ? [File.ReadAllText("/etc/dotnet/install_location").Trim(), "/usr/share/dotnet"]
+            : ["/usr/share/dotnet", "/usr/lib/dotnet"];
+        return registered.Any(place => Path.TrimEndingDirectorySeparator(place) == root) ? null : root;
+    }
+}

@@ -1,0 +1,112 @@
+using System.Globalization;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Strongroom.Aws.Logging;
+
+namespace Strongroom.Deployment.Disk.Servers;
+
+/// <summary>
+/// Brings the events of commands into the log of calls, also if the servers are stopped. A command writes its event into a file before it acts, and again
+/// with its outcome. It locks the file meanwhile. So if it is killed, the log says that its outcome is unknown.
+/// </summary>
+public sealed class CommandEvents(Layout layout)
+{
+    private const string Ending = ".event";
+    private const int MaxBytes = 256 << 10;
+
+    private readonly string _folder = new TrailFolders(layout).Commands;
+
+    /// <summary>Creates the locked file of a command.</summary>
+    public FileStream Begin(JsonObject logged)
+    {
+        Directory.CreateDirectory(_folder, PrivateFile.OwnerOnlyDirectory);
+        var path = Path.Combine(_folder, string.Create(CultureInfo.InvariantCulture, $"{DateTime.UtcNow.Ticks}-{logged["eventID"]}"));
+        var file = new FileStream(
+            path,
+            new FileStreamOptions
+            {
+                Mode = FileMode.CreateNew,
+                Access = FileAccess.Write,
+                Share = FileShare.None,
+                BufferSize = 0,
+                UnixCreateMode = SharedFolder.ModeOf(path, PrivateFile.OwnerOnly),
+            }
+        );
+        try
+        {
+            Write(file, logged);
+            DurableFile.Rename(path, path + Ending);
+            return file;
+        }
+        catch
+        {
+            file.Dispose();
+            File.Delete(path);
+            throw;
+        }
+    }
+
+    /// <summary>Replaces the event. The last complete line of the file counts.</summary>
+    public static void Write(FileStream file, JsonObject logged)
+    {
+        file.Write(Encoding.UTF8.GetBytes(logged.ToJsonString() + "\n"));
+        DiskSync.File(file.SafeFileHandle, file.Name);
+    }
+
+    /// <summary>Returns the events of commands that have ended, oldest first.</summary>
+    public IEnumerable<(string File, JsonObject Event)> Read()
+    {
+        foreach (var file in Directory.Exists(_folder) ? Directory.GetFiles(_folder, "*" + Ending).Order(StringComparer.Ordinal).ToArray() : [])
+        {
+            if (ReadEnded(file) is { } logged)
+            {
+                yield return (file, logged);
+            }
+        }
+    }
+
+    /// <summary>For the servers. After a crash, the log can have an event twice, with the same id.</summary>
+    /// <param name="since">When the servers last looked. The commands have ended after that, whatever their own clocks say.</param>
+    public void MoveTo(CallLog log, DateTimeOffset since, DateTimeOffset now)
+    {
+        if (Read().ToArray() is [_, ..] ended)
+        {
+            Array.ForEach(ended, one => log.Append(Dated(one.Event, since, now)));
+            log.Open().Sync();
+            Array.ForEach(ended, one => File.Delete(one.File));
+        }
+    }
+
+    private static JsonObject Dated(JsonObject logged, DateTimeOffset since, DateTimeOffset now)
+    {
+        var claimed = DateTimeOffset.TryParse($"{logged["eventTime"]}", CultureInfo.InvariantCulture, out var parsed) ? parsed : now;
+        var notTooEarly = claimed < since ? since : claimed;
+        logged["eventTime"] = CallLog.TimeText(notTooEarly > now ? now : notTooEarly);
+        return logged;
+    }
+
+    private static JsonObject? ReadEnded(string file)
+    {
+        try
+        {
+            return
+                new FileInfo(file).Length <= MaxBytes
+                && File.ReadAllText(file).Split('\n') is [.., var last, _]
+                && JsonNode.Parse(last) is JsonObject logged
+                && logged["eventTime"] is not null
+                ? logged
+                : throw new JsonException();
+        }
+        catch (IOException)
+        {
+            return null; // The command still runs, or the servers have just taken the file.
+        }
+        catch (Exception damaged) when (damaged is JsonException or ArgumentException)
+        {
+            var unknown = CallLog.EventOf("unknown", "Command", "DamagedEvent", new() { ["file"] = Path.GetFileName(file) }, File.GetLastWriteTimeUtc(file));
+            unknown["errorCode"] = "OutcomeUnknown";
+            return unknown;
+        }
+    }
+}

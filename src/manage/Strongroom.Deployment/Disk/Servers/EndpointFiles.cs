@@ -1,0 +1,162 @@
+using System.Net;
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Records;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Upgrades;
+
+namespace Strongroom.Deployment.Disk.Servers;
+
+/// <summary>DIR/endpoint: the endpoint's address and certificate, this machine's copy of the deployment's records, and its key.</summary>
+public sealed class EndpointFiles(Layout layout)
+{
+    /// <summary>The IAM user whose access key DIR/env exports. This user has all permissions.</summary>
+    public const string Administrator = "admin";
+
+    private static readonly ParsedFile<EndpointRecord> Parsed = new(EndpointJson.Default.EndpointRecord);
+
+    // One for each process, in effect. So the records are read once, and the servers' process can give them its KMS.
+    private static readonly ConditionalWeakTable<Layout, DeploymentRecords> RecordsOfLayouts = [];
+
+    public string Folder { get; } = Path.Combine(layout.Root, "endpoint");
+
+    /// <summary>The facts that belong to all machines. They can exist without an endpoint.</summary>
+    public DeploymentRecords Records => RecordsOfLayouts.GetValue(layout, _ => new(Folder)
+            {
+                Keeper = new RecordSocket(() => layout.RecordsSocket),
+                Earlier = new EarlierReleases(layout),
+                HasKms = () => Exist && File.Exists(layout.KmsFile),
+            });
+
+    public IdentityStore Identities => new(Records);
+
+    /// <summary>endpoint.json is written last. So if it exists, all other files exist too.</summary>
+    internal string RecordFile => Path.Combine(Folder, "endpoint.json");
+
+    /// <summary>The endpoint's certificate.</summary>
+    public string Certificate => Path.Combine(Folder, "server.crt");
+
+    public string Key => Path.Combine(Folder, "server.key");
+
+    /// <inheritdoc cref="Kmip.KmipServer.RsaFile"/>
+    internal string RsaCertificate => Path.Combine(Folder, Kmip.KmipServer.RsaFile);
+
+    /// <summary>The CA of a certificate that an operator has installed. The file exists only while the endpoint has such a certificate.</summary>
+    internal string InstalledAuthority => Path.Combine(Folder, "installed-ca.crt");
+
+    /// <summary>A file that DIR/env sources in addition to its own lines. It must not be in a folder where the servers' user can write.</summary>
+    internal string Environment => layout.HasServersUser ? Path.Combine(layout.Root, "endpoint-env") : Path.Combine(Folder, "env");
+
+    /// <summary>The CA that clients trust. It is in the folder that programs of other users can read.</summary>
+    public string Authority => Path.Combine(layout.Client, "endpoint-ca.crt");
+
+    public bool Exist => File.Exists(RecordFile);
+
+    /// <summary>Whether <see cref="Delete"/> has removed the last endpoint. Otherwise, a missing endpoint.json may be a lost one.</summary>
+    internal bool IsRemoved => File.Exists(RemovedFile);
+
+    internal bool HasAuthority => File.Exists(Authority);
+
+    internal bool HasRsaCertificate => File.Exists(RsaCertificate);
+
+    /// <summary>Whether the endpoint's certificate is one that an operator has installed.</summary>
+    internal bool HasInstalledCertificate => File.Exists(InstalledAuthority);
+
+    internal bool HasCustomerAuthority => File.Exists(CustomerKey);
+
+    private string CustomerKey => Path.Combine(layout.Customer, "customerCA.key");
+
+    private string RemovedFile => Path.Combine(Folder, "endpoint.removed");
+
+    /// <returns>Null if the deployment has no endpoint.</returns>
+    /// <exception cref="RefusalException">The endpoint's record can't be read.</exception>
+    public EndpointRecord? Read()
+    {
+        if (!Exist)
+        {
+            return null;
+        }
+
+        try
+        {
+            return Parsed.Read(new(RecordFile)) switch
+            {
+                { Format: EndpointRecord.CurrentFormat, Address: not null, Region: not null } record => record,
+                { Format: > EndpointRecord.CurrentFormat } record => throw new RefusalException(
+                    $"{RecordFile} has format {record.Format}; this version knows {EndpointRecord.CurrentFormat}.",
+                    Problem.NewerFormat
+                ),
+                _ => throw new RefusalException($"{RecordFile} is incomplete."),
+            };
+        }
+        catch (JsonException error)
+        {
+            throw new RefusalException($"{RecordFile} can't be read: {error.Message}", inner: error);
+        }
+    }
+
+    /// <summary>Returns where this machine serves a service with the endpoint's certificate. Null if the service is off.</summary>
+    public IPEndPoint? AddressOf(string service) =>
+        Read() is { } endpoint && ServiceSettings.Find(Records, service) is { } settings ? new(endpoint.Listens.Address, settings.Port) : null;
+
+    /// <summary>Removes the endpoint. Its users and access keys are kept for the next endpoint.</summary>
+    public void Delete()
+    {
+        if (Exist)
+        {
+            DurableFile.Rename(RecordFile, RemovedFile);
+        }
+    }
+
+    /// <summary>The refusal for an operation that needs an endpoint.</summary>
+    public static RefusalException Missing(Layout layout) =>
+        new($"{layout.Root} has no endpoint for AWS's clients yet.", OwnCommand.In(layout, "endpoint create"));
+
+    /// <summary>Lets only one thread or process at a time write the endpoint's files. Don't change the records meanwhile.</summary>
+    internal IDisposable TakeTurn() => FileLock.Take(Path.Combine(Folder, "endpoint.lock"));
+
+    internal void Write(EndpointRecord record)
+    {
+        PrivateFile.Write(RecordFile, JsonSerializer.Serialize(record, EndpointJson.Default.EndpointRecord) + "\n");
+        File.Delete(RemovedFile);
+    }
+
+    internal void CreateFolder() => Directory.CreateDirectory(Folder, PrivateFile.OwnerOnlyDirectory);
+
+    internal string ReadAuthority() => File.ReadAllText(Authority);
+
+    internal string ReadCertificate() => File.ReadAllText(Certificate);
+
+    internal void WriteAuthority(string pem) => PrivateFile.Write(Authority, pem, PrivateFile.Everyone);
+
+    internal void WriteRsaCertificate(string certificateAndKey) => PrivateFile.Write(RsaCertificate, certificateAndKey);
+
+    /// <summary>Stores a certificate from the deployment's CA. All texts are in PEM.</summary>
+    internal void WriteIssued(string authority, string key, string certificate)
+    {
+        WriteAuthority(authority);
+        PrivateFile.Write(Key, key);
+        PrivateFile.Write(Certificate, certificate, PrivateFile.Everyone);
+        File.Delete(InstalledAuthority);
+    }
+
+    /// <summary>Stores a certificate from another CA.</summary>
+    internal void WriteInstalled(OwnCertificate own, string alsoTrusted)
+    {
+        PrivateFile.Write(InstalledAuthority, own.Authority, PrivateFile.Everyone);
+        WriteAuthority(own.Authority + alsoTrusted);
+        File.Delete(RsaCertificate);
+        PrivateFile.Write(Key, own.Key);
+        PrivateFile.Write(Certificate, own.Chain, PrivateFile.Everyone);
+    }
+
+    /// <summary>A deployment that quickstart created uses the CA of DIR/customer, because its clients already know that CA.</summary>
+    /// <returns>Null if there is none, or if the servers' user can write the records. It could otherwise make the owner put this key there.</returns>
+    internal string? ReadCustomerAuthority() => SharedFolder.IsShared(Folder) ? null : ReadPair(Path.Combine(layout.Customer, "customerCA.crt"), CustomerKey);
+
+    /// <summary>Returns a CA's certificate and its key as one text. Null if a file is missing.</summary>
+    internal static string? ReadPair(string certificate, string key) =>
+        File.Exists(certificate) && File.Exists(key) ? File.ReadAllText(certificate).Trim() + "\n" + File.ReadAllText(key).Trim() + "\n" : null;
+}

@@ -1,0 +1,52 @@
+using System.Globalization;
+using System.Text;
+using System.Text.Json.Nodes;
+using Strongroom.AuditReceivers;
+using Strongroom.Trail;
+
+namespace Strongroom.Deployment.Disk.Servers;
+
+/// <summary>Says who receives the log of calls, and how much of it one receiver has.</summary>
+internal sealed class ForwardingFiles(string folder, string name)
+{
+    private readonly string _position = Path.Combine(folder, $"forwarded-{name}");
+
+    /// <summary>Returns the receivers of an HSM's audit log that also want the calls.</summary>
+    public static List<ForwardSettings> ReadReceivers(Layout layout, HsmRecord hsm)
+    {
+        var file = layout.HsmSettings(hsm.Id);
+        List<ForwardSettings> receivers = [];
+        foreach (var receiver in SavedJson.ReadNode(file)?["audit"]?["forward"] as JsonArray ?? [])
+        {
+            if (receiver is null || (bool?)receiver["calls"] != true)
+            {
+                continue;
+            }
+
+            var read = new ForwardSettings
+            {
+                Name = $"{receiver["name"]}",
+                Kind = Enum.Parse<ForwardKind>($"{receiver["kind"]}", ignoreCase: true),
+                To = $"{receiver["to"]}",
+                Ca = (string?)receiver["ca"],
+            };
+            if (read.Check() is { } fault)
+            {
+                throw new RefusalException($"{file}: {fault}");
+            }
+
+            receivers.Add(read);
+        }
+
+        return receivers;
+    }
+
+    /// <summary>Returns the name of a part, and the number of its bytes that the receiver has. Without a valid file, that is the log's beginning.</summary>
+    public (string Part, long Bytes) ReadPosition()
+    {
+        var words = File.Exists(_position) ? File.ReadAllText(_position).Split(' ') : [];
+        return words.Length == 2 && long.TryParse(words[1], out var bytes) ? (words[0], bytes) : ("", 0);
+    }
+
+    public void WritePosition(string part, long bytes) => PrivateFile.Write(_position, string.Create(CultureInfo.InvariantCulture, $"{part} {bytes}"));
+}

@@ -1,0 +1,248 @@
+using System.Security.Cryptography;
+using System.Text.Json;
+using Strongroom.Aws.Identities;
+using Strongroom.Client;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Servers.Kms;
+using Strongroom.Kms;
+using Strongroom.Kms.Records;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Disk.Servers;
+
+/// <summary>
+/// DIR/kms: the KMS's own records, a link to the log of calls, and its identity. The identity is an instance key, encrypted under a root key of its own. The cluster's
+/// admins have enrolled it. It lets this server use KMS keys, and nothing else.
+/// </summary>
+public sealed class KmsFiles(Layout layout) : IServerIdentity
+{
+    private const string Purpose = "kms instance key";
+    private const int KeySize = 32;
+    private const int MaxProxyTimeout = 60_000;
+
+    private static readonly ParsedFile<KmsRecord> Parsed = new(KmsJson.Default.KmsRecord);
+
+    public string Folder { get; } = Path.Combine(layout.Root, "kms");
+
+    /// <summary>The KMS's own records. Not used if several servers share their records.</summary>
+    internal string Store => Path.Combine(Folder, "records", "kms.db");
+
+    internal string Anchor => Path.Combine(Folder, "records", "anchor");
+
+    /// <inheritdoc cref="KmsSetup.AnchorCopy"/>
+    public string AnchorCopy => Path.Combine(layout.OfServers, "kms-anchor");
+
+    /// <summary>The files that a new KMS lacks. Once they exist, the KMS needs them to open its records.</summary>
+    internal string[] LateFiles => [Anchor, FirstIdentityFile];
+
+    /// <summary>Names the lock of seeding. Releases before 0.8.0 kept a copy of the last seed in this file.</summary>
+    public string SeedFile => Path.Combine(Folder, "seed.json");
+
+    internal string RecordFile => layout.KmsFile;
+
+    internal Layout Layout => layout;
+
+    internal bool HasFolder => Directory.Exists(Folder);
+
+    internal bool HasRecord => File.Exists(RecordFile);
+
+    internal bool HasStore => File.Exists(Store);
+
+    /// <summary>Whether a KMS has opened its records here. No command removes kms.json after that.</summary>
+    internal bool HasServed => File.Exists(Path.Combine(Folder, "had-records.json")) || File.Exists(Anchor) || File.Exists(AnchorCopy);
+
+    internal string IdentityFile => Path.Combine(Folder, "identity.sealed");
+
+    // The identity that will replace the present one, until the admins have enrolled it.
+    private string NextIdentityFile => Path.Combine(Folder, "identity.next");
+
+    // The first identity of a server that has another one now. It is kept, because the anchor of the records is encrypted with it.
+    private string FirstIdentityFile => Path.Combine(Folder, "first-identity.sealed");
+
+    internal string RootFile => Path.Combine(Folder, "root.key");
+
+    public KmsRecord Require() => Read() ?? throw new RefusalException($"{layout.Root} has no KMS.", OwnCommand.In(layout, "kms create"));
+
+    /// <returns>Null if the deployment has no KMS.</returns>
+    /// <exception cref="RefusalException">The KMS's record can't be read.</exception>
+    public KmsRecord? Read()
+    {
+        if (!HasRecord)
+        {
+            return null;
+        }
+
+        try
+        {
+            return Parsed.Read(new(RecordFile)) switch
+            {
+                { Format: KmsRecord.CurrentFormat, ProxyTimeoutMs: < 1 or > MaxProxyTimeout } record => throw new RefusalException(
+                    $"{RecordFile}: proxy_timeout_ms must be between 1 and {MaxProxyTimeout}, not {record.ProxyTimeoutMs}."
+                ),
+                { Format: KmsRecord.CurrentFormat, TrailDays: < 1 or > 36500 } record => throw new RefusalException(
+                    $"{RecordFile}: trail_days must be between 1 and 36500, not {record.TrailDays}."
+                ),
+                { Format: KmsRecord.CurrentFormat, Cluster: { } cluster, Server: { } server } record => (cluster + server).All(letter =>
+                    letter is > ' ' and <= '~'
+                )
+                    ? record
+                    : throw new RefusalException($"{RecordFile}: cluster and server must be names without spaces."),
+                { Format: > KmsRecord.CurrentFormat } record => throw new RefusalException(
+                    $"{RecordFile} has format {record.Format}; this version knows {KmsRecord.CurrentFormat}.",
+                    Problem.NewerFormat
+                ),
+                _ => throw new RefusalException($"{RecordFile} is incomplete."),
+            };
+        }
+        catch (JsonException error)
+        {
+            throw new RefusalException($"{RecordFile} can't be read: {error.Message}", inner: error);
+        }
+    }
+
+    /// <summary>Creates the identity of a server that will join others, unless it exists. Returns its name and its public key.</summary>
+    internal (string Name, byte[] PublicKey) Prepare(HsmRecord hsm)
+    {
+        var key = PrepareIdentity();
+        return ($"{NameOf(key)}.{hsm.Hsm}", key);
+    }
+
+    /// <summary>Creates the server's identity, unless it exists. Returns its public key.</summary>
+    internal byte[] PrepareIdentity() => MakeIdentity(IdentityFile);
+
+    /// <summary>Creates the identity that will replace the present one, unless it exists. Returns its public key.</summary>
+    internal byte[] PrepareNextIdentity() => MakeIdentity(NextIdentityFile);
+
+    /// <summary>Puts the prepared server into use, after admins have enrolled it.</summary>
+    internal void Join(HsmRecord hsm) => Write(new KmsRecord(KmsRecord.CurrentFormat, hsm.Cluster, Prepare(hsm).Name) { IsShared = true });
+
+    /// <summary>Creates a server for restored records that came without one. It serves after admins have enrolled it, as a withdrawn server does.</summary>
+    internal void CreateUnenrolled(string cluster)
+    {
+        var publicKey = MakeIdentity(IdentityFile);
+        if (File.Exists(Store))
+        {
+            var key = InstanceKey();
+            ServerAnchor.Create(Anchor, key, cluster);
+            CryptographicOperations.ZeroMemory(key);
+        }
+
+        Write(new KmsRecord(KmsRecord.CurrentFormat, cluster, NameOf(publicKey)));
+    }
+
+    /// <summary>Lets only one command at a time enrol this server. The caller must dispose the result.</summary>
+    public IDisposable TakeTurn()
+    {
+        Directory.CreateDirectory(Folder, PrivateFile.OwnerOnlyDirectory);
+        return FileLock.Take(Path.Combine(Folder, "identity.lock"));
+    }
+
+    /// <summary>Whether this server's identity is one of the enrolled ones.</summary>
+    public bool IsAmong(IEnumerable<WireKmsServer> enrolled)
+    {
+        var publicKey = PublicKeyIn(IdentityFile);
+        return enrolled.Any(server => server.PublicKey.Span.SequenceEqual(publicKey));
+    }
+
+    public async Task RotateAsync(Func<byte[], Task> enrol, CancellationToken cancel)
+    {
+        ArgumentNullException.ThrowIfNull(enrol);
+        using var turn = TakeTurn();
+
+        // The key of an interrupted run may have been copied since.
+        File.Delete(NextIdentityFile);
+        await enrol(MakeIdentity(NextIdentityFile));
+        await UseNextIdentityAsync(cancel);
+    }
+
+    public async Task<byte[]?> AdoptAsync(ReadOnlyMemory<byte> publicKey, CancellationToken cancel)
+    {
+        using var turn = TakeTurn();
+        if (File.Exists(NextIdentityFile) && publicKey.Span.SequenceEqual(PublicKeyIn(NextIdentityFile)))
+        {
+            await UseNextIdentityAsync(cancel);
+        }
+
+        // A command may have been interrupted just after it renamed the file.
+        DiskSync.DirectoryOf(IdentityFile);
+        return publicKey.Span.SequenceEqual(PublicKeyIn(IdentityFile)) ? InstanceKey() : null;
+    }
+
+    /// <summary>Records whether the KMS's records are in the cluster's etcd.</summary>
+    internal void SetShared(bool isShared)
+    {
+        if (Read() is { } record && record.IsShared != isShared)
+        {
+            Write(record with { IsShared = isShared });
+        }
+    }
+
+    /// <summary>The key by which the cluster recognizes this server. The caller keeps it in memory for as short a time as possible.</summary>
+    /// <exception cref="RefusalException">The file with the key is damaged.</exception>
+    public byte[] InstanceKey() => KeyIn(IdentityFile);
+
+    /// <summary>The server's first instance key; null if it still has this key.</summary>
+    /// <exception cref="RefusalException">The file with the key is damaged.</exception>
+    public ReadOnlyMemory<byte>? FirstInstanceKey() => File.Exists(FirstIdentityFile) ? KeyIn(FirstIdentityFile) : default(ReadOnlyMemory<byte>?);
+
+    /// <summary>Opens the identity and the anchor as the server's start does, and throws the same errors.</summary>
+    internal void TryStart(string cluster)
+    {
+        PublicKeyIn(IdentityFile);
+        var key = KeyIn(File.Exists(FirstIdentityFile) ? FirstIdentityFile : IdentityFile);
+        try
+        {
+            ServerAnchor.Check(Anchor, key, cluster);
+        }
+        finally
+        {
+            CryptographicOperations.ZeroMemory(key);
+        }
+    }
+
+    internal static string NameOf(byte[] publicKey) => $"kms-{Convert.ToHexStringLower(publicKey)[..8]}";
+
+    internal async Task UseNextIdentityAsync(CancellationToken cancel)
+    {
+        if (!File.Exists(FirstIdentityFile))
+        {
+            DurableFile.Replace(FirstIdentityFile, await File.ReadAllBytesAsync(IdentityFile, cancel), PrivateFile.OwnerOnly);
+        }
+
+        File.Move(NextIdentityFile, IdentityFile, overwrite: true);
+        DiskSync.DirectoryOf(IdentityFile);
+    }
+
+    private byte[] PublicKeyIn(string file)
+    {
+        var key = KeyIn(file);
+        var publicKey = HsmClient.PublicKeyOf(key);
+        CryptographicOperations.ZeroMemory(key);
+        return publicKey;
+    }
+
+    private byte[] KeyIn(string file)
+    {
+        using var root = ServerRoot.Open(RootFile);
+        return root.Open(Purpose, File.ReadAllBytes(file)) is { Length: KeySize } key
+            ? key
+            : throw new RefusalException($"{file} was changed, or was not encrypted with the root.key beside it.");
+    }
+
+    // Creates the identity if there is none, and returns its public key.
+    private byte[] MakeIdentity(string file)
+    {
+        Directory.CreateDirectory(Folder, PrivateFile.OwnerOnlyDirectory);
+        if (!File.Exists(file))
+        {
+            using var root = ServerRoot.OpenOrCreate(RootFile);
+            var drawn = RandomNumberGenerator.GetBytes(KeySize);
+            DurableFile.Replace(file, root.Seal(Purpose, drawn), PrivateFile.OwnerOnly);
+            CryptographicOperations.ZeroMemory(drawn);
+        }
+
+        return PublicKeyIn(file);
+    }
+
+    internal void Write(KmsRecord record) => PrivateFile.Write(RecordFile, JsonSerializer.Serialize(record, KmsJson.Default.KmsRecord) + "\n");
+}

@@ -1,0 +1,73 @@
+using System.IO.Compression;
+using Strongroom.Audit;
+using Strongroom.Deployment.Servers.Trail;
+using Strongroom.Trail;
+
+namespace Strongroom.Deployment.Disk.Servers;
+
+/// <summary>Lists and reads the files of this machine's logs, while their writers can append to them or delete them.</summary>
+internal static class LocalLogs
+{
+    /// <summary>Lists a log of calls in the order in which a reader needs its files. A file that can grow has the length up to which it is final.</summary>
+    public static List<(string, long?)> ListCallFiles(string folder)
+    {
+        List<(string, long?)> files = [.. Directory.GetFiles(folder, "*.crt").Select(file => (file, (long?)null))];
+        var marked = Array.FindAll(TrailPart.In(folder), part => File.Exists(part.Marks));
+        foreach (var part in marked)
+        {
+            // This length is read first, so that it includes no mark of lines that are not sent.
+            var marks = MarkFile.FinalLength(part);
+            files.AddRange(ListContent(part));
+            files.Add((part.Marks, part == marked[^1] ? marks : null));
+        }
+
+        return files;
+    }
+
+    public static bool HasAuditLog(Layout layout, HsmRecord hsm) => File.Exists(Path.Combine(AuditFolder(layout, hsm), LogFiles.Certificates));
+
+    /// <summary>Lists an HSM's audit log, in the form of <see cref="ListCallFiles"/>.</summary>
+    public static List<(string, long?)> ListAuditFiles(Layout layout, HsmRecord hsm)
+    {
+        var folder = AuditFolder(layout, hsm);
+        var segments = LogFiles.Segments(folder).Select(segment => (segment.Path, segment.Compressed ? (long?)null : CountWritten(segment.Path)));
+        return [(Path.Combine(folder, LogFiles.Certificates), null), .. segments];
+    }
+
+    /// <summary>Returns the log's id from the first mark of a part. Null if it has no mark.</summary>
+    public static string? ReadLogId(TrailPart part) =>
+        File.Exists(part.Marks) && File.ReadLines(part.Marks).FirstOrDefault()?.Split('"') is [_, "log", _, var id, ..] ? id : null;
+
+    /// <summary>Returns the number of bytes that a listed file has now.</summary>
+    public static long CountWritten(string path) => new FileInfo(path).Length;
+
+    /// <summary>Opens a listed file without locking out its writer.</summary>
+    public static Stream OpenAt(string path, long offset) =>
+        new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete) { Position = offset };
+
+    /// <summary>Returns the bytes at the place of a piece. They are fewer if the file ends earlier.</summary>
+    public static async Task<byte[]> ReadPieceAsync(string path, bool decompresses, LogPiece piece, CancellationToken cancel)
+    {
+        await using var file = OpenAt(path, 0);
+        await using Stream content = decompresses ? new GZipStream(file, CompressionMode.Decompress) : file;
+        var buffer = new byte[Math.Max(piece.Length, 1 << 16)];
+        for (var left = piece.Offset; left > 0; )
+        {
+            var skipped = await content.ReadAsync(buffer.AsMemory(0, (int)Math.Min(left, buffer.Length)), cancel);
+            left = skipped == 0 ? 0 : left - skipped;
+        }
+
+        return buffer[..await content.ReadAtLeastAsync(buffer.AsMemory(0, piece.Length), piece.Length, throwOnEndOfStream: false, cancel)];
+    }
+
+    private static string AuditFolder(Layout layout, HsmRecord hsm) => Path.Combine(layout.Hsm(hsm.Id), "audit");
+
+    private static (string, long?)[] ListContent(TrailPart part) =>
+        part.Form switch
+        {
+            PartForm.Plain => [(part.File, MarkFile.TryReadLast(part)?.Mark.Bytes ?? 0)],
+            PartForm.Gone => [],
+            _ when File.Exists(part.Index) => [(part.File, null), (part.Index, null)],
+            _ => [(part.File, null)],
+        };
+}

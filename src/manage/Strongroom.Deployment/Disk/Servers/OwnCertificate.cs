@@ -1,0 +1,60 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Strongroom.Aws.Serving;
+using Strongroom.Deployment.Servers.Endpoint;
+
+namespace Strongroom.Deployment.Disk.Servers;
+
+/// <summary>A certificate for the endpoint from the customer's own CA. All texts are in PEM.</summary>
+internal sealed class OwnCertificate
+{
+    /// <summary>Reads the files, and refuses a certificate that the endpoint's clients would refuse.</summary>
+    public OwnCertificate(string certificate, string key, string authority, EndpointRecord endpoint, DateTimeOffset now)
+    {
+        try
+        {
+            ServedCertificate.Check(certificate, key);
+            (Chain, Key, Authority) = (CertificatesIn(certificate), File.ReadAllText(key), CertificatesIn(authority));
+            using var own = X509Certificate2.CreateFromPem(Chain, Key);
+            using var chain = new X509Chain { ChainPolicy = PrivateCa.Policy(Authority, offline: true) };
+            chain.ChainPolicy.ExtraStore.ImportFromPem(Chain);
+            chain.ChainPolicy.VerificationTime = now.LocalDateTime;
+            if (!chain.Build(own))
+            {
+                throw new RefusalException(
+                    $"{certificate} is not valid under the CA in {authority}: {chain.ChainStatus.FirstOrDefault().StatusInformation?.Trim()}.",
+                    "Name the root CA with --ca, and append intermediate CAs to the certificate's file."
+                );
+            }
+
+            if (
+                endpoint.AllNames.Prepend(endpoint.Address).FirstOrDefault(name => !own.MatchesHostname(name.Replace('*', 'x'), allowCommonName: false)) is
+                { } lacking
+            )
+            {
+                throw new RefusalException(
+                    $"{certificate} lacks the alternative name {lacking}, with which clients connect.",
+                    "Ask your CA for a certificate that has it."
+                );
+            }
+        }
+        catch (CryptographicException unusable)
+        {
+            throw new RefusalException(unusable.Message, inner: unusable);
+        }
+    }
+
+    public string Chain { get; }
+
+    public string Key { get; }
+
+    public string Authority { get; }
+
+    // Everyone can read the copies, so they must not get a key that is in the same file.
+    private static string CertificatesIn(string file)
+    {
+        var all = new X509Certificate2Collection();
+        all.ImportFromPem(SavedText.ReadPemFile(file));
+        return all.Count > 0 ? all.ExportCertificatePems() + "\n" : throw new RefusalException($"{file} contains no certificate in PEM.");
+    }
+}

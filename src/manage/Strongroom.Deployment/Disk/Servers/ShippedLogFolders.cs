@@ -1,0 +1,18 @@
+namespace Strongroom.Deployment.Disk.Servers;
+
+/// <summary>The folders of a cluster's logs, in a store for backups that is a folder itself.</summary>
+internal sealed class ShippedLogFolders(string repository, string cluster)
+{
+    /// <summary>Whether a missing folder only means that nothing was sent yet.</summary>
+    public bool HasRepository => Directory.Exists(repository);
+
+    /// <summary>Deletes the folder for the pieces of a growing file.</summary>
+    public void DeleteGrowing(string source, string growing)
+    {
+        var folder = Path.Combine(repository, "logs", cluster, source, growing);
+        if (Directory.Exists(folder))
+        {
+            Directory.Delete(folder, recursive: true);
+        }
+    }
+}

@@ -1,0 +1,81 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Strongroom.Audit;
+using Strongroom.Client;
+using Strongroom.Deployment.Disk.Setup;
+using Strongroom.Deployment.Setup.Ceremony;
+using Strongroom.Trail;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Disk.Servers;
+
+/// <summary>The certificates with which readers verify the signatures in a log of calls.</summary>
+/// <param name="hsms">This machine's HSMs that sign the log.</param>
+internal sealed class TrailCertificates(Layout layout, HsmRecord[] hsms)
+{
+    /// <summary>Copies an HSM's certificate and the owner's root into a log's folder, unless they are there.</summary>
+    public void AddTo(string folder, HsmRecord hsm)
+    {
+        var copy = Path.Combine(folder, $"{hsm.Hsm}.crt");
+        if (!File.Exists(copy))
+        {
+            PrivateFile.Write(copy, File.ReadAllText(CertificateOf(hsm)));
+        }
+
+        var shared = CeremonyRoots.RootCertificateFile(folder, RootKind.Owner);
+        if (!File.Exists(shared) && FindRoot() is { } root)
+        {
+            PrivateFile.Write(shared, root);
+        }
+    }
+
+    /// <summary>Returns the certificates of this machine's HSMs, and the owner's root if it is known.</summary>
+    public X509Certificate2Collection ReadTrusted()
+    {
+        var trusted = new X509Certificate2Collection();
+        foreach (
+            var file in DeploymentFile
+                .Read(layout)
+                .Hsms.Select(CertificateOf)
+                .Append(CeremonyRoots.RootCertificateFile(layout.Ceremony, RootKind.Owner))
+                .Where(File.Exists)
+        )
+        {
+            trusted.ImportFromPemFile(file);
+        }
+
+        trusted.ImportFromPem(FindRoot());
+        return trusted;
+    }
+
+    // Returns PEM. Machines that have joined find the root only in the others' logs, which the servers can write. So it must be the issuer of an HSM's certificate.
+    private string? FindRoot()
+    {
+        var folders = new TrailFolders(layout);
+        var copies = hsms is not [] && Directory.Exists(folders.Copies) ? Directory.GetDirectories(folders.Copies) : [];
+        string[] logs = hsms is [] ? [] : [folders.Own, .. copies];
+        string[] places = [.. hsms.Select(hsm => layout.Hsm(hsm.Id)), layout.Ceremony, layout.Customer, .. logs];
+        return places.Select(folder => ReadIssuer(CeremonyRoots.RootCertificateFile(folder, RootKind.Owner))).FirstOrDefault(root => root is not null);
+    }
+
+    private string? ReadIssuer(string file)
+    {
+        try
+        {
+            using var root = X509Certificate2.CreateFromPem(SavedText.ReadPemFile(file));
+            return hsms is [] || hsms.Any(hsm => IsIssuer(root, CertificateOf(hsm))) ? root.ExportCertificatePem() + "\n" : null;
+        }
+        catch (Exception unusable) when (unusable is IOException or CryptographicException)
+        {
+            return null;
+        }
+    }
+
+    private static bool IsIssuer(X509Certificate2 root, string file)
+    {
+        using var certificate = File.Exists(file) ? X509Certificate2.CreateFromPem(File.ReadAllText(file)) : null;
+        return certificate is not null && root.Subject != certificate.Subject && new TrailTrust([root]).Accepts(certificate);
+    }
+
+    private string CertificateOf(HsmRecord hsm) => Path.Combine(layout.Hsm(hsm.Id), "owner-hardware.crt");
+}

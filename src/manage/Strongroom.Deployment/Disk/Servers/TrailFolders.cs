@@ -1,0 +1,73 @@
+using Strongroom.Audit;
+using Strongroom.Kms;
+using Strongroom.Trail;
+
+namespace Strongroom.Deployment.Disk.Servers;
+
+/// <summary>Where a machine has logs of calls, and for how long.</summary>
+public sealed class TrailFolders(Layout layout)
+{
+    private const int DefaultGigabytes = 16;
+
+    // Until 0.5.0 only the KMS had a log. Programs that read it there find a link.
+    private readonly string _ofKms = KmsSetup.TrailIn(new KmsFiles(layout).Folder);
+
+    /// <summary>Where the servers write the log.</summary>
+    public string Present => Path.Combine(layout.Root, "trail");
+
+    /// <summary>This machine's log.</summary>
+    public string Own => !Directory.Exists(Present) && Directory.Exists(_ofKms) ? _ofKms : Present;
+
+    /// <summary>The unsigned log that the console had until 0.5.0.</summary>
+    public string OfConsole => Path.Combine(layout.Root, "console", "trail");
+
+    /// <summary>Has a folder for each log that was fetched from the store for backups.</summary>
+    public string Copies => Path.Combine(layout.Root, "other-logs");
+
+    /// <summary>The events of commands, until the servers have added them to the log.</summary>
+    public string Commands => Path.Combine(layout.Root, "commands");
+
+    public TimeSpan Retention => TimeSpan.FromDays(new KmsFiles(layout).Read()?.TrailDays ?? TrailKeeping.DefaultDays);
+
+    public long MaxBytes => (long)(new KmsFiles(layout).Read()?.TrailGigabytes ?? DefaultGigabytes) << 30;
+
+    /// <summary>False after DIR was removed.</summary>
+    internal bool HasDeployment => File.Exists(layout.DeploymentFile);
+
+    /// <summary>Returns the folders of all logs of calls. This machine's log is first.</summary>
+    internal string[] ListLogs()
+    {
+        var copies = Directory.Exists(Copies) ? Directory.GetDirectories(Copies, TrailLink.IdPrefix + "*") : [];
+        string[] ofConsole = Directory.Exists(OfConsole) ? [OfConsole] : [];
+        return [Own, .. copies.Order(StringComparer.Ordinal), .. ofConsole];
+    }
+
+    /// <summary>For the servers: takes over the log of an earlier release, and returns <see cref="Own"/>.</summary>
+    public string Prepare()
+    {
+        if (!Path.Exists(Present) && Directory.Exists(_ofKms))
+        {
+            try
+            {
+                Directory.Move(_ofKms, new DirectoryInfo(_ofKms).LinkTarget is null ? Present : throw new IOException("It is on another disk."));
+            }
+            catch (IOException)
+            {
+                Directory.CreateSymbolicLink(Present, Path.GetRelativePath(layout.Root, _ofKms));
+            }
+
+            DiskSync.Directory(layout.Root);
+        }
+
+        return Present;
+    }
+
+    /// <summary>Creates the link in the KMS's folder, as soon as there is a KMS.</summary>
+    public void Link()
+    {
+        if (File.Exists(layout.KmsFile) && Directory.Exists(Present) && !Path.Exists(_ofKms))
+        {
+            Directory.CreateSymbolicLink(_ofKms, "../trail");
+        }
+    }
+}

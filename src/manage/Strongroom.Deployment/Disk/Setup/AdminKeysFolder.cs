@@ -1,0 +1,21 @@
+using Strongroom.Deployment.Clients.Apps;
+
+namespace Strongroom.Deployment.Disk.Setup;
+
+/// <summary>The folder in which <c>init</c> finds or creates the admins' approval keys.</summary>
+internal sealed class AdminKeysFolder(string folder)
+{
+    public string KeyFileOf(string admin) => Path.Combine(folder, $"{admin}.key");
+
+    public bool HasKey(string admin) => File.Exists(KeyFileOf(admin));
+
+    /// <summary>Writes the file through which admins find the cluster. Does nothing if the file exists, or if the folder was moved away.</summary>
+    public void WriteMissing(Bundle bundle)
+    {
+        var file = Path.Combine(folder, Bundle.OfAdmins);
+        if (Directory.Exists(folder) && !File.Exists(file))
+        {
+            bundle.Write(file);
+        }
+    }
+}

@@ -1,0 +1,80 @@
+using System.Text;
+using Strongroom.Deployment.Clients.Apps;
+using Strongroom.Deployment.Clusters.Users;
+
+namespace Strongroom.Deployment.Disk.Setup;
+
+/// <summary>
+/// The crypto users of applications. Each application sources its own file DIR/customer/NAME.env, which contains the
+/// cluster's settings and the application's PIN.
+/// </summary>
+public sealed class Applications(Layout layout)
+{
+    private const string PinLine = "export STRONGROOM_PIN=";
+    private const string KeyLine = "export AWS_ACCESS_KEY_ID=";
+
+    public string EnvironmentOf(string name) => Path.Combine(layout.Customer, $"{name}.env");
+
+    public string BundleOf(string name) => Path.Combine(layout.Customer, $"{name}.bundle");
+
+    /// <summary>Writes the same credentials for a client on another machine. Does nothing if the application's file was moved away.</summary>
+    public void WriteBundle(string name, Bundle deployment)
+    {
+        if (!File.Exists(EnvironmentOf(name)))
+        {
+            return;
+        }
+
+        var lines = File.ReadAllLines(EnvironmentOf(name));
+        var bundle = deployment with { Pin = Value(PinLine), AccessKeyId = Value(KeyLine), SecretAccessKey = Value("export AWS_SECRET_ACCESS_KEY=") };
+        bundle.Write(BundleOf(name));
+
+        string? Value(string start) => Array.Find(lines, line => line.StartsWith(start, StringComparison.Ordinal))?[start.Length..].Trim('\'');
+    }
+
+    /// <summary>
+    /// Returns the password of an application's user. A new password is generated and stored before it is used, so
+    /// that an interrupted run can continue with it.
+    /// </summary>
+    public byte[] Password(string name)
+    {
+        var file = EnvironmentOf(name);
+        if (!File.Exists(file))
+        {
+            PrivateFile.Write(
+                file,
+                $"""
+                # Written by strongroom for the application {name}, whose PIN it has.
+                . {ShellWord.Quote(Path.Combine(layout.Client, "env"))}
+                {PinLine}{name}:{RandomPassword.Draw()}
+                export CLOUDHSM_PIN="$STRONGROOM_PIN"
+                export CLOUDHSM_ROLE=crypto-user
+
+                """
+            );
+        }
+
+        var pin = File.ReadLines(file).FirstOrDefault(line => line.StartsWith(PinLine, StringComparison.Ordinal))
+            ?? throw new RefusalException($"{file} has no line {PinLine}…", "Move the file away, and repeat the command.");
+        return Encoding.UTF8.GetBytes(pin[(PinLine.Length + name.Length + 1)..]);
+    }
+
+    /// <summary>Whether the application's file exists, but has no access key.</summary>
+    internal bool LacksAccessKey(string name) =>
+        File.Exists(EnvironmentOf(name)) && !File.ReadLines(EnvironmentOf(name)).Any(line => line.StartsWith(KeyLine, StringComparison.Ordinal));
+
+    internal void AddAccessKey(string name, string id, string secret)
+    {
+        var file = EnvironmentOf(name);
+        PrivateFile.Write(
+            file,
+            $"""
+            {File.ReadAllText(file).TrimEnd()}
+            unset AWS_SESSION_TOKEN AWS_SECURITY_TOKEN AWS_PROFILE AWS_DEFAULT_PROFILE
+            {KeyLine}{ShellWord.Quote(id)}
+            export AWS_SECRET_ACCESS_KEY={ShellWord.Quote(secret)}
+
+            """
+        );
+    }
+}

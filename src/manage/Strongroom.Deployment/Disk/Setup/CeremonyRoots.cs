@@ -1,0 +1,256 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Strongroom.Deployment.Setup.Ceremony;
+
+namespace Strongroom.Deployment.Disk.Setup;
+
+/// <summary>
+/// The two root CAs, and the certificates that they sign. People create the roots once, on a machine of their choice. After that, the roots' keys are only
+/// needed to certify HSMs. The keys are on P-384, and the certificates are X.509 v3 (RFC 5280). Roots are valid for 20 years and can certify one level of CAs.
+/// A hardware identity is valid for 10 years and can sign only certificates of its own HSM.
+/// </summary>
+public sealed class CeremonyRoots(string folder)
+{
+    private const int RootYears = 20;
+    private const int IdentityYears = 10;
+
+    public static string RootCertificateFile(string folder, RootKind kind) => Path.Combine(folder, $"{Name(kind)}-root.crt");
+
+    private string CertificateFile(RootKind kind) => RootCertificateFile(folder, kind);
+
+    internal string KeyFile(RootKind kind) => Path.Combine(folder, $"{Name(kind)}-root.key");
+
+    /// <exception cref="RefusalException">This user has no access to the folder.</exception>
+    public bool Exist => !UnfinishedRoots.AreIn(folder) && Enum.GetValues<RootKind>().All(kind => IsThere(CertificateFile(kind)) && IsThere(KeyFile(kind)));
+
+    /// <summary>Whether their keys can be opened only with a passphrase.</summary>
+    public bool AreEncrypted => Enum.GetValues<RootKind>().Any(kind => File.Exists(KeyFile(kind)) && IsEncrypted(ReadKey(kind)));
+
+    /// <summary>Checks that a passphrase opens both roots.</summary>
+    /// <exception cref="RefusalException">The passphrase does not open both roots.</exception>
+    public void Check(ReadOnlySpan<byte> passphrase)
+    {
+        foreach (var kind in Enum.GetValues<RootKind>())
+        {
+            OpenRoot(kind, passphrase).Dispose();
+        }
+    }
+
+    /// <summary>Creates both roots. Refuses to replace existing roots, except incomplete ones that an interrupted run has left.</summary>
+    /// <param name="organisation">The organization (O=) in the roots' names.</param>
+    /// <param name="passphrase">Encrypts the key files (PKCS #8, PBKDF2). If it is empty, the files are not encrypted. Use that only for development.</param>
+    /// <param name="now">The start of the validity.</param>
+    public void Create(string organisation, ReadOnlySpan<byte> passphrase, DateTimeOffset now)
+    {
+        Directory.CreateDirectory(folder, PrivateFile.OwnerOnlyDirectory);
+        var kinds = Enum.GetValues<RootKind>();
+        RefuseToReplace();
+        using var making = UnfinishedRoots.Begin(
+            folder,
+            [.. kinds.SelectMany(kind => (string[])[Path.GetFileName(CertificateFile(kind)), Path.GetFileName(KeyFile(kind))])]
+        );
+        RefuseToReplace(); // another command may have created them meanwhile
+        making.Mark();
+        foreach (var kind in kinds)
+        {
+            using var key = ECDsa.Create(ECCurve.NamedCurves.nistP384);
+            var name = new X500DistinguishedNameBuilder();
+            name.AddCommonName($"Strongroom {Name(kind)} root");
+            name.AddOrganizationName(organisation);
+            var request = new CertificateRequest(name.Build(), key, HashAlgorithmName.SHA384);
+            AddAuthority(request, pathLength: 1);
+            using var certificate = request.CreateSelfSigned(now.AddMinutes(-5), now.AddYears(RootYears));
+            PrivateFile.Write(
+                KeyFile(kind),
+                (passphrase.IsEmpty ? key.ExportPkcs8PrivateKeyPem() : key.ExportEncryptedPkcs8PrivateKeyPem(passphrase, AuthorityKeyFile.Protection)) + "\n"
+            );
+            PrivateFile.Write(CertificateFile(kind), certificate.ExportCertificatePem() + "\n", PrivateFile.Everyone);
+        }
+
+        making.Finish();
+    }
+
+    /// <summary>Extends both roots. Their keys and names stay the same, so the certificates that they have signed stay valid.</summary>
+    /// <param name="passphrase">The passphrase of the key files; empty if they are not encrypted.</param>
+    /// <param name="now">The time from which the 20 years are counted.</param>
+    public void Renew(ReadOnlySpan<byte> passphrase, DateTimeOffset now)
+    {
+        foreach (var kind in Enum.GetValues<RootKind>())
+        {
+            using var root = OpenRoot(kind, passphrase);
+            PrivateFile.Write(CertificateFile(kind), RootRenewal.Extend(root, now.AddYears(RootYears)), PrivateFile.Everyone);
+        }
+    }
+
+    /// <summary>Returns a root's certificate in PEM.</summary>
+    public string Certificate(RootKind kind) => File.ReadAllText(CertificateFile(kind));
+
+    /// <summary>Copies the roots' certificates into an HSM's folder, so that their dates are known while the roots are offline.</summary>
+    public void CopyCertificatesTo(string hsm)
+    {
+        foreach (var kind in Enum.GetValues<RootKind>())
+        {
+            PrivateFile.Write(RootCertificateFile(hsm, kind), Certificate(kind));
+        }
+    }
+
+    private void RefuseToReplace()
+    {
+        foreach (var kind in Enum.GetValues<RootKind>())
+        {
+            if (!UnfinishedRoots.AreIn(folder) && (File.Exists(CertificateFile(kind)) || File.Exists(KeyFile(kind))))
+            {
+                throw new RefusalException($"{folder} already contains a {Name(kind)} root; HSMs may be certified under it.", Problem.RootExists);
+            }
+        }
+    }
+
+    private bool IsThere(string file)
+    {
+        try
+        {
+            File.GetAttributes(file);
+            return true;
+        }
+        catch (Exception missing) when (missing is FileNotFoundException or DirectoryNotFoundException)
+        {
+            return false;
+        }
+        catch (UnauthorizedAccessException denied)
+        {
+            throw Denied(denied);
+        }
+    }
+
+    private string ReadKey(RootKind kind)
+    {
+        try
+        {
+            return File.ReadAllText(KeyFile(kind));
+        }
+        catch (UnauthorizedAccessException denied)
+        {
+            throw Denied(denied);
+        }
+    }
+
+    // The message does not advise to run the command as root. That would not help, because the command then runs as the user who owns the deployment.
+    private RefusalException Denied(UnauthorizedAccessException denied) =>
+        new(
+            $"Cannot read the identity CAs in {folder}: permission denied for user {Environment.UserName}. Give this user access to the folder and its files while the command runs.",
+            inner: denied
+        );
+
+    /// <summary>Certifies the identity key in <paramref name="requestPem"/> under both roots.</summary>
+    /// <param name="requestPem">The request (PKCS #10), signed by an EC key on P-256 or P-384. Only its name and key are used.</param>
+    /// <param name="passphrase">The passphrase of the key files; empty if they are not encrypted.</param>
+    /// <param name="now">The start of the validity.</param>
+    /// <exception cref="RefusalException">The request is malformed, is not signed by its own key, or has another kind of key. Or the roots can't be
+    /// opened.</exception>
+    public IdentityCertificates Certify(string requestPem, ReadOnlySpan<byte> passphrase, DateTimeOffset now)
+    {
+        var request = ReadRequest(requestPem);
+        return new IdentityCertificates(Issue(RootKind.Owner, request, passphrase, now), Issue(RootKind.Manufacturer, request, passphrase, now));
+    }
+
+    /// <summary>Returns the passphrase that opens the roots, or the last one if none opens them.</summary>
+    /// <param name="passphrases">At least one passphrase.</param>
+    public byte[] Choose(byte[][] passphrases) => passphrases[..^1].FirstOrDefault(Opens) ?? passphrases[^1];
+
+    private bool Opens(byte[] passphrase)
+    {
+        try
+        {
+            Check(passphrase);
+            return true;
+        }
+        catch (RefusalException)
+        {
+            return false;
+        }
+    }
+
+    private string Issue(RootKind kind, CertificateRequest asked, ReadOnlySpan<byte> passphrase, DateTimeOffset now)
+    {
+        using var root = OpenRoot(kind, passphrase);
+        if (root.NotAfter <= now)
+        {
+            throw new RefusalException(
+                $"The {Name(kind)} root in {folder} has expired. Run `strongroom certificate renew-roots --ceremony {ShellWord.Quote(folder)}`, then repeat this command."
+            );
+        }
+
+        var request = new CertificateRequest(asked.SubjectName, asked.PublicKey, HashAlgorithmName.SHA384);
+        AddAuthority(request, pathLength: 0);
+        request.CertificateExtensions.Add(
+            X509AuthorityKeyIdentifierExtension.CreateFromCertificate(root, includeKeyIdentifier: true, includeIssuerAndSerial: false)
+        );
+        using var issued = request.Create(root, now.AddMinutes(-5), Earlier(now.AddYears(IdentityYears), root.NotAfter), CertificateSerial.Draw());
+        return issued.ExportCertificatePem() + "\n";
+    }
+
+    private X509Certificate2 OpenRoot(RootKind kind, ReadOnlySpan<byte> passphrase)
+    {
+        if (UnfinishedRoots.AreIn(folder) || !IsThere(CertificateFile(kind)) || !IsThere(KeyFile(kind)))
+        {
+            throw new RefusalException($"There is no {Name(kind)} root in {folder}.", Problem.NoRoots, folder);
+        }
+
+        var key = ReadKey(kind);
+        try
+        {
+            using var certificate = X509CertificateLoader.LoadCertificateFromFile(CertificateFile(kind));
+            using var ec = ECDsa.Create();
+            if (IsEncrypted(key))
+            {
+                ec.ImportFromEncryptedPem(key, passphrase);
+            }
+            else
+            {
+                ec.ImportFromPem(key);
+            }
+
+            return certificate.CopyWithPrivateKey(ec);
+        }
+        catch (Exception error) when (error is CryptographicException or ArgumentException)
+        {
+            throw new RefusalException($"The {Name(kind)} root in {folder} can't be opened: {error.Message}", inner: error);
+        }
+    }
+
+    private static CertificateRequest ReadRequest(string pem)
+    {
+        CertificateRequest request;
+        try
+        {
+            // The request's own signature proves that the sender has the private key. The request's extensions are ignored.
+            request = CertificateRequest.LoadSigningRequestPem(pem, HashAlgorithmName.SHA384);
+        }
+        catch (Exception error) when (error is CryptographicException or ArgumentException)
+        {
+            throw new RefusalException($"The identity request is not valid: {error.Message}", inner: error);
+        }
+
+        using var key = request.PublicKey.GetECDsaPublicKey();
+        return key?.KeySize is 256 or 384
+            ? request
+            : throw new RefusalException(
+                $"The identity request has a key that is not on P-256 or P-384 (algorithm {request.PublicKey.Oid.Value}, {key?.KeySize ?? 0} bits)."
+            );
+    }
+
+    private static void AddAuthority(CertificateRequest request, int pathLength)
+    {
+        request.CertificateExtensions.Add(
+            new X509BasicConstraintsExtension(certificateAuthority: true, hasPathLengthConstraint: true, pathLength, critical: true)
+        );
+        request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, critical: true));
+        request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
+    }
+
+    private static DateTimeOffset Earlier(DateTimeOffset one, DateTime other) => one < other ? one : other;
+
+    private static bool IsEncrypted(string key) => key.Contains("BEGIN ENCRYPTED PRIVATE KEY", StringComparison.Ordinal);
+
+    private static string Name(RootKind kind) => kind == RootKind.Owner ? "owner" : "manufacturer";
+}

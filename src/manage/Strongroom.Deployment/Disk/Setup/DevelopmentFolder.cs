@@ -1,0 +1,139 @@
+using Strongroom.Deployment.Setup.Development;
+
+namespace Strongroom.Deployment.Disk.Setup;
+
+/// <summary>The folder of one running <c>strongroom dev</c>. Disposing it releases the folder, and removes it if it is temporary.</summary>
+public sealed class DevelopmentFolder : IDisposable
+{
+    // Longer folders leave no room for the paths of the Unix sockets.
+    private const int MaxTemporaryPath = 40;
+
+    // A reset deletes only these, because people may keep other files beside them.
+    private static readonly string[] OwnNames =
+    [
+        .. "strongroom.json cloudhsm-api.json time.json usage.json env ceremony customer client clusters hsms endpoint".Split(' '),
+        .. "kms kms-anchor console xks vault kmip regions backups backup-keys audit-of-lost-hsms tested-backups".Split(' '),
+    ];
+
+    private readonly FileStream _lock;
+    private readonly bool _isTemporary;
+    private readonly bool _isLink;
+
+    private DevelopmentFolder(Layout layout, bool isTemporary, bool isLink)
+    {
+        (Layout, _isTemporary, _isLink) = (layout, isTemporary, isLink);
+        var file = Path.Combine(Directory.CreateDirectory(layout.Root, PrivateFile.OwnerOnlyDirectory).FullName, "development.lock");
+        try
+        {
+            _lock = new FileStream(file, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+        }
+        catch (IOException) when (File.Exists(file))
+        {
+            throw new RefusalException($"Another `strongroom dev` runs in {layout.Root}.", "Stop it, or choose another --dir.");
+        }
+    }
+
+    public Layout Layout { get; }
+
+    /// <param name="directory">Null for a temporary folder.</param>
+    /// <param name="choose">Gets the stored or the default values, and returns them with those that the user has named.</param>
+    public static DevelopmentFolder Open(string? directory, bool reset, Func<DevelopmentRecord, DevelopmentRecord> choose)
+    {
+        if (choose(DevelopmentRecord.Default).FindFault() is { } fault)
+        {
+            throw new RefusalException(fault);
+        }
+
+        var temporary = Path.Combine(Path.GetTempPath().Length <= MaxTemporaryPath ? Path.GetTempPath() : "/tmp", "strongroom-dev-" + ResourceName.Draw());
+        try
+        {
+            return Open(new Layout(directory ?? temporary), isTemporary: directory is null, isLink: false, reset, choose);
+        }
+        catch (RefusalException refused) when (refused.Problem == Problem.PathTooLong && directory is not null)
+        {
+            // The sockets get short paths through a link.
+            Directory.CreateSymbolicLink(temporary, Directory.CreateDirectory(directory, PrivateFile.OwnerOnlyDirectory).FullName);
+            try
+            {
+                return Open(new Layout(temporary), isTemporary: false, isLink: true, reset, choose);
+            }
+            catch
+            {
+                File.Delete(temporary);
+                throw;
+            }
+        }
+    }
+
+    private static DevelopmentFolder Open(Layout layout, bool isTemporary, bool isLink, bool reset, Func<DevelopmentRecord, DevelopmentRecord> choose)
+    {
+        if (DevelopmentRecord.Exists(layout) ? !DeploymentFile.Read(layout).Clusters.All(cluster => DevelopmentMode.IsOf(cluster.Cluster)) : !IsEmpty(layout))
+        {
+            throw new RefusalException(
+                $"{layout.Root} has files that `strongroom dev` did not create. The mode of a deployment can't be changed.",
+                "Choose a new or empty --dir."
+            );
+        }
+
+        var folder = new DevelopmentFolder(layout, isTemporary, isLink);
+        try
+        {
+            if (reset || !DevelopmentRecord.Exists(layout) || DevelopmentRecord.Read(layout) is not { IsComplete: true } stored)
+            {
+                folder.Clear(choose(DevelopmentRecord.Default));
+            }
+            else if (choose(stored) with { SetsOnlyOwnEndpoints = stored.SetsOnlyOwnEndpoints } != stored)
+            {
+                throw new RefusalException(
+                    $"{layout.Root} keeps its account {stored.Account}, its region {stored.Region}, its label and its PIN.",
+                    "Leave these options out. Or add --reset, which deletes its keys."
+                );
+            }
+            else
+            {
+                choose(stored).Write(layout);
+            }
+
+            return folder;
+        }
+        catch
+        {
+            folder.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>Deletes all keys and users. Nothing may run in the folder.</summary>
+    public void Clear(DevelopmentRecord values)
+    {
+        (values with { IsComplete = false, ClockAhead = TimeSpan.Zero, ClockUndone = TimeSpan.Zero }).Write(Layout);
+        foreach (var path in OwnNames.Select(name => Path.Combine(Layout.Root, name)))
+        {
+            if (Directory.Exists(path))
+            {
+                Directory.Delete(path, recursive: true);
+            }
+
+            File.Delete(path);
+        }
+    }
+
+    public void Dispose()
+    {
+        _lock.Dispose();
+        if (_isLink)
+        {
+            File.Delete(Layout.Root);
+        }
+        else if (_isTemporary && Directory.Exists(Layout.Root))
+        {
+            Directory.Delete(Layout.Root, recursive: true);
+        }
+    }
+
+    private static bool IsEmpty(Layout layout) =>
+        !Directory.Exists(layout.Root)
+        || new DirectoryInfo(layout.Root)
+            .EnumerateFileSystemInfos()
+            .All(entry => entry.Name == "lost+found" || entry.Name.TrimStart('.').StartsWith("development.", StringComparison.Ordinal));
+}

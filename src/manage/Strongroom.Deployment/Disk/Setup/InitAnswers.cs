@@ -1,0 +1,178 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Strongroom.Deployment.Machines.Etcd;
+
+namespace Strongroom.Deployment.Disk.Setup;
+
+/// <summary>
+/// The answers to the questions of <c>strongroom init</c>, typed on a terminal or read from a file. DIR/init.json stores them, so that an interrupted run can
+/// be continued. The answers contain the names of files with secrets, but no secrets.
+/// </summary>
+public sealed record InitAnswers
+{
+    /// <summary>The answer for an address that only this machine can reach.</summary>
+    public const string Local = "local";
+
+    /// <summary>The answer for a part that is not wanted, such as the KMS.</summary>
+    public const string None = "none";
+
+    /// <summary>The answer if a CA on another machine signs the cluster's certificate.</summary>
+    public const string Elsewhere = "elsewhere";
+
+    /// <summary>The name of the first admin of every new cluster.</summary>
+    public const string FirstAdmin = "admin";
+
+    public string? Organisation { get; init; }
+
+    /// <summary>The folder of the two identity CAs. They are created if they do not exist.</summary>
+    public string? Ceremony { get; init; }
+
+    /// <summary>A file with the passphrase of the identity CAs and the cluster's CA. Null: the user is asked for it.</summary>
+    public string? CeremonyPassphraseFile { get; init; }
+
+    /// <summary>The folder of the customer's CA, or <see cref="Elsewhere"/>.</summary>
+    public string? Ca { get; init; }
+
+    public string? Mode { get; init; }
+
+    /// <summary>The fips.so of this machine, or <see cref="None"/>. With a module, the cluster requires a FIPS provider.</summary>
+    public string? FipsModule { get; init; }
+
+    /// <summary>The file that <c>openssl fipsinstall</c> wrote for <see cref="FipsModule"/>.</summary>
+    public string? FipsConfig { get; init; }
+
+    public string? RootOfTrust { get; init; }
+
+    /// <summary>The TPM, if it is not device:/dev/tpmrm0.</summary>
+    public string? Tpm { get; init; }
+
+    /// <summary>The PKCS#11 URI or the ARN, if the root of trust is an external key.</summary>
+    public string? ExternalKey { get; init; }
+
+    /// <summary>The file with the variables of <see cref="ExternalKey"/>, or <see cref="None"/>.</summary>
+    public string? ExternalKeyEnv { get; init; }
+
+    /// <summary>The folder with share-set.json, if the root of trust has shares.</summary>
+    public string? ShareSet { get; init; }
+
+    /// <summary>A file with the passphrase of the HSMs, or with enough shares. Null: the HSM's program asks for it.</summary>
+    public string? HsmPassphraseFile { get; init; }
+
+    /// <summary>The IP address of each HSM, or <see cref="Local"/>.</summary>
+    public string[]? Hsms { get; init; }
+
+    /// <summary>The names of all admins, including <see cref="FirstAdmin"/>.</summary>
+    public string[]? Admins { get; init; }
+
+    /// <summary>The folder of the keys with which the admins sign approvals. Missing keys (NAME.key) are created.</summary>
+    public string? AdminKeys { get; init; }
+
+    /// <summary>Files with the admins' passwords in their first line, by the admin's name. Admins without a file are asked for their password.</summary>
+    public Dictionary<string, string> PasswordFiles { get; set; } = [];
+
+    /// <summary>How many admins must approve changes of users or of the cluster.</summary>
+    public int Approvals { get; set; } = 2;
+
+    /// <summary>Whether to turn the cluster's setting approve-rights on. Null leaves it as it is, like false.</summary>
+    public bool? ApproveRights { get; init; }
+
+    /// <summary>Whether to turn the cluster's setting wrap-with-trusted on. Null leaves it as it is, like false.</summary>
+    public bool? WrapWithTrusted { get; init; }
+
+    /// <summary>The names of applications. Each application gets a crypto user. Empty: none.</summary>
+    public string[]? Applications { get; init; }
+
+    /// <summary>Where AWS clients reach the KMS: an IP address, <see cref="Local"/> or <see cref="None"/>.</summary>
+    public string? Kms { get; init; }
+
+    /// <summary>Where copies of the daily backups are stored: a folder, s3://BUCKET/PREFIX, or <see cref="None"/>.</summary>
+    public string? Backups { get; init; }
+
+    public string? S3Credentials { get; init; }
+
+    public string? S3Endpoint { get; init; }
+
+    /// <summary>A file with the CAs of the S3 server. Null: those of this machine.</summary>
+    public string? S3Ca { get; init; }
+
+    public string S3Region { get; set; } = "us-east-1";
+
+    /// <summary>The etcd for the cluster's records. Null: the records are stored in DIR.</summary>
+    public EtcdAccess? Etcd { get; init; }
+
+    /// <summary>The name of this machine, if Strongroom runs a member of etcd on each machine. Otherwise null.</summary>
+    public string? Machine { get; init; }
+
+    /// <summary>The DNS name or IP address of a load balancer for the KMS. Null if there is none.</summary>
+    public string? Name { get; init; }
+
+    /// <summary>Reads a file with answers.</summary>
+    /// <exception cref="RefusalException">The file is not valid. The message says where.</exception>
+    public static InitAnswers Read(string path)
+    {
+        try
+        {
+            var answers = SavedJson.Read(path, InitJson.Default.InitAnswers) ?? throw new RefusalException($"{path} has no answers.");
+            return answers.In(Path.GetDirectoryName(Path.GetFullPath(path))!);
+        }
+        catch (JsonException error)
+        {
+            throw new RefusalException($"{path}, {error.Message}.", "docs/start/production.md has an example.");
+        }
+    }
+
+    /// <summary>Call this before the answers are stored, because later runs keep a stored name.</summary>
+    public void RequireValidName()
+    {
+        if (Name is not null && (Kms == None || Uri.CheckHostName(Name) == UriHostNameType.Unknown))
+        {
+            throw new RefusalException($"'{Name}' can't be the name of the KMS: it must be a DNS name or an IP address, and there must be a KMS.");
+        }
+    }
+
+    public static string FileOf(Layout layout) => Path.Combine(layout.Root, "init.json");
+
+    /// <summary>Whether an earlier run has stored answers in DIR.</summary>
+    public static bool AreStored(Layout layout) => File.Exists(FileOf(layout));
+
+    /// <summary>Reads the answers of an earlier run. They are empty if there was none.</summary>
+    public static InitAnswers ReadStored(Layout layout) => AreStored(layout) ? Read(FileOf(layout)) : new();
+
+    public void Write(string path) => PrivateFile.Write(path, JsonSerializer.Serialize(this, InitJson.Default.InitAnswers) + "\n");
+
+    // Makes the paths absolute. In the file, they are relative to the file's folder.
+    private InitAnswers In(string folder)
+    {
+        return this with
+        {
+            Ceremony = Absolute(Ceremony),
+            CeremonyPassphraseFile = Absolute(CeremonyPassphraseFile),
+            Ca = Ca == Elsewhere ? Ca : Absolute(Ca),
+            FipsModule = FipsModule == None ? None : Absolute(FipsModule),
+            FipsConfig = Absolute(FipsConfig),
+            ExternalKeyEnv = ExternalKeyEnv == None ? None : Absolute(ExternalKeyEnv),
+            ShareSet = Absolute(ShareSet),
+            HsmPassphraseFile = Absolute(HsmPassphraseFile),
+            AdminKeys = Absolute(AdminKeys),
+            PasswordFiles = PasswordFiles.ToDictionary(file => file.Key, file => Path.GetFullPath(file.Value, folder)),
+            Backups = Backups is null or None || Backups.Contains("://", StringComparison.Ordinal) ? Backups : Absolute(Backups),
+            S3Credentials = Absolute(S3Credentials),
+            S3Ca = Absolute(S3Ca),
+            Etcd = Etcd is null ? null : EtcdAccess.Check(Etcd.Endpoints, Absolute(Etcd.Ca)!, Absolute(Etcd.Certificate)!, Absolute(Etcd.Key)!),
+        };
+
+        string? Absolute(string? path) => path is null ? null : Path.GetFullPath(path, folder);
+    }
+}
+
+/// <summary>Reads the file strictly: a misspelt name is an error. Otherwise the default value would be used without notice.</summary>
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
+    UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+    WriteIndented = true
+)]
+[JsonSerializable(typeof(InitAnswers))]
+internal sealed partial class InitJson : JsonSerializerContext;

@@ -1,0 +1,76 @@
+namespace Strongroom.Deployment.Disk.Setup;
+
+/// <summary>
+/// A file that marks a folder while its roots are being created. The process keeps the file open until the roots are complete. If the process ends earlier, the
+/// mark stays. It then shows that the files next to it can't have certified any HSM. An empty mark has no meaning.
+/// </summary>
+internal sealed class UnfinishedRoots : IDisposable
+{
+    private readonly string _mark;
+    private readonly FileStream _held;
+
+    private UnfinishedRoots(string mark, FileStream held) => (_mark, _held) = (mark, held);
+
+    /// <summary>Whether the folder's roots are incomplete.</summary>
+    public static bool AreIn(string folder) => new FileInfo(MarkOf(folder)) is { Exists: true, Length: > 0 };
+
+    /// <summary>Prepares to create roots in a folder, and deletes the files that an interrupted run has left there.</summary>
+    /// <param name="files">The names of the roots' files, without the folder.</param>
+    /// <exception cref="RefusalException">Another command is creating roots there.</exception>
+    public static UnfinishedRoots Begin(string folder, IReadOnlyCollection<string> files)
+    {
+        var making = new UnfinishedRoots(MarkOf(folder), Hold(folder, "creating"));
+        if (making._held.Length > 0)
+        {
+            // Also deletes the temporary files of a killed process.
+            Array.ForEach([.. files.SelectMany(file => Directory.GetFiles(folder, file).Concat(Directory.GetFiles(folder, $"{file}.*.new")))], File.Delete);
+        }
+
+        return making;
+    }
+
+    /// <summary>Marks all roots in the folder as incomplete from now on. The caller must have checked that there are no roots.</summary>
+    public void Mark()
+    {
+        _held.Write("The roots in this folder are incomplete.\n"u8);
+        DiskSync.File(_held.SafeFileHandle, _mark);
+        DiskSync.DirectoryOf(_mark);
+    }
+
+    /// <summary>
+    /// Marks the roots as complete. This is durable when the method returns. Otherwise roots that are in use could look incomplete after a power failure.
+    /// </summary>
+    public void Finish()
+    {
+        _held.SetLength(0);
+        DiskSync.File(_held.SafeFileHandle, _mark);
+    }
+
+    /// <summary>Closes the mark, and deletes it unless the roots are incomplete.</summary>
+    public void Dispose()
+    {
+        if (_held.Length == 0)
+        {
+            File.Delete(_mark);
+        }
+
+        _held.Dispose();
+    }
+
+    /// <summary>Keeps other commands from writing the folder's keys. It marks nothing.</summary>
+    public static UnfinishedRoots Lock(string folder) => new(MarkOf(folder), Hold(folder, "changing"));
+
+    private static FileStream Hold(string folder, string activity)
+    {
+        try
+        {
+            return new FileStream(MarkOf(folder), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, bufferSize: 0);
+        }
+        catch (IOException error) when (File.Exists(MarkOf(folder)))
+        {
+            throw new RefusalException($"Another command is {activity} identity CAs in {folder}. Wait until it has ended.", inner: error);
+        }
+    }
+
+    private static string MarkOf(string folder) => Path.Combine(folder, "unfinished-roots");
+}

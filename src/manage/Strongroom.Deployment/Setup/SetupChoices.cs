@@ -1,0 +1,39 @@
+using System.Net;
+using System.Security.Cryptography;
+using Strongroom.Client;
+using Strongroom.Deployment.Backups.Creation;
+using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Hsms.Adding;
+using Strongroom.Deployment.Procedures;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Processes.Supervision;
+using Strongroom.Deployment.Servers.Starting;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Setup;
+
+/// <summary>The answers that <see cref="ClusterSetup"/> needs to create a cluster with one HSM.</summary>
+public abstract class SetupChoices
+{
+    /// <summary>The command that continues an interrupted set-up, without options.</summary>
+    public abstract string Command { get; }
+
+    /// <inheritdoc cref="Procedure.OptionsToContinue"/>
+    public virtual string[]? OptionsToContinue => null;
+
+    /// <summary>Steps before the first HSM is created.</summary>
+    public virtual ProcedureStep[] FirstSteps => [];
+
+    /// <summary>Returns the cluster of an earlier run, or a new one. Its store must be ready.</summary>
+    public abstract Task<DeployedCluster> PrepareClusterAsync(CancellationToken cancel);
+
+    /// <param name="index">0 for the first HSM.</param>
+    public abstract NewHsm ChooseHsm(DeployedCluster cluster, int index);
+
+    /// <summary>Starts and unseals an HSM.</summary>
+    public abstract Task<HsmRunState> StartAsync(HsmProvisioner provisioner, HsmRecord hsm, CancellationToken cancel);
+
+    /// <summary>Returns the passphrase of the identity CAs. Empty if their keys are not encrypted.</summary>
+    public virtual byte[] ReadRootsPassphrase() => [];
+}
