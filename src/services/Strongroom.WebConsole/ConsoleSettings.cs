@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json.Serialization;
+using Strongroom.Deployment;
 
 namespace Strongroom.WebConsole;
 
@@ -10,7 +11,7 @@ namespace Strongroom.WebConsole;
 public sealed record ConsoleSettings(int Format, string Listen, int IdleMinutes, string[] Proxies)
 {
     public const int CurrentFormat = 1,
-        DefaultPort = 2280,
+        DefaultPort = Ports.Console,
         DefaultIdleMinutes = 30,
         MinIdleMinutes = 5,
         MaxIdleMinutes = 720;

@@ -135,7 +135,10 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
         if (pem.Text.Count("-----BEGIN ") > pem.Blocks.Count + encrypted.Count)
         {
             var isPgp = pem.Text.Contains("BEGIN PGP", StringComparison.Ordinal);
-            throw new KeyFileException(isPgp ? "it contains no secret key; run: gpg --export-secret-keys" : "one of its PEM blocks is damaged");
+            throw new KeyFileException(isPgp ? "it contains no secret key; run: gpg --export-secret-keys" : "one of its PEM blocks is damaged")
+            {
+                IsOfDamage = !isPgp,
+            };
         }
     }
 
@@ -257,12 +260,12 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
             Report(
                 refused.IsConvertible && _conversion is not []
                     ? new(kind, name, $"{refused.Message}; convert it:", _conversion)
-                    : new(kind, name, refused.Message)
+                    : new(kind, name, refused.Message) { IsDamaged = refused.IsOfDamage }
             );
         }
         catch (Exception damaged) when (KeyFileReader.IsDamage(damaged))
         {
-            Report(new(kind, name, $"it is damaged: {damaged.Message}"));
+            Report(new(kind, name, $"it is damaged: {damaged.Message}") { IsDamaged = true });
         }
     }
 

@@ -15,4 +15,6 @@ public sealed class KeyFileException(string message, Exception? inner = null) : 
     internal static KeyFileException NotOpened() => new($"{WrongPassphrase}, or the file was changed");
 
     internal static string NameOf(string oid) => new Oid(oid, null).FriendlyName ?? oid;
+
+    internal bool IsOfDamage { get; init; }
 }

@@ -23,9 +23,7 @@ public static class PublicKeyDer
                 [var only] => AttributesOf(only),
                 [] when contents.Keys is not [] => throw new KeyFileException("it has a private key. Write its public key with `openssl pkey -pubout`"),
                 [] when contents.Certificates is not [] => throw new KeyFileException("it has a certificate. Write its key with `openssl x509 -noout -pubkey`"),
-                [] => throw new KeyFileException(
-                    skipped.Find(entry => entry.Reason.Contains("damaged", StringComparison.Ordinal))?.Reason ?? "it has none in PEM or DER"
-                ),
+                [] => throw new KeyFileException(skipped.Find(entry => entry.IsDamaged)?.Reason ?? "it has none in PEM or DER"),
                 var several => throw new KeyFileException($"it has {several.Count} public keys. Save each in its own file"),
             };
             return types.Contains(BitConverter.ToUInt64(attributes[0].Value!.Value.Span))

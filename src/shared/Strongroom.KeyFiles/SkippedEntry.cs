@@ -7,4 +7,6 @@ public sealed record SkippedEntry(string Kind, string Name, string Reason, param
 {
     /// <summary>True if nothing is wrong with the file, but entries of this kind can't be imported.</summary>
     public bool IsUnsupported { get; init; }
+
+    internal bool IsDamaged { get; init; }
 }

@@ -11,28 +11,26 @@ public sealed partial class FileWriterTests
     private static readonly string[] Permitted =
     [
         // This machine's identity, root of trust, addresses and certificates.
-        "ActivationCode ClusterControl ClusterFiles ConsoleFiles DeploymentFile DevelopmentFolder DevelopmentRecord EndpointAuthority EndpointFiles",
-        "EtcdCertificates HsmDraft HsmMembership HsmSettings KmsFiles OwnCluster PoolHosts RefusedPassword HsmApplicant SealedFile ServerRoot",
-        "FipsChoice LentFiles MachineJoin MemberFiles ServersFolders",
+        "ActivationCode ClusterFiles ConsoleFiles DeploymentFile DevelopmentFolder DevelopmentRecord EndpointFiles",
+        "EtcdCertificates HsmSettings KmsFiles RefusedPassword HsmApplicant SealedFile ServerRoot",
+        "LentFiles ClusterFolder ErasureReceiptFile FipsFiles HsmClusterFiles HsmStateFolders JoinFiles PoolFile MemberFiles ServersFolders",
         // This machine's logs, counters and processes.
-        "AccessKeyUses ChangeTurn ChildLog FileLog InstalledPrograms HostFacts PidFile ServiceSandbox TrailKeeping TrailLog",
-        "CommandEvents LogFetcher MarkFile TrailAnchoring TrailForwarder TrailMarker TrailVerification UsageFile UsageMeter",
+        "AccessKeyUses ChangeTurn ChildLog FileLog InstalledPrograms PidFile TrailKeeping ForwardingFiles Journal LogCopy SystemdFiles TrailCertificates TrailLog",
+        "CommandEvents MarkFile TrailMarker TrailVerification UsageFile UsageMeter",
         // Copies of records, and anchors.
-        "ApiFile DeploymentPlan EarlierFiles HsmSetting InheritedSettings KmipCertificateDates KmsSetting Ownership RecordFile RecordOpening RegionFiles RegionStoreChange SettingFile",
-        "MachineList ScopeFile SettingMerge WholeFileSetting",
+        "EarlierFiles HsmSetting InheritedSettings KmipCertificateDates KmsSetting RecordFile RecordOpening RegionFiles SettingFile",
+        "ScopeFile ApiRecordFile MergeFiles PriceList WholeFileSetting",
         // This machine's copies of the store, and what it knows of a fork.
-        "ForkReport ForkSides MemberData RepositoryCheck Withdrawals",
+        "MemberData MachineNotes SideBackupFiles Withdrawals",
         // Backups, and the steps of a restore.
-        "BackupPosition BegunRestore ExpiryRequest FailedBackupTest FolderRegionStore FormerStores KmsInBackups LocalBackupFiles ManualBackups",
-        "MachineRecovery NewestBackup RootKeyCopies SettingsInBackups StoreRestore StoreRound StoresInBackups Transfers TrialHsm",
+        "BackupPosition ExpiryRequest BackupFile DownloadFolder FormerStoreFiles RecoveryFiles RegionKeyFile FailedBackupTest FolderRegionStore",
+        "RootKeyCopies RestoredKmsFolder ServerFolders TrialHsmFolder SettingsInBackups StoresInBackups Transfers",
         // Files for people and for clients.
-        "AdminApprovals ApplicationAccess ApplicationEnvironment Applications ApprovalKeyFile CeremonyRoots ClientConfiguration ClientFiles ClusterAdmins",
-        "CustomerAuthority EndpointEnvironment InitAnswers KmipClientFolder KmipEnrolment ProductionSetup SentFile ShellEnvironment UnfinishedRoots",
-        "AppCredentials Bundle BundleInstallation HostAdmission KmsSeeding",
+        "AdminApprovals ApplicationEnvironment Applications ApprovalKeyFile CeremonyRoots ClientConfiguration ClusterAdmins",
+        "CustomerAuthority EndpointEnvironment InitAnswers KmipClientFolder SentFile ShellEnvironment UnfinishedRoots",
+        "HostAdmission AuthorityKeyFile BundleFiles ClientFolder CustomerFolder ExampleFolder SeededKeysFile",
         // Repairs and checks that this machine's KMS server has begun. Commands use its socket.
         "DamagedRecords KeyCheck OlderRecords SetAsideRecords",
-        // The settings that the console has loaded. Use a socket for new messages between processes.
-        "ConsoleServer",
         // The ways to write a file.
         "DurableCopy PrivateFile",
     ];

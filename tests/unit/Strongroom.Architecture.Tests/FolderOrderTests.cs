@@ -40,7 +40,67 @@ public sealed partial class FolderOrderTests
             "Requests",
             ".",
         ],
-        [Deployment] = [".","Health/Findings","Backups/Files","Clusters/KeyRules","Clusters/Usage","Processes/Logs","Backups/Repositories","Procedures/Reporting","Setup/Development","Backups/S3","Procedures","Setup/Ceremony","Processes","Servers/Endpoint","Hsms","Machines/Etcd","Clusters","Processes/Sandbox","Processes/Supervision","Clients","Clusters/Approvals","Clusters/Sharing","Servers","Servers/KmipServing","Clusters/Certificates","Clusters/Users","Backups/Records","Machines","Servers/Kms","Backups/Parts","Backups/Uploads","Clients/Apps","Machines/LoadBalancer","Backups/Checks","Clusters/Settings","Machines/Forks","Backups/Creation","Health/Status","Clusters/Deleting","Hsms/Adding","Hsms/Maintenance","Hsms/Removing","Servers/Starting","Clients/Approving","Hsms/Pool","Machines/Joining","Machines/MovingToEtcd","Machines/Removing","Backups/Restore","Servers/ControlPlane","Setup","Machines/Port","Backups/TestRestore","Machines/Recovering","Processes/UserSeparation","Servers/Trail","Setup/Apply","Health",],
+        [Deployment] =
+        [
+            ".",
+            "Health/Findings",
+            "Backups/Files",
+            "Clusters/KeyRules",
+            "Clusters/Usage",
+            "Processes/Logs",
+            "Backups/Repositories",
+            "Procedures/Reporting",
+            "Setup/Development",
+            "Backups/S3",
+            "Procedures",
+            "Setup/Ceremony",
+            "Processes",
+            "Servers/Endpoint",
+            "Hsms",
+            "Machines/Etcd",
+            "Clusters",
+            "Processes/Sandbox",
+            "Processes/Supervision",
+            "Clients",
+            "Clusters/Approvals",
+            "Clusters/Sharing",
+            "Servers",
+            "Servers/KmipServing",
+            "Clusters/Certificates",
+            "Clusters/Users",
+            "Backups/Records",
+            "Machines",
+            "Servers/Kms",
+            "Backups/Parts",
+            "Backups/Uploads",
+            "Clients/Apps",
+            "Machines/LoadBalancer",
+            "Backups/Checks",
+            "Clusters/Settings",
+            "Machines/Forks",
+            "Backups/Creation",
+            "Health/Status",
+            "Clusters/Deleting",
+            "Hsms/Adding",
+            "Hsms/Maintenance",
+            "Hsms/Removing",
+            "Servers/Starting",
+            "Clients/Approving",
+            "Hsms/Pool",
+            "Machines/Joining",
+            "Machines/MovingToEtcd",
+            "Machines/Removing",
+            "Backups/Restore",
+            "Servers/ControlPlane",
+            "Setup",
+            "Machines/Port",
+            "Backups/TestRestore",
+            "Machines/Recovering",
+            "Processes/UserSeparation",
+            "Servers/Trail",
+            "Setup/Apply",
+            "Health",
+        ],
     };
 
     [Theory]
@@ -75,8 +135,8 @@ public sealed partial class FolderOrderTests
         from path in Directory.EnumerateFiles(root, "*.cs", SearchOption.AllDirectories)
         let folder = Path.GetRelativePath(root, Path.GetDirectoryName(path)!)
         // These two store the types of all other folders. ManagementTests and UpgradeTests have their rules.
-where folder.Split('/')[0] is not ("Disk" or "Upgrades")
-select (path, project == Module ? folder.Split('/')[0] : folder);
+        where folder.Split('/')[0] is not ("Disk" or "Upgrades")
+        select (path, project == Module ? folder.Split('/')[0] : folder);
 
     // Removes comments and strings, because their words are not type names.
     private static string Code(string path) => Comment().Replace(Text().Replace(File.ReadAllText(path), "\"\""), "");

@@ -3,35 +3,49 @@ using System.Text.RegularExpressions;
 namespace Strongroom.Architecture.Tests;
 
 /// <summary>The rules that keep Strongroom.Deployment readable.</summary>
-public sealed partial class ManagementTests {
-private static readonly string Root = Path.Combine(Repository.Folder, "src/manage/Strongroom.Deployment");
+public sealed partial class ManagementTests
+{
+    private static readonly string Root = Path.Combine(Repository.Folder, "src/manage/Strongroom.Deployment");
 
-private static readonly (string Name, string Code)[] Sources = [.. from file in Directory.EnumerateFiles(Root, "*.cs", SearchOption.AllDirectories) select (Path.GetRelativePath(Root, file), TextOrComment().Replace(File.ReadAllText(file), ""))];
+    private static readonly (string Name, string Code)[] Sources =
+    [
+        .. from file in Directory.EnumerateFiles(Root, "*.cs", SearchOption.AllDirectories)
+        select (Path.GetRelativePath(Root, file), TextOrComment().Replace(File.ReadAllText(file), "")),
+    ];
 
-[Fact]
-public void There_are_at_most_twelve_top_folders() => Assert.InRange(Sources.Select(source => source.Name.Split('/')).Where(path => path.Length > 1).DistinctBy(path => path[0]).Count(), 1, 12);
+    [Fact]
+    public void There_are_at_most_twelve_top_folders() =>
+        Assert.InRange(Sources.Select(source => source.Name.Split('/')).Where(path => path.Length > 1).DistinctBy(path => path[0]).Count(), 1, 12);
 
-[Fact]
-public void Only_Disk_and_Upgrades_touch_files() => Assert.Equal(["Disk", "Upgrades"], Matching(FileAccess()).Select(name => name.Split('/')[0] is "Disk" or "Upgrades" ? name.Split('/')[0] : name).Distinct());
+    [Fact]
+    public void Only_Disk_and_Upgrades_touch_files() =>
+        Assert.Equal(
+            ["Disk", "Upgrades"],
+            Matching(FileAccess()).Select(name => name.Split('/')[0] is "Disk" or "Upgrades" ? name.Split('/')[0] : name).Distinct()
+        );
 
-[Fact]
-public void Disk_neither_reports_nor_controls_processes() => Assert.DoesNotContain(Matching(Orchestration()), name => name.StartsWith("Disk/", StringComparison.Ordinal));
+    [Fact]
+    public void Disk_neither_reports_nor_controls_processes() =>
+        Assert.DoesNotContain(Matching(Orchestration()), name => name.StartsWith("Disk/", StringComparison.Ordinal));
 
-[Fact]
-public void Conditions_are_not_chained_and_variables_are_declared_plainly() => Assert.Empty(Matching(CleverExpression()));
+    [Fact]
+    public void Conditions_are_not_chained_and_variables_are_declared_plainly() => Assert.Empty(Matching(CleverExpression()));
 
-private static IEnumerable<string> Matching(Regex rule) => Sources.Where(source => rule.IsMatch(source.Code)).Select(source => source.Name).Order(StringComparer.Ordinal);
+    private static IEnumerable<string> Matching(Regex rule) =>
+        Sources.Where(source => rule.IsMatch(source.Code)).Select(source => source.Name).Order(StringComparer.Ordinal);
 
-[GeneratedRegex(@"(?<![\w.])(File|Directory|PrivateFiles?|DurableFile|DurableCopy|DiskSync|FileLock|SavedJson)\s*\.[A-Z]\w+[(<),]|new (FileInfo|DirectoryInfo|DriveInfo|FileStream)|Path\.Exists|SavedText\.Read\w*File|CreateFromPemFile")]
-private static partial Regex FileAccess();
+    [GeneratedRegex(
+        @"(?<![\w.])(File|Directory|PrivateFiles?|DurableFile|DurableCopy|DiskSync|FileLock|SavedJson)\s*\.[A-Z]\w+[(<),]|new (FileInfo|DirectoryInfo|DriveInfo|FileStream)|Path\.Exists|SavedText\.Read\w*File|CreateFromPemFile"
+    )]
+    private static partial Regex FileAccess();
 
-[GeneratedRegex(@"\b(IProgress|ControlClient|ChildProcess)\b")]
-private static partial Regex Orchestration();
+    [GeneratedRegex(@"\b(IProgress|ControlClient|ChildProcess)\b")]
+    private static partial Regex Orchestration();
 
-// The formatter begins each further condition of a chain with a colon.
-[GeneratedRegex(@"\bis var\b|^ +: [^(\[\n]*(\([^?\n]*\))?[^(\[\n]* \? ", RegexOptions.Multiline)]
-private static partial Regex CleverExpression();
+    // The formatter begins each further condition of a chain with a colon.
+    [GeneratedRegex(@"\bis var\b|^ +: [^(\[\n]*(\([^?\n]*\))?[^(\[\n]* \? ", RegexOptions.Multiline)]
+    private static partial Regex CleverExpression();
 
-[GeneratedRegex(@"""(?:[^""\\\n]|\\.)*""|//.*")]
-private static partial Regex TextOrComment();
+    [GeneratedRegex(@"""(?:[^""\\\n]|\\.)*""|//.*")]
+    private static partial Regex TextOrComment();
 }

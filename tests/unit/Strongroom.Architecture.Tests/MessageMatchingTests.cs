@@ -13,6 +13,8 @@ public sealed partial class MessageMatchingTests
     private static readonly Dictionary<string, string> Exceptions = new()
     {
         ["EarlierReports.cs"] = "servers of earlier releases",
+        ["HsmCauses.cs"] = "HSMs of all releases. Released clients would refuse a reply with a code",
+        ["JsonFault.cs"] = ".NET's reader of JSON",
         ["EtcdErrors.cs"] = "etcd and gRPC",
         ["JoinDialogue.cs"] = "etcd",
         ["SqliteErrors.cs"] = "SQLite",

@@ -1,9 +1,7 @@
 using System.Text;
-using Strongroom.Files;
 using Strongroom.Hsm.Quorum;
 using Strongroom.Hsm.Settings;
 using Strongroom.Hsm.Users;
-using Strongroom.Store.Commits;
 
 namespace Strongroom.Hsm.Authentication;
 

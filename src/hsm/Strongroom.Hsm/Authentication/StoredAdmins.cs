@@ -1,6 +1,3 @@
-using Strongroom.Crypto;
-using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Quorum;
 using Strongroom.Hsm.Settings;
 using Strongroom.Hsm.Users;

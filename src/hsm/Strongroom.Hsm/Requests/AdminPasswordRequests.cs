@@ -1,10 +1,7 @@
 using Strongroom.Audit;
-using Strongroom.Audit.Records;
 using Strongroom.Files;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Authentication;
-using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Quorum;
 using Strongroom.Hsm.Users;
 using Strongroom.Store.Commits;

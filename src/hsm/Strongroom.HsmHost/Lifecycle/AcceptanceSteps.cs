@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Strongroom.Hsm.Authentication;
 using Strongroom.HsmHost.Clusters;
-using Strongroom.HsmHost.Identity;
 using Strongroom.Store;
 using Strongroom.Store.Anchors;
 using Strongroom.Store.Sealing;

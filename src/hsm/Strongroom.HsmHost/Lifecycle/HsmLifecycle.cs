@@ -244,6 +244,6 @@ internal sealed class HsmLifecycle : IAsyncDisposable
             ? [new("strongroom_anchor_epoch", anchor.Epoch, IsGauge: true), new("strongroom_anchor_sequence", anchor.Sequence, IsGauge: true)]
             : [];
 
-    private IEnumerable<string> FindLostFiles() =>
+    private string[] FindLostFiles() =>
         _running.Cluster is { Anchor.IsLost: true } ? [AnchoredStore.AnchorItem, .. _state.Used.FindLost()] : _state.Used.FindLost();
 }

@@ -1,5 +1,3 @@
-using Strongroom.Deployment.Disk.Clusters;
-
 namespace Strongroom.Deployment.Clusters;
 
 /// <summary>A cluster that was just created.</summary>

@@ -140,6 +140,4 @@ public sealed class Layout
             Directory.CreateDirectory(folder, PrivateFile.OwnerOnlyDirectory);
         }
     }
-
-    internal bool HasKmsFolder => Directory.Exists(Path.GetDirectoryName(KmsFile));
 }

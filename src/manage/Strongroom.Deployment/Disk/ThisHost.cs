@@ -1,5 +1,4 @@
 using System.Globalization;
-using Strongroom.Files;
 
 namespace Strongroom.Deployment.Disk;
 

@@ -151,7 +151,7 @@ internal static class HsmRules
         return cause switch
         {
             null or "" => Finding.Passed($"{hsm.Hsm} serves on another machine at {hsm.Address}"),
-            HsmDescription.Sealed => new(
+            _ when hsm.IsSealed => new(
                 FindingKind.OtherHsmSealed,
                 hsm.Hsm,
                 $"{text}: it is sealed",

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Hsms;

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes;

@@ -16,4 +16,7 @@ public sealed record HsmDescription(string Hsm, CloudHsmState State, string Caus
 
     /// <summary>Null unless an HSM on another machine has answered the probe.</summary>
     internal HsmProbe? Probe { get; init; }
+
+    [JsonIgnore]
+    public bool IsSealed { get; init; }
 }

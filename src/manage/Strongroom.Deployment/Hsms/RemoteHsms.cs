@@ -81,15 +81,13 @@ internal sealed class RemoteHsms(HsmClientOptions cluster)
             AnswerWithin,
             cancel
         );
-        return trouble.Length == 0
-            ? new HsmDescription(place.Hsm, CloudHsmState.Active, "", place.Address, place.Zone) { Version = version, Probe = probe }
-            : new HsmDescription(
-                place.Hsm,
-                CloudHsmState.Degraded,
-                await IsSealedAsync(place, cancel) ? HsmDescription.Sealed : trouble,
-                place.Address,
-                place.Zone
-            );
+        if (trouble.Length == 0)
+        {
+            return new(place.Hsm, CloudHsmState.Active, "", place.Address, place.Zone) { Version = version, Probe = probe };
+        }
+
+        var isSealed = await IsSealedAsync(place, cancel);
+        return new(place.Hsm, CloudHsmState.Degraded, isSealed ? HsmDescription.Sealed : trouble, place.Address, place.Zone) { IsSealed = isSealed };
     }
 
     // A sealed HSM does not serve applications, but it serves its metrics. If a firewall blocks the metrics port, nobody can know whether the HSM is sealed.

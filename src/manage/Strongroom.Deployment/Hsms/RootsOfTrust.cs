@@ -1,6 +1,4 @@
 using System.Diagnostics;
-using System.Text.Json;
-using System.Text.Json.Nodes;
 using Strongroom.Client;
 using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Processes;
@@ -35,8 +33,7 @@ public static class RootsOfTrust
     /// <summary>Whether an HSM that reports the state Sealed will continue without a person.</summary>
     /// <param name="name">The HSM's root of trust.</param>
     /// <param name="cause">The reason that the HSM gives for being sealed.</param>
-    public static bool IsStarting(string name, string cause) =>
-        name == InFile || (!NeedsPerson(name) && !HsmCauses.WaitsForRecoveryShares(cause ?? ""));
+    public static bool IsStarting(string name, string cause) => name == InFile || (!NeedsPerson(name) && !HsmCauses.WaitsForRecoveryShares(cause ?? ""));
 
     /// <summary>Whether an HSM's counters show that recovery shares opened it, or that its TPM has failed since.</summary>
     public static bool IsTpmUnused(IReadOnlyDictionary<string, ulong> counters) => counters.GetValueOrDefault("strongroom_tpm_unused") != 0;

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Strongroom.Deployment.Processes;
 
 namespace Strongroom.Deployment.Hsms;

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Strongroom.Deployment.Clusters.Sharing;
 using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Machines.Etcd;

@@ -68,9 +68,6 @@ internal sealed class OwnMember(Layout layout, MachineList list, TimeProvider ti
         await _supervisor.ReloadAsync(cancel);
     }
 
-    /// <param name="except">The etcd whose data stays. Null: none.</param>
-    public void DeleteData(string? except) => list.Files.DeleteData(except);
-
     /// <summary>Makes the member read the trusted certificates again. That also ends the connections of removed machines.</summary>
     public async Task RestartAsync(EtcdAdministrator etcd, CancellationToken cancel)
     {

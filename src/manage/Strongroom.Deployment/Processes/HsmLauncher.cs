@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using Strongroom.Deployment.Disk.Processes;
 using Strongroom.Deployment.Setup.Development;
 

@@ -1,8 +1,5 @@
 using System.Net;
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using System.Text;
-using Strongroom.Aws.Serving;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Processes;

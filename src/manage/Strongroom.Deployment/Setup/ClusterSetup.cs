@@ -1,7 +1,5 @@
-using System.Net;
 using System.Security.Cryptography;
 using Strongroom.Client;
-using Strongroom.Deployment.Backups.Creation;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Hsms;
@@ -12,9 +10,7 @@ using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Hsms.Adding;
 using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
-using Strongroom.Deployment.Processes.Supervision;
 using Strongroom.Deployment.Servers.Kms;
-using Strongroom.Deployment.Servers.Starting;
 using Strongroom.Wire;
 using static Strongroom.Deployment.Procedures.ProcedureStep;
 

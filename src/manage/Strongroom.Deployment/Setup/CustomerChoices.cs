@@ -1,15 +1,8 @@
-using System.Net;
-using System.Security.Cryptography;
 using Strongroom.Client;
-using Strongroom.Deployment.Backups.Creation;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Clusters.Users;
 using Strongroom.Deployment.Disk.Setup;
-using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Procedures;
-using Strongroom.Deployment.Procedures.Reporting;
-using Strongroom.Deployment.Processes.Supervision;
-using Strongroom.Deployment.Servers.Starting;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Setup;

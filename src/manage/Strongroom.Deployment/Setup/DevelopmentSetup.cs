@@ -1,8 +1,6 @@
 using System.Net;
-using System.Text;
 using Strongroom.Deployment.Clients;
 using Strongroom.Deployment.Clusters;
-using Strongroom.Deployment.Clusters.Users;
 using Strongroom.Deployment.Disk.Clients;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Servers;
@@ -13,7 +11,6 @@ using Strongroom.Deployment.Hsms.Adding;
 using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Servers;
-using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Deployment.Setup.Ceremony;
 using Strongroom.Deployment.Setup.Development;
 using Strongroom.Wire;

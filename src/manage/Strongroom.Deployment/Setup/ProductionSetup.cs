@@ -20,7 +20,6 @@ using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes.Supervision;
 using Strongroom.Deployment.Servers;
 using Strongroom.Deployment.Servers.Endpoint;
-using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Deployment.Servers.Starting;
 using Strongroom.Wire;
 using static Strongroom.Deployment.Procedures.ProcedureStep;

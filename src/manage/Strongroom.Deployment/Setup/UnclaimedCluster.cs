@@ -1,14 +1,5 @@
-using System.Net;
-using System.Security.Cryptography;
-using Strongroom.Client;
-using Strongroom.Deployment.Backups.Creation;
-using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Hsms.Adding;
-using Strongroom.Deployment.Procedures.Reporting;
-using Strongroom.Deployment.Processes.Supervision;
-using Strongroom.Deployment.Servers.Starting;
-using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Setup;
 

@@ -7,7 +7,6 @@ using Strongroom.Aws.Records;
 using Strongroom.Aws.Upgrades;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Procedures.Reporting;
-using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Xks;
 
 namespace Strongroom.Deployment.Upgrades;

@@ -4,7 +4,6 @@ using Strongroom.Client;
 using Strongroom.Deployment.Backups.Creation;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Disk.Servers;
-using Strongroom.Deployment.Health.Status;
 
 namespace Strongroom.Deployment.Upgrades;
 

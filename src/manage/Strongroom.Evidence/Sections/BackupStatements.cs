@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Backups;
 

@@ -8,7 +8,6 @@ using Strongroom.AdminCli.Supervision;
 using Strongroom.Deployment.Backups.Restore;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Backups;
 

@@ -5,7 +5,6 @@ using Strongroom.AdminCli.Supervision;
 using Strongroom.Deployment.Backups.Checks;
 using Strongroom.Deployment.Backups.Restore;
 using Strongroom.Deployment.Machines.MovingToEtcd;
-using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Backups;
 

@@ -13,7 +13,6 @@ using Strongroom.Deployment.Hsms.Adding;
 using Strongroom.Deployment.Hsms.Removing;
 using Strongroom.Deployment.Procedures;
 using Strongroom.Pkcs11;
-using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Hsms;
 

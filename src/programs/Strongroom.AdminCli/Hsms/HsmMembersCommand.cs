@@ -8,7 +8,6 @@ using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Hsms.Adding;
 using Strongroom.Deployment.Hsms.Removing;
-using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Hsms;
 

@@ -5,7 +5,6 @@ using Strongroom.AdminCli.Clusters;
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Deployment.Disk.Servers;
-using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Deployment.Servers.Starting;
 using Strongroom.Wire;
 

@@ -1,6 +1,5 @@
 using Strongroom.AdminCli.Approvals;
 using Strongroom.Deployment.Servers.Kms;
-using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Kms;
 

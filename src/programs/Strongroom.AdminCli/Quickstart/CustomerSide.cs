@@ -1,6 +1,3 @@
-using System.Text;
-using Strongroom.Client;
-using Strongroom.Deployment.Clusters.Users;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Wire;

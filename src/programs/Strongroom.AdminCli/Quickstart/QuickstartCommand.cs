@@ -1,8 +1,6 @@
 using Strongroom.AdminCli.Clusters;
 using Strongroom.AdminCli.Supervision;
 using Strongroom.Deployment.Hsms.Adding;
-using Strongroom.Deployment.Processes.Supervision;
-using Strongroom.Deployment.Servers.Starting;
 using Strongroom.Deployment.Setup;
 using Strongroom.Deployment.Setup.Development;
 using Strongroom.WebConsole;

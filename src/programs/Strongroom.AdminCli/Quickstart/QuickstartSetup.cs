@@ -1,7 +1,4 @@
 using System.Text;
-using Strongroom.AdminCli.Clusters;
-using Strongroom.AdminCli.Supervision;
-using Strongroom.Client;
 using Strongroom.Deployment.Clients;
 using Strongroom.Deployment.Clusters.Users;
 using Strongroom.Deployment.Disk.Clusters;
@@ -11,7 +8,6 @@ using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Hsms.Adding;
 using Strongroom.Deployment.Machines.Etcd;
 using Strongroom.Deployment.Procedures;
-using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes.Supervision;
 using Strongroom.Deployment.Servers;
 using Strongroom.Deployment.Servers.Starting;

@@ -144,7 +144,7 @@ internal static class StatusTables
             return new Cell("active", Tone.Good);
         }
 
-        if (hsm.Cause == HsmDescription.Sealed)
+        if (hsm.IsSealed)
         {
             return new Cell("sealed", Tone.Waiting);
         }

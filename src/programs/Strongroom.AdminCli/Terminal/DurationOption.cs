@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace Strongroom.AdminCli.Terminal;
 
 /// <summary>Options whose value is a length of time, such as 90s, 15m, 24h or 7d.</summary>

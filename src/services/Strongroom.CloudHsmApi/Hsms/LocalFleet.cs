@@ -18,7 +18,6 @@ using Strongroom.Deployment.Hsms.Adding;
 using Strongroom.Deployment.Hsms.Pool;
 using Strongroom.Deployment.Hsms.Removing;
 using Strongroom.Deployment.Procedures.Reporting;
-using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Deployment.Setup;
 using Strongroom.Deployment.Setup.Ceremony;
 using Strongroom.Deployment.Setup.Development;

@@ -1,4 +1,3 @@
-using System.Text;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Aws.Upgrades;

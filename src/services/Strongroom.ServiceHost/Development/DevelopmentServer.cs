@@ -12,7 +12,7 @@ namespace Strongroom.ServiceHost.Development;
 public sealed class DevelopmentServer(DevelopmentFolder folder, Seed? seed)
 {
     /// <summary>LocalStack's port.</summary>
-    public const int DefaultPort = 4566;
+    public const int DefaultPort = Ports.Development;
 
     // Only RunAsync replaces this. Requests read it.
     private volatile Period _period = new();

@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws.Identities;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Servers.ControlPlane;
 using Strongroom.WebConsole.Clusters;

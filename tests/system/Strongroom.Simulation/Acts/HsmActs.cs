@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Hsms.Adding;
 using Strongroom.Deployment.Hsms.Maintenance;

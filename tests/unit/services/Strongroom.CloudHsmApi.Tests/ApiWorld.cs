@@ -6,7 +6,6 @@ using Strongroom.Aws.Identities;
 using Strongroom.Aws.Policies;
 using Strongroom.Aws.Serving;
 using Strongroom.Aws.Sts;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.Records;
 using Strongroom.Deployment.Disk;
 using Strongroom.Files;

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Strongroom.Aws.SigV4;
 using Strongroom.Client;
 using Strongroom.Deployment.Backups.Checks;

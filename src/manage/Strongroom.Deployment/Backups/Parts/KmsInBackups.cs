@@ -8,7 +8,6 @@ using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Servers;
 using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Deployment.Upgrades;
-using Strongroom.Kms.Maintenance;
 using Strongroom.Store;
 using Strongroom.Store.Etcd;
 using Strongroom.Wire;

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Text.Json;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment.Clusters.Sharing;
 using Strongroom.Deployment.Disk.Backups;

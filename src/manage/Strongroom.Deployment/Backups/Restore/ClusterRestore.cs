@@ -6,14 +6,12 @@ using Strongroom.Deployment.Clusters.Settings;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Disk.Servers;
-using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Hsms.Adding;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes.Supervision;
-using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Wire;
 using static Strongroom.Deployment.Procedures.ProcedureStep;
 

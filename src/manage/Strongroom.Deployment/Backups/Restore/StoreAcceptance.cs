@@ -1,5 +1,3 @@
-using System.Globalization;
-using System.Text.RegularExpressions;
 using Strongroom.Client;
 using Strongroom.Deployment.Backups.Parts;
 using Strongroom.Deployment.Clients;

@@ -1,13 +1,9 @@
-using System.Security.Cryptography;
 using Strongroom.Deployment.Backups.Parts;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Clusters.Settings;
 using Strongroom.Deployment.Disk.Servers;
-using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
-using Strongroom.Deployment.Processes.Supervision;
-using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Backups.Restore;
 

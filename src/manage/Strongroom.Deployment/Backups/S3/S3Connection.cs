@@ -1,5 +1,4 @@
 using Amazon.Runtime;
-using Amazon.Runtime.CredentialManagement;
 using Amazon.S3;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Disk.Backups;

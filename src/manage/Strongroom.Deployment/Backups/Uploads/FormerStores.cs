@@ -1,6 +1,3 @@
-using System.Security.Cryptography;
-using System.Text;
-using System.Text.Json;
 using Strongroom.Deployment.Backups.Records;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Disk.Backups;

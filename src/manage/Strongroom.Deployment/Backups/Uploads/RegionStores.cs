@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.S3;
 using Strongroom.Deployment.Disk.Backups;

@@ -7,7 +7,6 @@ using Strongroom.Deployment.Disk.Clients;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Procedures.Reporting;
-using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
 using Role = Strongroom.Wire.Role;

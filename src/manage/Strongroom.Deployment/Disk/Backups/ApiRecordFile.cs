@@ -1,6 +1,4 @@
-using System.Collections.Concurrent;
 using System.Text.Json;
-using Strongroom.Aws.Records;
 using Strongroom.Deployment.Backups.Records;
 
 namespace Strongroom.Deployment.Disk.Backups;

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text.Json.Serialization;
-using Strongroom.Deployment.Backups.Records;
 
 namespace Strongroom.Deployment.Disk.Backups;
 

@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using Strongroom.Deployment.Backups.Uploads;
-using Strongroom.Files;
 
 namespace Strongroom.Deployment.Disk.Backups;
 

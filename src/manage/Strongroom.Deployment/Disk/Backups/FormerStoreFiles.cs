@@ -4,7 +4,6 @@ using System.Text.Json;
 using Strongroom.Deployment.Backups.Records;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.Uploads;
-using Strongroom.Files;
 
 namespace Strongroom.Deployment.Disk.Backups;
 

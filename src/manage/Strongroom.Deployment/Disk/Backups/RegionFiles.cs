@@ -1,4 +1,3 @@
-using System.Text;
 using System.Text.Json;
 using Strongroom.Deployment.Backups.Creation;
 using Strongroom.Deployment.Backups.Records;

@@ -1,6 +1,5 @@
 using Amazon.Runtime;
 using Amazon.Runtime.CredentialManagement;
-using Amazon.S3;
 
 namespace Strongroom.Deployment.Disk.Backups;
 

@@ -1,11 +1,7 @@
-using System.Net;
-using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment.Backups.Parts;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Kms.Maintenance;
-using Strongroom.Store;
-using Strongroom.Store.Etcd;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Disk.Backups;

@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using System.Text.Json;
 using Strongroom.Deployment.Clients.Apps;
-using Strongroom.Files;
 
 namespace Strongroom.Deployment.Disk.Clients;
 

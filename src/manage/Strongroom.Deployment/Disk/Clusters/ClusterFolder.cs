@@ -1,5 +1,3 @@
-using Strongroom.Files;
-
 namespace Strongroom.Deployment.Disk.Clusters;
 
 /// <summary>DIR/clusters/CLUSTER: the customer's CA for the deployment's own clients, and the cluster's SQLite database.</summary>

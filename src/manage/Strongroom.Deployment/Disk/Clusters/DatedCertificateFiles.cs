@@ -2,9 +2,7 @@ using System.Text.Json.Nodes;
 using Strongroom.Deployment.Clusters.Certificates;
 using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Disk.Setup;
-using Strongroom.Deployment.Machines.Etcd;
 using Strongroom.Deployment.Setup.Ceremony;
-using Strongroom.Files;
 
 namespace Strongroom.Deployment.Disk.Clusters;
 

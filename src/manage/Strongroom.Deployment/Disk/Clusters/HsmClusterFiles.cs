@@ -1,4 +1,3 @@
-using Strongroom.Files;
 using Strongroom.Store.Anchors;
 
 namespace Strongroom.Deployment.Disk.Clusters;
@@ -10,9 +9,6 @@ internal sealed class HsmClusterFiles(Layout layout, HsmId hsm)
 
     /// <summary>When the HSM last started. Each start creates its socket again.</summary>
     public DateTime LastStart => File.GetLastWriteTimeUtc(layout.ControlSocket(hsm));
-
-    /// <summary>Whether the HSM has destroyed its keys to leave the cluster.</summary>
-    public bool HasReceipt => File.Exists(PathOf("erased.receipt"));
 
     public string CertificateFile => PathOf("cluster.crt");
 

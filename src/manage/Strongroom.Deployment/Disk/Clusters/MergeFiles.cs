@@ -1,13 +1,6 @@
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
-using System.Text;
 using System.Text.Json;
-using System.Text.Json.Nodes;
-using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment.Clusters.Sharing;
-using Strongroom.Deployment.Health.Findings;
-using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Deployment.Disk.Clusters;
 

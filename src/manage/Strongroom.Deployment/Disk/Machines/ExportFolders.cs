@@ -1,9 +1,3 @@
-using System.Diagnostics;
-using System.Net;
-using System.Net.Sockets;
-using Microsoft.Extensions.Logging.Abstractions;
-using Strongroom.Deployment.Processes.Supervision;
-
 namespace Strongroom.Deployment.Disk.Machines;
 
 /// <summary>The folders with copies of a member's records: the data of the temporary etcd, and the exported SQLite files.</summary>

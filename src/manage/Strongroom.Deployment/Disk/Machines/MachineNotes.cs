@@ -1,7 +1,6 @@
 using System.Text.Json;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Machines;
-using Strongroom.Files;
 
 namespace Strongroom.Deployment.Disk.Machines;
 

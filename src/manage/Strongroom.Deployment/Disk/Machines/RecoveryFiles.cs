@@ -1,12 +1,5 @@
-using System.Net;
-using Strongroom.Client;
-using Strongroom.Deployment.Backups.Creation;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Machines.Forks;
-using Strongroom.Deployment.Machines.Removing;
-using Strongroom.Deployment.Procedures.Reporting;
-using Strongroom.Store;
-using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Disk.Machines;
 

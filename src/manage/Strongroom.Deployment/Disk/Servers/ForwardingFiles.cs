@@ -1,8 +1,6 @@
 using System.Globalization;
-using System.Text;
 using System.Text.Json.Nodes;
 using Strongroom.AuditReceivers;
-using Strongroom.Trail;
 
 namespace Strongroom.Deployment.Disk.Servers;
 

@@ -1,12 +1,6 @@
-using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using System.Text;
 using Strongroom.Aws.Serving;
-using Strongroom.Deployment.Processes.Supervision;
-using Strongroom.Files;
-using Strongroom.Wire;
-using Strongroom.Xks;
 
 namespace Strongroom.Deployment.Disk.Servers;
 

@@ -1,11 +1,8 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Strongroom.Audit;
-using Strongroom.Client;
 using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Setup.Ceremony;
 using Strongroom.Trail;
-using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Disk.Servers;
 

@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Text;
-using Strongroom.Files;
 
 namespace Strongroom.Deployment.Disk.Setup;
 

@@ -1,5 +1,4 @@
 using System.Text;
-using Strongroom.Files;
 
 namespace Strongroom.Deployment.Disk.Setup;
 

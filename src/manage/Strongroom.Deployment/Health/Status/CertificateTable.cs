@@ -1,5 +1,4 @@
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using Strongroom.Aws.Identities;
 using Strongroom.Deployment.Backups.Parts;
 using Strongroom.Deployment.Clusters.Certificates;

@@ -1,10 +1,7 @@
-using System.Collections.Concurrent;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
-using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using System.Text;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Machines.Etcd;

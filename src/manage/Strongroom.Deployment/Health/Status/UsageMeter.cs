@@ -1,4 +1,3 @@
-using System.Globalization;
 using Microsoft.Extensions.Logging;
 using Strongroom.Deployment.Backups.Records;
 using Strongroom.Deployment.Clusters.Usage;

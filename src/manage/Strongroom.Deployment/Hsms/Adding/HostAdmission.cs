@@ -1,11 +1,8 @@
-using System.Net;
-using Strongroom.Client;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Disk.Setup;
-using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Wire;
 

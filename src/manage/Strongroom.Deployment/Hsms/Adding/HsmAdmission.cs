@@ -4,7 +4,6 @@ using System.Security.Cryptography.X509Certificates;
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Disk.Clusters;
-using Strongroom.Deployment.Health.Status;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Hsms.Adding;

@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Disk.Hsms;

@@ -1,5 +1,4 @@
 using System.Text;
-using System.Text.Json;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Hsms;

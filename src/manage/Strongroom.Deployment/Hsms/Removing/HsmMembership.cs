@@ -3,7 +3,6 @@ using Strongroom.Deployment.Clients;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Disk.Hsms;
-using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Processes.Supervision;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;

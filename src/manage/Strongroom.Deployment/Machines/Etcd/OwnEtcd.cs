@@ -1,6 +1,4 @@
-using System.Net;
 using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Disk.Processes;
 using Strongroom.Deployment.Processes;

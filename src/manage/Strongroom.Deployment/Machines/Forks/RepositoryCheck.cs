@@ -5,7 +5,6 @@ using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Health.Findings;
-using Strongroom.Store.Anchors;
 using Strongroom.Store.Heads;
 using Strongroom.Wire;
 

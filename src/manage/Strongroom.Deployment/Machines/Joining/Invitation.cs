@@ -1,12 +1,10 @@
 using System.Net;
-using System.Net.Sockets;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines.Etcd;
 using Strongroom.Deployment.Procedures.Reporting;
-using Strongroom.Deployment.Servers.Kms;
 
 namespace Strongroom.Deployment.Machines.Joining;
 

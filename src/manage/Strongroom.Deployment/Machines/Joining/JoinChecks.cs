@@ -1,15 +1,11 @@
 using System.Net;
 using System.Net.Sockets;
-using System.Text.Json;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines.Etcd;
-using Strongroom.Deployment.Procedures.Reporting;
-using Strongroom.Deployment.Processes.Supervision;
-using Strongroom.Store;
 
 namespace Strongroom.Deployment.Machines.Joining;
 
@@ -24,7 +20,7 @@ internal sealed class JoinChecks(Layout layout, IPAddress inviter, JoinToken tok
         Machine.CheckName(name);
         Machine.CheckName(wanted.Zone);
         var clusters = DeploymentFile.Read(layout).Clusters;
-        if (clusters is [] && (layout.HasKmsFolder || new EndpointFiles(layout).Exist))
+        if (clusters is [] && (new KmsFiles(layout).HasFolder || new EndpointFiles(layout).Exist))
         {
             throw new RefusalException($"{layout.Root} has the servers of an earlier cluster.", MachineList.HowToBeginAgain);
         }

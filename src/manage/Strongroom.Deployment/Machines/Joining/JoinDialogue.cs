@@ -1,9 +1,5 @@
-using System.Net;
-using System.Net.Sockets;
-using System.Text.Json;
 using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Deployment.Procedures.Reporting;
-using Strongroom.Deployment.Processes.Supervision;
 using Strongroom.Store;
 
 namespace Strongroom.Deployment.Machines.Joining;

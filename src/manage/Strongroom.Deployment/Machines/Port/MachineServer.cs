@@ -9,7 +9,7 @@ using Strongroom.Aws.Tls;
 using Strongroom.Client;
 using Strongroom.Deployment.Backups.Checks;
 using Strongroom.Deployment.Clusters.Approvals;
-using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Findings;
@@ -197,7 +197,7 @@ public sealed class MachineServer(
 
     private async Task<bool> IsRemovalApprovedAsync(MachineList list, Machine own, HsmRecord hsm, CancellationToken cancel)
     {
-        if (new HsmClusterFiles(layout, hsm.Id).HasReceipt)
+        if (new ErasureReceiptFile(ErasureReceiptFile.PathOf(layout, hsm)).Exists)
         {
             return true;
         }

@@ -241,7 +241,7 @@ public sealed class MachineRecovery(
 
     private void Finish()
     {
-        new OwnMember(layout, Machines, time).DeleteData(except: Machines.Member.Store);
+        Machines.Files.DeleteData(except: Machines.Member.Store);
         new ForkSides(layout, Machines, time).Forget();
         DeploymentFile.Change(layout, Machines.Cluster, known => known with { Member = known.Member! with { IsRecovering = false } });
     }

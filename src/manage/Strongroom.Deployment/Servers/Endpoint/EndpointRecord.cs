@@ -44,10 +44,10 @@ public sealed record EndpointRecord(int Format, string Address, int Port, string
     public const string DefaultRegion = "xx-central-1";
 
     /// <summary>The port after CloudHSM's ports, 2223 to 2225.</summary>
-    public const int DefaultPort = 2226;
+    public const int DefaultPort = Ports.Endpoint;
 
     /// <summary>The port for metrics, on the same address. It is the port after the metrics port of HSMs.</summary>
-    public const int MetricsPort = 9224;
+    public const int MetricsPort = Ports.ServerMetrics;
 
     /// <summary>The endpoint URL for clients.</summary>
     public string Url =>

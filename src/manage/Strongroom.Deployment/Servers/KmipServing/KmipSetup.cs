@@ -15,7 +15,7 @@ namespace Strongroom.Deployment.Servers.KmipServing;
 /// <summary>Sets up the servers for KMIP clients.</summary>
 public sealed class KmipSetup(Layout layout, TimeProvider time)
 {
-    public const int DefaultPort = 5696;
+    public const int DefaultPort = Ports.Kmip;
     public const string DefaultKey = "alias/kmip";
     private static readonly TimeSpan Within = TimeSpan.FromSeconds(20);
 

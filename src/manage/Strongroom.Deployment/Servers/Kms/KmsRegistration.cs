@@ -1,14 +1,7 @@
-using System.Security.Cryptography;
-using System.Text.Json;
-using Strongroom.Aws.Identities;
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Servers;
-using Strongroom.Deployment.Procedures.Reporting;
-using Strongroom.Kms;
-using Strongroom.Kms.Records;
-using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Servers.Kms;
 

@@ -4,7 +4,6 @@ using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes.Supervision;
 using Strongroom.Deployment.Servers.Endpoint;
-using Strongroom.Deployment.Servers.Kms;
 
 namespace Strongroom.Deployment.Servers.Starting;
 

@@ -1,7 +1,4 @@
-using System.Globalization;
-using Strongroom.Aws.Identities;
 using Strongroom.Client;
-using Strongroom.Deployment.Backups.Creation;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Upgrades;

@@ -1,5 +1,4 @@
 using Strongroom.Deployment.Disk.Servers;
-using Strongroom.Trail;
 
 namespace Strongroom.Deployment.Servers.Trail;
 

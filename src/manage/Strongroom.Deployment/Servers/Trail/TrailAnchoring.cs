@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using Strongroom.Audit;
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters;

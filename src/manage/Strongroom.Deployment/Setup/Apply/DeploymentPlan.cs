@@ -1,5 +1,4 @@
 using System.Net;
-using System.Text.Json;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Clusters.Settings;

@@ -2,7 +2,7 @@ using Strongroom.Client;
 using Strongroom.Files;
 using Strongroom.Hsm.Outcomes;
 
-namespace Strongroom.HsmHost.Tests.Protocol;
+namespace Strongroom.HsmHost.Protocol;
 
 /// <summary>The client recognizes the texts that the HSM really sends.</summary>
 public sealed class HsmCausesTests

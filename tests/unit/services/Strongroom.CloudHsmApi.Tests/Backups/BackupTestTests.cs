@@ -1,7 +1,6 @@
 using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.Restore;
 using Strongroom.Deployment.Backups.TestRestore;
-using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Procedures.Reporting;
 

@@ -2,7 +2,6 @@ using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.Checks;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.Uploads;
-using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.CloudHsmApi.Tests.Backups;

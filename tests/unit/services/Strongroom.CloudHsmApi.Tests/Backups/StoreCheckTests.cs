@@ -4,7 +4,6 @@ using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.Restore;
 using Strongroom.Deployment.Backups.S3;
 using Strongroom.Deployment.Backups.Uploads;
-using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Backups;
 
 namespace Strongroom.CloudHsmApi.Tests.Backups;

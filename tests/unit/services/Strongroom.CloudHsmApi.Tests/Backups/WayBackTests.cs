@@ -4,7 +4,6 @@ using Strongroom.Deployment.Backups.Parts;
 using Strongroom.Deployment.Backups.Records;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.Restore;
-using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Procedures.Reporting;

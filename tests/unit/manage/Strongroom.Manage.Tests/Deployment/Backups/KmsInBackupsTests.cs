@@ -4,7 +4,6 @@ using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Servers;
 using Strongroom.Deployment.Servers.Endpoint;
-using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Store;
 using ClusterId = Strongroom.Deployment.ClusterId;
 using HsmId = Strongroom.Deployment.HsmId;

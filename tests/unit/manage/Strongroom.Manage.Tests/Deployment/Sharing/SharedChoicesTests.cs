@@ -1,7 +1,6 @@
 using Strongroom.Aws.Records;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.Records;
-using Strongroom.Deployment.Disk;
 
 namespace Strongroom.Manage.Tests.Deployment.Sharing;
 

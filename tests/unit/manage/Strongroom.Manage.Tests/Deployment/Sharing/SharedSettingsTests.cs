@@ -5,7 +5,6 @@ using Strongroom.Deployment;
 using Strongroom.Deployment.Clusters.KeyRules;
 using Strongroom.Deployment.Clusters.Settings;
 using Strongroom.Deployment.Clusters.Sharing;
-using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Servers;

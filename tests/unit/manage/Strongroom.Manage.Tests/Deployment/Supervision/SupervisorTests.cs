@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Deployment.Disk;
-using Strongroom.Deployment.Disk.Processes;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Processes.Supervision;
 
