@@ -8,4 +8,7 @@ public sealed record LoadedBackup(string Fingerprint, bool WithoutKms, bool With
 
     /// <summary>The backup's id, as soon as admins are asked to accept it. The restored cluster may write newer backups after that.</summary>
     public string? AcceptedId { get; init; }
+
+    /// <summary>Describes a part that could not be restored. Null if there is none.</summary>
+    public string? Missing { get; init; }
 }

@@ -59,7 +59,7 @@ public sealed class ProductionSetup(
     public override ProcedureStep[] FirstSteps =>
         [
             Check("check the answers", CheckAnswers),
-            Prepare("create the identity CAs", CreateRoots).Unless(() => Roots.Exist || DeploymentFile.Read(Layout).Hsms is not []),
+            Ensure("create the identity CAs", CreateRoots).Unless(() => Roots.Exist || DeploymentFile.Read(Layout).Hsms is not []),
             Ensure("try the backup repository", StoreBackupsAsync),
         ];
 

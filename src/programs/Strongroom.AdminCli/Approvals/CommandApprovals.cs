@@ -77,7 +77,7 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
 
         if (TokenPath is not { } file)
         {
-            return RepeatAsync(() => procedure(false), request => Requests.ApproveAsync(request, AskAdmins(purpose), answer, cancel), cancel);
+            return RepeatAsync(() => procedure(false), request => ApproveByPasswordsAsync(request, purpose, answer, cancel), cancel);
         }
 
         if (AdminCredentialsInput.AreGiven(parsed))
@@ -180,6 +180,15 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
                 approved.Add(code);
             }
         }
+    }
+
+    // A second factor signs one request. For the next one, its signature would count like a wrong password.
+    private async Task ApproveByPasswordsAsync(WirePendingRequest request, string purpose, string answer, CancellationToken cancel)
+    {
+        var credentials = AskAdmins(purpose);
+        await Requests.ApproveAsync(request, credentials, answer, cancel);
+        _credentials.Clear();
+        _credentials.AddRange(credentials.Select(credential => credential with { Signature = null }));
     }
 
     private async Task ApproveByFileAsync(WirePendingRequest request, string path, string answer, CancellationToken cancel)

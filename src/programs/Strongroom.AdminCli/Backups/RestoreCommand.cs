@@ -187,7 +187,7 @@ internal static class RestoreCommand
         }
     }
 
-    // The options that still matter after the HSM was created.
+    // The store needs no option, because strongroom.json has it before the journal has an entry.
     private static string[] OptionsToContinue(ParseResult parsed, string path) =>
         [
             .. StoreOptions.Again(parsed),
@@ -198,6 +198,9 @@ internal static class RestoreCommand
             ),
             .. RootOfTrustOptions.Pair(Address, parsed.GetValue(Address)?.ToString()),
             .. new[] { WithoutKms, WithoutRegionStore, ReplaceEndpoint }.Where(parsed.GetValue).Select(option => option.Name),
+            .. RootOfTrustOptions.Pair(RootOfTrust, parsed.GetValue(RootOfTrust)),
+            .. RootOfTrustOptions.Pair(Zone, parsed.GetResult(Zone) is { Implicit: false } ? parsed.GetValue(Zone) : null),
+            .. NewHsmOptions.Given(parsed),
             .. RootsOption.Again(parsed),
         ];
 

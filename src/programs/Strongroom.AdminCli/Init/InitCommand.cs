@@ -85,7 +85,11 @@ internal static class InitCommand
             new Checklist(layout, answers).Show();
         }
 
-        await (answers.Machine is null || ServiceHandOver.Follows ? Task.CompletedTask : MachineCommand.InviteAsync(layout, TimeSpan.FromHours(1), cancel));
+        await (
+            answers.Machine is null || ServiceHandOver.Follows
+                ? Task.CompletedTask
+                : MachineCommand.InviteAsync(layout, TimeSpan.FromHours(Invitation.DefaultValidHours), cancel)
+        );
 
         return 0;
     }

@@ -11,7 +11,11 @@ namespace Strongroom.AdminCli.Machines;
 /// <summary><c>strongroom machine</c> changes which machines a cluster has.</summary>
 internal static class MachineCommand
 {
-    private static readonly Option<string> ValidFor = DurationOption.Of("--valid-for", "how long machines can apply with the token", "1h");
+    private static readonly Option<string> ValidFor = DurationOption.Of(
+        "--valid-for",
+        "how long machines can apply with the token",
+        $"{Invitation.DefaultValidHours}h"
+    );
     private static readonly Argument<string[]> Names = new("MACHINE")
     {
         Description = "its name, as `strongroom status` shows it. Name all lost machines together",

@@ -34,11 +34,12 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
     private NewHsm _wanted = input.Hsm;
     private RestoreChecks _checks = null!;
     private RestoredParts? _parts;
+    private JournalEntry? _earlier;
     private HsmRunState _stateAtStart;
     private bool _isUnsealedFromPipe,
         _wasAccepted;
 
-    /// <summary>Whether this run ends with a cluster that serves. Otherwise <c>store accept</c> follows.</summary>
+    /// <summary>Whether this run includes the acceptance. Otherwise <c>store accept</c> follows.</summary>
     public bool Accepts => _options.IsAcceptedNext || _wasAccepted;
 
     internal Procedure Procedure =>
@@ -46,7 +47,7 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
             LoadedBackup.Command,
             [
                 Check("check that the backup fits this deployment", CheckDeployment),
-                Prepare("create an empty etcd", CreateEtcdAsync).Unless(() => _options.Machine is null || HasHsm()),
+                Prepare("create an empty etcd", CreateEtcdAsync).Unless(() => MachineName is null || HasHsm()),
                 Prepare("create the HSM", CreateHsmAsync).Unless(HasHsm),
                 Ensure("start and unseal the HSM", StartHsmAsync),
                 Check("check that the HSM has no other cluster", () => _checks.RequireSameRestore(Hsm, _stateAtStart)).Unless(() => !WasLoaded()),
@@ -54,8 +55,10 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
                 Change("load the backup", LoadAsync).Unless(WasLoaded),
                 Ensure("forget the secrets", ForgetSecrets),
                 Change("put the KMS into use", InstallKmsAsync).Unless(() => _wasAccepted),
+                // This also raises the epoch above that of all stored backups, so that the next restore prefers the new ones.
                 Change("put the repository and the settings into use", InstallSettingsAsync).Unless(() => _wasAccepted),
-                Change("let the admins accept the cluster", AcceptAsync).Unless(() => !Accepts || _options.IsDoubtful),
+                // The choice is doubtful if the repository has a later upload that claims to be older. A person must compare the two first.
+                Change("let the admins accept the cluster", AcceptAsync).Unless(() => !Accepts || _options.IsDoubtful).WithoutTurn(),
             ]
         )
         {
@@ -66,11 +69,14 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
 
     private DeployedCluster Cluster => _clusters.Adopt(input.Backup.Cluster, input.Backup.Mode, time);
 
+    // If an earlier run has created an etcd, the HSM must use it, whatever the options are now.
+    private string? MachineName => Cluster.Member?.Name ?? _options.Machine;
+
     private HsmRecord Hsm => _clusters.Hsms(Cluster)[0];
 
     private string AcceptCommand => OwnCommand.In(layout, "store accept", "--cluster", Cluster.Cluster);
 
-    // A copy without the KMS is for copying keys from, so it must not write to the original's repository and receivers either.
+    // A drill must not write to the original's repository and receivers. A copy without the KMS serves only to rescue keys, so it is a drill too.
     private bool IsTrial => _options.WithoutRegionStore || _options.WithoutKms;
 
     /// <returns>The parts that could not be restored.</returns>
@@ -85,6 +91,11 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
             );
         }
 
+        if (_wasAccepted && _earlier?.Backup?.Missing is { } missing)
+        {
+            throw new RefusalException($"The cluster serves, but the interrupted run has reported this: {missing}", OwnCommand.In(layout, "status"));
+        }
+
         return _parts?.Missing ?? [];
     }
 
@@ -95,7 +106,8 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
     private void CheckDeployment()
     {
         var hsms = _clusters.Hsms(Cluster);
-        _checks = new(layout, input, _journal.Find(LoadedBackup.Command, Cluster.Cluster), progress);
+        _earlier = _journal.Find(LoadedBackup.Command, Cluster.Cluster);
+        _checks = new(layout, input, _earlier, progress);
         _checks.RequireRoom(hsms);
         _wanted = _wanted with { RootOfTrust = _checks.ChooseRootOfTrust(hsms.FirstOrDefault()), Like = input.Path };
         if (HasHsm())
@@ -106,8 +118,8 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
 
     private async Task CreateEtcdAsync(CancellationToken cancel)
     {
-        var etcd = await new NewEtcd(layout, time).CreateAsync(Cluster, _options.Machine!, _wanted.Address!, cancel);
-        _wanted = _wanted with { Store = etcd.Location };
+        var etcd = await new NewEtcd(layout, time).CreateAsync(Cluster, MachineName!, _wanted.Address!, cancel);
+        _wanted = _wanted with { Store = etcd.Location, Address = IPAddress.Parse(etcd.Cluster.Member!.Address) };
     }
 
     private async Task CreateHsmAsync(CancellationToken cancel)
@@ -116,7 +128,7 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
         await _provisioner.CreateAsync(Cluster, _wanted, cancel);
     }
 
-    // The HSM's program keeps the secret from a pipe, because the same one usually opens the backup.
+    // The same secret usually unseals the new HSM and opens the backup. A pipe has it only once, so the HSM's program keeps it.
     private async Task StartHsmAsync(CancellationToken cancel)
     {
         var needsPipe = commands.Source != SecretSource.Terminal && RootsOfTrust.NeedsPerson(Hsm.RootOfTrust);
@@ -135,7 +147,7 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
             return;
         }
 
-        // The HSM continues to load a backup if only the command is killed.
+        // If an earlier run was killed during the load, the HSM may have finished by itself.
         if (!await IsUnacceptedAsync(cancel))
         {
             throw await ExplainFailureAsync(cancel);
@@ -191,6 +203,10 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
 
         progress.Line("Applications keep their keys and passwords; only the HSM's address in their configuration changes.");
         _parts.Missing.ForEach(input.ShowMissing);
+        if (_parts.Missing is [var first, ..])
+        {
+            Remember(loaded => loaded is null ? null : loaded with { Missing = first.Message });
+        }
     }
 
     private async Task AcceptAsync(CancellationToken cancel)

@@ -29,6 +29,12 @@ public sealed class WaitingKms(Layout layout, IProgress<ProgressReport> progress
         new SharedSettings(layout).PrepareRestoreOfKms();
         await parts.InstallKmsAsync(options.Address, replacesEndpoint: true, cancel);
         await parts.InstallStoresAsync(!isTrial, cancel);
+        if (new Journal(layout).Find(LoadedBackup.Command, waiting) is { IsPaused: false } interrupted)
+        {
+            // At most the acceptance is left, and the HSM's state shows that.
+            new Journal(layout).Change(interrupted.Command, waiting, _ => interrupted with { IsPaused = true });
+        }
+
         return parts.Missing;
     }
 }

@@ -178,7 +178,7 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
         var (common, shared) = (store.Files.CommonOf(setting), Find(records, setting));
         var own = SharedValue.JsonOf(ReadOwn());
         var isRestored = common is null && store.Files.IsRestored;
-        var isLeftOut = isRestored && setting.IsLeftOutOfTrials && store.Files.IsTrial;
+        var isLeftOut = isRestored && own is null && shared?.Json is not null && setting.IsLeftOutOfTrials && store.Files.IsTrial;
         var context = new MergeContext(setting.IsEssential, isRestored, setting.IsRestoredAsFile, isLeftOut);
         return (SettingRules.Decide(own, shared, common, context), own);
 

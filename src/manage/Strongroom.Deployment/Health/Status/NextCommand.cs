@@ -57,7 +57,9 @@ public static class NextCommand
     {
         try
         {
-            return Array.Find(new Journal(new Layout(directory)).Read(), entry => !entry.IsPaused && (entry.Cluster == hsm.Cluster || entry.Cluster == ""));
+            var layout = new Layout(directory);
+            var isFirst = DeploymentFile.Read(layout).Clusters.FirstOrDefault()?.Cluster == hsm.Cluster;
+            return Array.Find(new Journal(layout).Read(), entry => !entry.IsPaused && (entry.Cluster == hsm.Cluster || (entry.Cluster == "" && isFirst)));
         }
         catch (Exception unread) when (unread is RefusalException or IOException or UnauthorizedAccessException)
         {

@@ -58,7 +58,8 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
     /// <summary>Like <see cref="StartAsync"/>, but a restore can then use the secrets from the pipe.</summary>
     internal async Task<HsmRunState> StartAndKeepSecretsAsync(HsmRecord hsm, string again, bool unsealsFromPipe, CancellationToken cancel)
     {
-        HsmDraft.DeleteLeft(layout);
+        // A run that was killed just after it listed the HSM has left it marked as a draft.
+        HsmStateFolders.MarkFinished(layout.Hsm(hsm.Id));
         var state = RequireRunning(await StartProcessAsync(hsm, cancel));
         var secret = RootsOfTrust.HasPassphrase(hsm.RootOfTrust) ? "passphrase" : "shares";
 

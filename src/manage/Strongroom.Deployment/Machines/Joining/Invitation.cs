@@ -11,6 +11,9 @@ namespace Strongroom.Deployment.Machines.Joining;
 /// <summary>On a machine of the cluster: creates tokens, and checks a new machine before that creates anything.</summary>
 public sealed class Invitation(Layout layout, MachineList list, TimeProvider time)
 {
+    /// <summary>How long a token is valid, unless the operator chooses another time.</summary>
+    public const int DefaultValidHours = 1;
+
     private const int MaxMachines = 7;
 
     private static readonly TimeSpan ReadyWithin = TimeSpan.FromSeconds(30);

@@ -21,7 +21,7 @@ namespace Strongroom.Deployment.Machines.Joining;
 /// the request, and one of them certifies the HSM. <see cref="MachineAdmission"/> is the side of the inviting machine.
 /// </summary>
 /// <param name="inviter">The address of the machine that has created the token.</param>
-/// <param name="wanted">Its root of trust and its address can be null. They are then those that fit the inviting machine.</param>
+/// <param name="wanted">By default, the HSM gets the inviter's root of trust, and the address from which this machine reaches the inviter.</param>
 public sealed class MachineJoin(
     Layout layout,
     IPAddress inviter,
@@ -56,10 +56,11 @@ public sealed class MachineJoin(
                 Prepare("create this machine's identity", CreateIdentity).Unless(HasIdentity),
                 Prepare("create the HSM", CreateHsmAsync).Unless(() => Hsms is not []),
                 Ensure("start and unseal the HSM", StartHsmAsync),
-                // The inviting machine waits for the admins, and then lists this machine. The members of etcd restart in turn, so that they trust it. Its own member
-                // copies the store as a learner. Only then are its HSM and its KMS server admitted. If the join stops earlier, the cluster forgets the machine.
-                Change("get admitted by the admins", ApplyAsync).Unless(() => IsMember() || HasUsedAdmission()),
-                Change("give the cluster's keys to the HSM", cancel => _applicant.JoinAsync(Hsms[0], _files.ReadAdmission()!, cancel)).Unless(IsMember),
+                // This machine repeats its request until the admins have approved it and all machines work. The inviter then lists the machine, and the members of
+                // etcd restart in turn to trust it. This machine starts its own member, which copies the store as a learner. Only then does the inviter admit the
+                // HSM and the KMS server. A join that makes no progress for two minutes is undone.
+                Change("get admitted by the admins", RequestAdmissionAsync).Unless(() => HasClusterKeys() || HasUsedAdmission()),
+                Change("give the cluster's keys to the HSM", cancel => _applicant.JoinAsync(Hsms[0], _files.ReadAdmission()!, cancel)).Unless(HasClusterKeys),
                 Ensure("write the files for clients", cancel => ClientFiles.WriteMissingAsync(layout, Machines.Cluster, cancel)),
                 Change("create the endpoint and the KMS server", CreateServers)
                     .Unless(() => _files.ReadOffer().Endpoint is null || new KmsFiles(layout).Read() is not null),
@@ -71,7 +72,7 @@ public sealed class MachineJoin(
         {
             Cluster = token.Cluster.Value,
 
-            // Findings are logged, so the journal does not have the token.
+            // `status` and the log print these options, so the token is left out.
             OptionsToContinue = [$"{inviter}", "--zone", wanted.Zone, "--machine", name, .. RootOption, .. wanted.Options, "--token", "TOKEN"],
         };
 
@@ -90,7 +91,7 @@ public sealed class MachineJoin(
     private bool HasUsedAdmission() => layout.HasJoined(Hsms[0].Id) && _files.ReadAdmission() is not null;
 
     // The cluster's mode comes with the admission, and is recorded when the HSM has joined.
-    private bool IsMember() => _stateAtStart != HsmRunState.Blank && Machines.Cluster.Mode != DeployedCluster.UnknownMode;
+    private bool HasClusterKeys() => _stateAtStart != HsmRunState.Blank && Machines.Cluster.Mode != DeployedCluster.UnknownMode;
 
     private async Task AskInviterAsync(CancellationToken cancel) => _invitation = await _checks.AskInviterAsync(cancel);
 
@@ -127,7 +128,7 @@ public sealed class MachineJoin(
     private async Task StartHsmAsync(CancellationToken cancel) =>
         _stateAtStart = await _provisioner.StartAsync(Hsms[0], "and repeat this command", cancel, unsealsFromPipe: true);
 
-    private async Task ApplyAsync(CancellationToken cancel)
+    private async Task RequestAdmissionAsync(CancellationToken cancel)
     {
         var (hsm, member) = (Hsms[0], Machines.Member);
         var (server, serverKey) = _files.ReadOffer().Endpoint is null ? (null, []) : new KmsFiles(layout).Prepare(hsm);

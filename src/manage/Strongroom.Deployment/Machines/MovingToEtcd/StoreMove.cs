@@ -164,6 +164,14 @@ public sealed class StoreMove(Layout layout, string? clusterId, string name, IHs
     // Keys that are deleted later must not survive in these files.
     private void DeleteOldFiles()
     {
+        if (!new ClusterStore(layout, Cluster).IsEtcd)
+        {
+            throw new RefusalException(
+                $"The HSMs still use {Database}, so it was not deleted.",
+                "Make a backup, and restore it into another --dir with --store etcd."
+            );
+        }
+
         string[] databases = HasKms ? [Database, _kms.Store] : [Database];
         Array.ForEach(databases, ClusterFolder.DeleteDatabase);
     }

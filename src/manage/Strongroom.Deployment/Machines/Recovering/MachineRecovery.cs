@@ -70,6 +70,12 @@ public sealed class MachineRecovery(
 
     public async Task RunAsync(CancellationToken cancel)
     {
+        // The cluster has got new machines since an earlier run was interrupted during its backup.
+        if (Machines is { Member.IsRecovering: false, Known.Length: > 1 })
+        {
+            new Journal(layout).End(Command, Machines.Cluster.Cluster);
+        }
+
         await new ProcedureRunner(layout, progress, time).RunAsync(Procedure, cancel);
         var (list, cluster) = (Machines, Machines.Cluster);
         progress.Done($"{cluster.Cluster} serves on {list.Member.Name}, which is its only machine now");

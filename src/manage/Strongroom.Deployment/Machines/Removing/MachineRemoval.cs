@@ -240,7 +240,7 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
             var areAway = late.All(one => one.State is null && _states.GetValueOrDefault(one.Name) is null);
             if (areAway || poll.IsOver)
             {
-                var together = OwnCommand.In(layout, Command, [.. names, .. late.Select(one => one.Name)]);
+                var together = OwnCommand.In(layout, Command, [.. names, .. late.Select(one => one.Name), .. IsStolen ? ["--stolen"] : Array.Empty<string>()]);
                 throw new RefusalException(
                     $"The cluster no longer has {Names}, but etcd may still trust that certificate at {string.Join(", ", late.Select(one => one.Name))}.",
                     $"Start and unseal all machines, and repeat the command.{(areAway ? $" If those are lost too, run:\n{together}" : "")}"
