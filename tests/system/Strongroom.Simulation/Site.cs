@@ -1,10 +1,11 @@
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Machines.Etcd;
-using Strongroom.Deployment.Setup;
+using Strongroom.Deployment.Machines.EtcdProcess;
+using Strongroom.Deployment.Setup.Init;
 
 namespace Strongroom.Simulation;
 

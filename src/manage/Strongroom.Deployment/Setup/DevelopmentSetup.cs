@@ -10,7 +10,7 @@ using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Hsms.Adding;
 using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
-using Strongroom.Deployment.Servers;
+using Strongroom.Deployment.Servers.Endpoint.Certifying;
 using Strongroom.Deployment.Setup.Ceremony;
 using Strongroom.Deployment.Setup.Development;
 using Strongroom.Wire;

@@ -3,7 +3,7 @@ using Strongroom.AdminCli.Apps;
 using Strongroom.AdminCli.Ceremony;
 using Strongroom.Client;
 using Strongroom.Deployment.Clients.Approving;
-using Strongroom.Deployment.Clients.Apps;
+using Strongroom.Deployment.Clients.Bundles;
 using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Hsms.Adding;

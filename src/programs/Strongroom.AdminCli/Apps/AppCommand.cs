@@ -1,6 +1,6 @@
 using Strongroom.AdminCli.Approvals;
 using Strongroom.AdminCli.Clusters;
-using Strongroom.Deployment.Clients.Apps;
+using Strongroom.Deployment.Clients.Credentials;
 using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Wire;

@@ -1,6 +1,6 @@
 using System.Net;
 using Strongroom.AdminCli.Clusters;
-using Strongroom.Deployment.Clients.Apps;
+using Strongroom.Deployment.Clients.Bundles;
 
 namespace Strongroom.AdminCli.Apps;
 

@@ -1,8 +1,8 @@
 using System.Text.Json;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.Deployment.Backups.Checks;
+using Strongroom.Deployment.Backups.Contents;
 using Strongroom.Deployment.Backups.Creation;
-using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Disk.Servers;

@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Backups.Catalog;
 using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Clusters.Settings;
 using Strongroom.Deployment.Disk.Backups;

@@ -150,7 +150,7 @@ internal static class RestoreCommand
                 return RestoreAsync(Path.GetFullPath(given!), BackupFile.Read(Path.GetFullPath(given!)), options);
             }
 
-            var stored = new StoreRestore(layout, from, parsed.GetValue(Key), options, Screen.Progress, TimeProvider.System)
+            var stored = new RepositoryRestore(layout, from, parsed.GetValue(Key), options, Screen.Progress, TimeProvider.System)
             {
                 Cluster = parsed.GetValue(Cluster),
                 Backup = given,

@@ -1,6 +1,7 @@
 using System.Globalization;
-using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Backups.Catalog;
 using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Backups.Retention;
 using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Disk.Backups;
 

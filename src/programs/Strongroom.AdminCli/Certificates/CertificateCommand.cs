@@ -5,7 +5,7 @@ using Strongroom.AdminCli.Ceremony;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.Deployment.Clusters.Certificates;
 using Strongroom.Deployment.Disk.Setup;
-using Strongroom.Deployment.Health;
+using Strongroom.Deployment.Health.Rules;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.WebConsole;
 using Strongroom.Wire;

@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Hsms.Maintenance;
+using Strongroom.Deployment.Hsms.Fips;
 
 namespace Strongroom.AdminCli.Clusters;
 

@@ -1,5 +1,6 @@
 using Strongroom.AdminCli.Approvals;
 using Strongroom.Deployment.Clusters.Approvals;
+using Strongroom.Deployment.Clusters.KeyRotation;
 using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Clusters;

@@ -1,7 +1,7 @@
 using System.Net;
 using Strongroom.AdminCli.Status;
 using Strongroom.AdminCli.Supervision;
-using Strongroom.Deployment.Hsms.Maintenance;
+using Strongroom.Deployment.Hsms.Restarting;
 
 namespace Strongroom.AdminCli.Clusters;
 

@@ -1,6 +1,6 @@
 using Strongroom.AdminCli.Supervision;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Hsms.Maintenance;
+using Strongroom.Deployment.Hsms.ChangingRootOfTrust;
 
 namespace Strongroom.AdminCli.Clusters;
 

@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Machines.Etcd;
+using Strongroom.Deployment.Machines.EtcdProcess;
 
 namespace Strongroom.AdminCli.Clusters;
 

@@ -1,9 +1,9 @@
-using Strongroom.Deployment.Clients.Apps;
+using Strongroom.Deployment.Clients.Bundles;
 using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Processes.Supervision;
-using Strongroom.Deployment.Setup;
+using Strongroom.Deployment.Setup.Init;
 
 namespace Strongroom.AdminCli.Init;
 

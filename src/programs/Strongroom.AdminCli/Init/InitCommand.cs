@@ -4,8 +4,9 @@ using Strongroom.AdminCli.Machines;
 using Strongroom.AdminCli.Supervision;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Setup;
-using Strongroom.Deployment.Setup;
+using Strongroom.Deployment.Machines.Joining;
 using Strongroom.Deployment.Setup.Development;
+using Strongroom.Deployment.Setup.Init;
 
 namespace Strongroom.AdminCli.Init;
 

@@ -5,7 +5,7 @@ using Strongroom.AdminCli.Clusters;
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Deployment.Disk.Servers;
-using Strongroom.Deployment.Servers.Starting;
+using Strongroom.Deployment.Servers.Kms.Enrolling;
 using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Kms;

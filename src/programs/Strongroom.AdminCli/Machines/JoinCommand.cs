@@ -2,6 +2,7 @@ using System.Net;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.AdminCli.Init;
 using Strongroom.AdminCli.Supervision;
+using Strongroom.Deployment.Health.Status.OfMachines;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Machines.Joining;

@@ -1,5 +1,6 @@
 using Strongroom.AdminCli.Approvals;
 using Strongroom.AdminCli.Supervision;
+using Strongroom.Deployment.Health.Status.OfMachines;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Machines.Joining;
 using Strongroom.Deployment.Machines.Recovering;

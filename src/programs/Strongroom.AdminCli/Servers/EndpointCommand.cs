@@ -1,5 +1,5 @@
 using Strongroom.Deployment.Servers.Endpoint;
-using Strongroom.Deployment.Servers.Starting;
+using Strongroom.Deployment.Servers.Endpoint.Changing;
 
 namespace Strongroom.AdminCli.Servers;
 

@@ -1,6 +1,6 @@
 using Strongroom.Aws.Serving;
 using Strongroom.Deployment.Disk.Servers;
-using Strongroom.Deployment.Servers;
+using Strongroom.Deployment.Servers.Endpoint.Certifying;
 
 namespace Strongroom.AdminCli.Servers;
 

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using Strongroom.AdminCli.Iam;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
-using Strongroom.Deployment.Servers;
+using Strongroom.Deployment.Servers.VaultServing;
 using Strongroom.Kms.Databases;
 
 namespace Strongroom.AdminCli.Servers;

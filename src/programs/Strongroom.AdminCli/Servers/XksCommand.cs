@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Strongroom.AdminCli.Clusters;
-using Strongroom.Deployment.Servers;
+using Strongroom.Deployment.Servers.XksServing;
 using Strongroom.Xks;
 
 namespace Strongroom.AdminCli.Servers;

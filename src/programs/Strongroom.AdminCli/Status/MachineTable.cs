@@ -1,5 +1,5 @@
 using Strongroom.Deployment.Health.Status;
-using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Health.Status.OfMachines;
 
 namespace Strongroom.AdminCli.Status;
 

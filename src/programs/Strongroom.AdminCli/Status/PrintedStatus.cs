@@ -1,6 +1,6 @@
 using Strongroom.Deployment.Backups.Checks;
-using Strongroom.Deployment.Health;
 using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Health.Rules;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Servers.Endpoint;
@@ -57,7 +57,7 @@ internal sealed record PrintedStatus(
     public Deployment.Machines.Forks.ForkStatus[] Forks { get; init; } = [];
 
     /// <summary>Null unless Strongroom runs a member of etcd on each machine.</summary>
-    public Deployment.Machines.MachinesStatus? Machines { get; init; }
+    public Deployment.Health.Status.OfMachines.MachinesStatus? Machines { get; init; }
 
     public static PrintedStatus Of(DeploymentStatus status, FindingList findings) =>
         new(

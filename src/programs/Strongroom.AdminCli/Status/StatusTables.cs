@@ -1,4 +1,5 @@
 using System.Globalization;
+using Strongroom.Deployment.Clusters.KeyRotation;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;

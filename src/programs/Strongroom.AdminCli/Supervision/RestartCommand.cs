@@ -1,6 +1,6 @@
 using Strongroom.AdminCli.Clusters;
 using Strongroom.AdminCli.Status;
-using Strongroom.Deployment.Hsms.Maintenance;
+using Strongroom.Deployment.Hsms.Restarting;
 
 namespace Strongroom.AdminCli.Supervision;
 

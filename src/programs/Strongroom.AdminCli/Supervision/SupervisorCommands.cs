@@ -7,10 +7,10 @@ using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Machines.Etcd;
+using Strongroom.Deployment.Machines.EtcdProcess;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Processes.Supervision;
-using Strongroom.Deployment.Servers;
+using Strongroom.Deployment.Servers.Endpoint.Certifying;
 using Strongroom.ServiceHost.Monitoring;
 
 namespace Strongroom.AdminCli.Supervision;

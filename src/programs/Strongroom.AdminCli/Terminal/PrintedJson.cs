@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization;
 using Strongroom.AdminCli.Iam;
 using Strongroom.AdminCli.Status;
-using Strongroom.Deployment.Backups.Files;
+using Strongroom.Deployment.Backups.Contents;
 using Strongroom.Deployment.Clusters.Users;
 using Strongroom.Deployment.Hsms;
 

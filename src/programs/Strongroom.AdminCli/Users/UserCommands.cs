@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Strongroom.AdminCli.Approvals;
 using Strongroom.AdminCli.Clusters;
+using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Deployment.Clusters.Users;
 using Strongroom.Wire;
 

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
 using Strongroom.Deployment.Disk.Clusters;
-using Strongroom.Deployment.Health;
+using Strongroom.Deployment.Health.Rules;
 using Strongroom.Deployment.Hsms;
 using Strongroom.ServiceHost.Monitoring;
 

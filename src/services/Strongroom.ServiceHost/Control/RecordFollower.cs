@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment.Disk.Servers;
-using Strongroom.Deployment.Servers;
+using Strongroom.Deployment.Servers.Endpoint.Certifying;
 using Strongroom.Deployment.Upgrades;
 using Strongroom.Files;
 using Strongroom.Kms.Machines;

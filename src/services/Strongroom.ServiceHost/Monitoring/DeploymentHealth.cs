@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws.Serving;
-using Strongroom.Deployment.Health;
 using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Health.Rules;
 using Strongroom.Metrics;
 using Strongroom.WebConsole;
 

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Strongroom.Audit;
+using Strongroom.Deployment.Backups.Catalog;
 using Strongroom.Deployment.Backups.Creation;
-using Strongroom.Deployment.Backups.Records;
 using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Servers.Endpoint;
 

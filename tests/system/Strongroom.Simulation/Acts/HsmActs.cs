@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Hsms.Adding;
-using Strongroom.Deployment.Hsms.Maintenance;
 using Strongroom.Deployment.Hsms.Removing;
+using Strongroom.Deployment.Hsms.Restarting;
 using Strongroom.Deployment.Processes.Supervision;
 
 namespace Strongroom.Simulation.Acts;

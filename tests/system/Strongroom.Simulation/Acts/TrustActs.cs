@@ -1,14 +1,16 @@
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Audit;
-using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Deployment.Clusters.Certificates;
+using Strongroom.Deployment.Clusters.KeyRotation;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Hsms.Maintenance;
+using Strongroom.Deployment.Hsms.ChangingRootOfTrust;
+using Strongroom.Deployment.Servers.Endpoint.Changing;
 using Strongroom.Deployment.Servers.Kms;
-using Strongroom.Deployment.Servers.Starting;
+using Strongroom.Deployment.Servers.Kms.Enrolling;
 using Strongroom.Deployment.Setup.Ceremony;
 
 namespace Strongroom.Simulation.Acts;

@@ -1,6 +1,6 @@
 using Strongroom.Audit;
 using Strongroom.Aws.Identities;
-using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Pkcs11;
 

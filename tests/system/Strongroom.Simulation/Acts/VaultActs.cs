@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment.Disk.Servers;
-using Strongroom.Deployment.Servers;
+using Strongroom.Deployment.Servers.VaultServing;
 
 namespace Strongroom.Simulation.Acts;
 

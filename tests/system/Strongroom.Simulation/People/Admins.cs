@@ -1,6 +1,5 @@
 using System.Globalization;
 using Strongroom.Deployment.Clients.Approving;
-using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Deployment.Clusters.Users;
 using Strongroom.Deployment.Disk.Setup;

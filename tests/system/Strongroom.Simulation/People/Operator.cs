@@ -1,8 +1,8 @@
 using Strongroom.Deployment.Backups.Checks;
 using Strongroom.Deployment.Clusters.Certificates;
 using Strongroom.Deployment.Disk.Servers;
-using Strongroom.Deployment.Health;
 using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Health.Rules;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Kms;

@@ -1,7 +1,7 @@
 using System.Net.Sockets;
 using Strongroom.Aws.Clients;
 using Strongroom.Aws.Identities;
-using Strongroom.Deployment.Health;
+using Strongroom.Deployment.Health.Rules;
 using Strongroom.Deployment.Health.Status;
 
 namespace Strongroom.Simulation.Rules;

@@ -6,7 +6,7 @@ using Strongroom.Aws.Identities;
 using Strongroom.Aws.Policies;
 using Strongroom.Aws.Serving;
 using Strongroom.Aws.Sts;
-using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Backups.Catalog;
 using Strongroom.Deployment.Disk;
 using Strongroom.Files;
 using Strongroom.Wire;

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Aws;
 using Strongroom.CloudHsmApi.Backups.Schedule;
-using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Backups.Catalog;
 using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Servers.Endpoint;

@@ -1,8 +1,8 @@
 using System.Net;
 using Strongroom.CloudHsmApi.Hsms;
 using Strongroom.Deployment;
+using Strongroom.Deployment.Backups.Catalog;
 using Strongroom.Deployment.Backups.Creation;
-using Strongroom.Deployment.Backups.Records;
 using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Wire;
 

@@ -2,7 +2,7 @@ using System.Net;
 using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Serving;
-using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Backups.Catalog;
 using Strongroom.Deployment.Disk;
 using Strongroom.Files;
 using Strongroom.Wire;

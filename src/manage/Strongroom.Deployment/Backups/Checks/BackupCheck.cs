@@ -1,6 +1,6 @@
 using System.Globalization;
-using Strongroom.Deployment.Backups.Parts;
-using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Backups.Catalog;
+using Strongroom.Deployment.Backups.Contents;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Hsms;

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Strongroom.Deployment.Backups.Parts;
+using Strongroom.Deployment.Backups.Contents;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Procedures.Reporting;

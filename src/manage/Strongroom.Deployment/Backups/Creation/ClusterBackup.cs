@@ -1,6 +1,5 @@
 using Strongroom.Client;
-using Strongroom.Deployment.Backups.Files;
-using Strongroom.Deployment.Backups.Parts;
+using Strongroom.Deployment.Backups.Contents;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Clusters.Settings;
 using Strongroom.Wire;

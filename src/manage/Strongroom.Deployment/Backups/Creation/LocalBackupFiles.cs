@@ -1,7 +1,7 @@
 using Strongroom.Client;
+using Strongroom.Deployment.Backups.Catalog;
 using Strongroom.Deployment.Backups.Checks;
-using Strongroom.Deployment.Backups.Parts;
-using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Backups.Contents;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Clusters;

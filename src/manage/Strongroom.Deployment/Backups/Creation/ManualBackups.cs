@@ -1,9 +1,8 @@
 using Strongroom.Aws.SigV4;
 using Strongroom.Client;
+using Strongroom.Deployment.Backups.Catalog;
 using Strongroom.Deployment.Backups.Checks;
-using Strongroom.Deployment.Backups.Files;
-using Strongroom.Deployment.Backups.Parts;
-using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Backups.Contents;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Clusters.Settings;
 using Strongroom.Deployment.Disk.Backups;

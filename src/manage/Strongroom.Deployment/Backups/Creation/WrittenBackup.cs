@@ -2,7 +2,7 @@ using Strongroom.Deployment.Disk.Backups;
 
 namespace Strongroom.Deployment.Backups.Creation;
 
-/// <summary>The file of a backup. The properties have the meaning of those of <see cref="Records.BackupEntry"/>.</summary>
+/// <summary>The file of a backup. The properties have the meaning of those of <see cref="Catalog.BackupEntry"/>.</summary>
 /// <param name="Hsm">The HSM that wrote its content.</param>
 /// <param name="Bytes">The size of the file.</param>
 public readonly record struct WrittenBackup(string Hsm, long Bytes)

@@ -1,5 +1,6 @@
+using System.Net;
 using System.Security.Cryptography;
-using Strongroom.Deployment.Backups.Parts;
+using Strongroom.Deployment.Backups.Contents;
 using Strongroom.Deployment.Clients;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Clusters.Settings;
@@ -8,7 +9,7 @@ using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Hsms.Adding;
-using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Machines.EtcdMembership;
 using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes.Supervision;
@@ -19,7 +20,7 @@ namespace Strongroom.Deployment.Backups.Restore;
 
 /// <summary>
 /// The procedure of <c>strongroom restore</c>: loads a backup into a new HSM, and puts its KMS and settings into use. With <c>--from</c>,
-/// <see cref="StoreRestore"/> has chosen and fetched the backup. The restored HSM serves only after admins have accepted it, because a backup brings back
+/// <see cref="RepositoryRestore"/> has chosen and fetched the backup. The restored HSM serves only after admins have accepted it, because a backup brings back
 /// deleted users and keys. Their passwords are in the backup, so they can't be checked earlier.
 /// </summary>
 public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmCommands commands, IProgress<ProgressReport> progress, TimeProvider time)

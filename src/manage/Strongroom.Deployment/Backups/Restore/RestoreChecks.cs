@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Backups.Parts;
+using Strongroom.Deployment.Backups.Contents;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;

@@ -1,5 +1,5 @@
 using Strongroom.Client;
-using Strongroom.Deployment.Backups.Parts;
+using Strongroom.Deployment.Backups.Contents;
 using Strongroom.Deployment.Clients;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Disk.Servers;
@@ -9,7 +9,7 @@ using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes.Supervision;
-using Strongroom.Deployment.Servers.Starting;
+using Strongroom.Deployment.Servers.Kms.Enrolling;
 using Strongroom.Kms.Records;
 using Strongroom.Wire;
 

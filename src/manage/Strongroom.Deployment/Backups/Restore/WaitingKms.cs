@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Backups.Parts;
+using Strongroom.Deployment.Backups.Contents;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Clusters.Settings;
 using Strongroom.Deployment.Disk.Servers;

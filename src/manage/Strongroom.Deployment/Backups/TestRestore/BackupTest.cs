@@ -1,8 +1,8 @@
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Client;
 using Strongroom.Deployment.Backups.Checks;
+using Strongroom.Deployment.Backups.Contents;
 using Strongroom.Deployment.Backups.Creation;
-using Strongroom.Deployment.Backups.Parts;
 using Strongroom.Deployment.Backups.Restore;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Disk.Backups;

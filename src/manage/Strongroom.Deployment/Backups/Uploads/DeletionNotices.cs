@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Backups.Catalog;
 using Strongroom.Deployment.Backups.Repositories;
 
 namespace Strongroom.Deployment.Backups.Uploads;

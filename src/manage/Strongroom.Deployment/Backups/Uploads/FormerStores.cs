@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Backups.Catalog;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Disk.Backups;
 

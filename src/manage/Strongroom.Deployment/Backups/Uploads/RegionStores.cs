@@ -1,5 +1,5 @@
 using Strongroom.Deployment.Backups.Repositories;
-using Strongroom.Deployment.Backups.S3;
+using Strongroom.Deployment.Backups.Repositories.S3;
 using Strongroom.Deployment.Disk.Backups;
 
 namespace Strongroom.Deployment.Backups.Uploads;

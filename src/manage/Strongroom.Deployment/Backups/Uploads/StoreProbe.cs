@@ -1,5 +1,5 @@
 using System.Security.Cryptography;
-using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Backups.Catalog;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Servers.Endpoint;

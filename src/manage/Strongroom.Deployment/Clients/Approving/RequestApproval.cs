@@ -1,6 +1,6 @@
 using System.Net;
 using Strongroom.Client;
-using Strongroom.Deployment.Clients.Apps;
+using Strongroom.Deployment.Clients.Bundles;
 using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Hsms.Adding;
 using Strongroom.Wire;

@@ -4,7 +4,7 @@ using Strongroom.Aws.Records;
 using Strongroom.Aws.SigV4;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.Uploads;
-using Strongroom.Deployment.Clusters.Sharing;
+using Strongroom.Deployment.Clusters.Settings.Merging;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Procedures.Reporting;
 

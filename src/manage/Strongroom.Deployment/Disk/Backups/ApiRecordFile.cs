@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Backups.Catalog;
 
 namespace Strongroom.Deployment.Disk.Backups;
 

@@ -1,6 +1,6 @@
 using System.Text.Json;
+using Strongroom.Deployment.Backups.Catalog;
 using Strongroom.Deployment.Backups.Creation;
-using Strongroom.Deployment.Backups.Records;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Disk.Servers;

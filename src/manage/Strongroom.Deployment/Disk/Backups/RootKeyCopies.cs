@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Backups.Catalog;
 
 namespace Strongroom.Deployment.Disk.Backups;
 

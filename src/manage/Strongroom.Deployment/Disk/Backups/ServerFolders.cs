@@ -1,5 +1,5 @@
 using Strongroom.Aws.Records;
-using Strongroom.Deployment.Backups.Parts;
+using Strongroom.Deployment.Backups.Contents;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Kms.Maintenance;
 using Strongroom.Wire;

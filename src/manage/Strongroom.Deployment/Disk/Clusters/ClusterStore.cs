@@ -1,6 +1,6 @@
 using System.Text.Json;
 using Strongroom.Deployment.Disk.Machines;
-using Strongroom.Deployment.Machines.Etcd;
+using Strongroom.Deployment.Machines.EtcdProcess;
 
 namespace Strongroom.Deployment.Disk.Clusters;
 

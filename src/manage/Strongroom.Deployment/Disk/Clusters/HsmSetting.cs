@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Strongroom.Deployment.Clusters.Sharing;
+using Strongroom.Deployment.Clusters.Settings.Merging;
 using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Deployment.Disk.Clusters;

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using Strongroom.Aws.Records;
-using Strongroom.Deployment.Clusters.Sharing;
+using Strongroom.Deployment.Clusters.Settings.Merging;
 
 namespace Strongroom.Deployment.Disk.Clusters;
 

@@ -4,7 +4,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Strongroom.Aws.Records;
-using Strongroom.Deployment.Clusters.Sharing;
+using Strongroom.Deployment.Clusters.Settings.Merging;
 
 namespace Strongroom.Deployment.Disk.Clusters;
 

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Strongroom.Deployment.Clusters.Sharing;
+using Strongroom.Deployment.Clusters.Settings.Merging;
 
 namespace Strongroom.Deployment.Disk.Clusters;
 

@@ -1,5 +1,5 @@
 using System.Net;
-using Strongroom.Deployment.Machines.Etcd;
+using Strongroom.Deployment.Machines.EtcdProcess;
 
 namespace Strongroom.Deployment.Disk.Machines;
 

@@ -3,9 +3,9 @@ using Strongroom.Aws.Records;
 using Strongroom.Deployment.Disk.Clients;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Servers;
-using Strongroom.Deployment.Machines.Etcd;
+using Strongroom.Deployment.Machines.EtcdProcess;
 using Strongroom.Deployment.Processes;
-using Strongroom.Deployment.Servers;
+using Strongroom.Deployment.Servers.XksServing;
 using Strongroom.Deployment.Upgrades;
 
 namespace Strongroom.Deployment.Disk.Processes;

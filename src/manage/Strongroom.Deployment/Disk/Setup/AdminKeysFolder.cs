@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Clients.Apps;
+using Strongroom.Deployment.Clients.Bundles;
 
 namespace Strongroom.Deployment.Disk.Setup;
 

@@ -1,5 +1,5 @@
 using System.Text;
-using Strongroom.Deployment.Clients.Apps;
+using Strongroom.Deployment.Clients.Bundles;
 using Strongroom.Deployment.Clusters.Users;
 
 namespace Strongroom.Deployment.Disk.Setup;

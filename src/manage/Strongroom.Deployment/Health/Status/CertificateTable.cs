@@ -1,6 +1,6 @@
 using System.Text.Json;
 using Strongroom.Aws.Identities;
-using Strongroom.Deployment.Backups.Parts;
+using Strongroom.Deployment.Backups.Contents;
 using Strongroom.Deployment.Clusters.Certificates;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Hsms;

@@ -1,7 +1,7 @@
 using Strongroom.Deployment.Backups.Checks;
 using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Health.Status.OfMachines;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Machines.Forks;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Servers.Endpoint;

@@ -5,8 +5,8 @@ using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Status;
-using Strongroom.Deployment.Servers;
 using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Servers.Endpoint.Certifying;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Hsms.Adding;

@@ -1,4 +1,5 @@
 using Strongroom.Deployment.Disk.Machines;
+using Strongroom.Deployment.Health.Status.OfMachines;
 using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Deployment.Machines.Forks;

@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Strongroom.Client;
-using Strongroom.Deployment.Backups.Parts;
-using Strongroom.Deployment.Clusters.Sharing;
+using Strongroom.Deployment.Backups.Contents;
+using Strongroom.Deployment.Clusters.Settings.Merging;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Store;

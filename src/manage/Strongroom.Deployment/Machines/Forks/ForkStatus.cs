@@ -1,4 +1,5 @@
 using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Deployment.Health.Status.OfMachines;
 
 namespace Strongroom.Deployment.Machines.Forks;
 

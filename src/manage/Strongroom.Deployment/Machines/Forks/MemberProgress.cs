@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Machines.EtcdMembership;
 using Strongroom.Store.Etcd.Administration;
 
 namespace Strongroom.Deployment.Machines.Forks;

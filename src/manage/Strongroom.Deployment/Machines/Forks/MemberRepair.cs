@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
-using Strongroom.Deployment.Machines.Etcd;
+using Strongroom.Deployment.Machines.EtcdMembership;
+using Strongroom.Deployment.Machines.EtcdProcess;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Processes.Supervision;
 using Strongroom.Store.Etcd.Administration;

@@ -1,6 +1,6 @@
 using System.Globalization;
 using Strongroom.Client;
-using Strongroom.Deployment.Backups.Parts;
+using Strongroom.Deployment.Backups.Contents;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Disk.Machines;

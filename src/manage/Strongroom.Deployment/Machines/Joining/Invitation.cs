@@ -3,7 +3,7 @@ using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Machines.Etcd;
+using Strongroom.Deployment.Machines.EtcdProcess;
 using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Deployment.Machines.Joining;

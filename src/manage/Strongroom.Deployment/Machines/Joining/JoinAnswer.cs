@@ -1,4 +1,5 @@
 using Strongroom.Deployment.Hsms.Adding;
+using Strongroom.Deployment.Machines.EtcdMembership;
 
 namespace Strongroom.Deployment.Machines.Joining;
 

@@ -4,8 +4,9 @@ using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Health.Status.OfMachines;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Machines.Etcd;
+using Strongroom.Deployment.Machines.EtcdProcess;
 
 namespace Strongroom.Deployment.Machines.Joining;
 

@@ -3,7 +3,9 @@ using System.Security.Cryptography.X509Certificates;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Deployment.Disk.Machines;
+using Strongroom.Deployment.Health.Status.OfMachines;
 using Strongroom.Deployment.Hsms.Adding;
+using Strongroom.Deployment.Machines.EtcdMembership;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Machines.Joining;

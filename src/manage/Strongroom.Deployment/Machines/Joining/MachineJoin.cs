@@ -5,13 +5,14 @@ using Strongroom.Deployment.Clusters.Settings;
 using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Health.Status.OfMachines;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Hsms.Adding;
 using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes.Supervision;
-using Strongroom.Deployment.Servers;
 using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Servers.Endpoint.Certifying;
 using static Strongroom.Deployment.Procedures.ProcedureStep;
 
 namespace Strongroom.Deployment.Machines.Joining;

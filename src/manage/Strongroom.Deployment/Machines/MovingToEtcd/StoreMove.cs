@@ -1,15 +1,16 @@
 using System.Net;
+using Strongroom.Deployment.Backups.Contents;
 using Strongroom.Deployment.Backups.Creation;
-using Strongroom.Deployment.Backups.Files;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Hsms.Adding;
+using Strongroom.Deployment.Machines.EtcdMembership;
 using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
-using Strongroom.Deployment.Servers;
+using Strongroom.Deployment.Servers.Endpoint.Certifying;
 using static Strongroom.Deployment.Procedures.ProcedureStep;
 
 namespace Strongroom.Deployment.Machines.MovingToEtcd;

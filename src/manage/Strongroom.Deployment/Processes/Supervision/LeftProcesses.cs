@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Deployment.Disk.Hsms;
-using Strongroom.Deployment.Machines.Etcd;
+using Strongroom.Deployment.Machines.EtcdProcess;
 
 namespace Strongroom.Deployment.Processes.Supervision;
 

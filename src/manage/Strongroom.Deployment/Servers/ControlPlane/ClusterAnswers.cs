@@ -1,11 +1,11 @@
-using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Backups.Catalog;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Servers.Kms;
-using Strongroom.Deployment.Servers.Starting;
+using Strongroom.Deployment.Servers.Kms.Enrolling;
 
 namespace Strongroom.Deployment.Servers.ControlPlane;
 
@@ -47,7 +47,7 @@ public sealed class ClusterAnswers(Layout layout, TimeProvider time)
         _machine = _machine?.Cluster == cluster.Cluster ? _machine : new KmsMachine(layout, cluster);
         var (store, members) = kms.IsShared ? new ClusterStore(layout, cluster).FollowedKmsLocation : default;
         return new(
-            store is null ? null : Machines.Etcd.EtcdAccess.ReplaceFiles(store, lent.Lend),
+            store is null ? null : Machines.EtcdProcess.EtcdAccess.ReplaceFiles(store, lent.Lend),
             members is null ? null : lent.Lend(members),
             KmsSeeding.IsForTests(layout, kms),
             _clusters.Hsms(cluster).Select(hsm => hsm.Zone).Distinct().ToArray() is [var zone] ? zone : null

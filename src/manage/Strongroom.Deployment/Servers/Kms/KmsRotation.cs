@@ -1,6 +1,6 @@
 using System.Globalization;
 using Strongroom.Client;
-using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;

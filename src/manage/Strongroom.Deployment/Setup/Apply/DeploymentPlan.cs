@@ -13,7 +13,7 @@ using Strongroom.Deployment.Hsms.Pool;
 using Strongroom.Deployment.Hsms.Removing;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes.Supervision;
-using Strongroom.Deployment.Servers;
+using Strongroom.Deployment.Servers.Endpoint.Certifying;
 using Strongroom.Deployment.Setup.Ceremony;
 using Strongroom.Wire;
 

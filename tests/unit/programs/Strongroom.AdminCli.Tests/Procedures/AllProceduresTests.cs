@@ -3,7 +3,7 @@ using System.Reflection;
 using Strongroom.AdminCli.Quickstart;
 using Strongroom.Deployment.Backups.Restore;
 using Strongroom.Deployment.Backups.TestRestore;
-using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Clusters.KeyRotation;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines.Joining;
@@ -14,6 +14,7 @@ using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Deployment.Setup;
+using Strongroom.Deployment.Setup.Init;
 
 namespace Strongroom.AdminCli.Tests.Procedures;
 

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Backups.Catalog;
 using Strongroom.Deployment.Disk;
 using Strongroom.ServiceHost.Control;
 

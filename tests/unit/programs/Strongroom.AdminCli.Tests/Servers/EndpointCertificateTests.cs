@@ -7,7 +7,7 @@ using Strongroom.Aws.Identities;
 using Strongroom.Aws.Serving;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Servers;
-using Strongroom.Deployment.Servers;
+using Strongroom.Deployment.Servers.Endpoint.Certifying;
 
 namespace Strongroom.AdminCli.Tests.Servers;
 

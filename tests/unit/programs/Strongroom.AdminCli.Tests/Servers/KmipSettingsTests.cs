@@ -1,7 +1,7 @@
 using System.Net;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Clients;
-using Strongroom.Deployment.Servers;
+using Strongroom.Deployment.Servers.Endpoint.Certifying;
 using Strongroom.Deployment.Servers.KmipServing;
 
 namespace Strongroom.AdminCli.Tests.Servers;

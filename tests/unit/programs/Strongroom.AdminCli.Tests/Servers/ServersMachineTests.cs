@@ -2,7 +2,7 @@ using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Servers;
-using Strongroom.Deployment.Servers;
+using Strongroom.Deployment.Servers.Endpoint.Certifying;
 using Strongroom.ServiceHost.KmsHosting;
 
 namespace Strongroom.AdminCli.Tests.Servers;

@@ -3,7 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Disk.Setup;
-using Strongroom.Deployment.Setup;
+using Strongroom.Deployment.Setup.Init;
 
 namespace Strongroom.CloudHsmApi.Tests.Backups;
 

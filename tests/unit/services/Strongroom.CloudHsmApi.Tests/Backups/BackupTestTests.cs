@@ -62,7 +62,7 @@ public sealed class BackupTestTests : IDisposable
         var (file, rootKey) = await tested.FetchAsync(_world.Folder("test"), cancel);
 
         string? restored = null;
-        var restore = new StoreRestore(
+        var restore = new RepositoryRestore(
             new(_world.Folder("new")),
             tested.Store!,
             _world.PathOf("region.key"),

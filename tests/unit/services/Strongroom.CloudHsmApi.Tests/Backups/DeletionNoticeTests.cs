@@ -1,5 +1,6 @@
+using Strongroom.Deployment.Backups.Catalog;
 using Strongroom.Deployment.Backups.Checks;
-using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Backups.Retention;
 using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Health.Findings;
 

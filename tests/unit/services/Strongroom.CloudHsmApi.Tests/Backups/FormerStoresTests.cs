@@ -1,6 +1,6 @@
 using Strongroom.Deployment;
-using Strongroom.Deployment.Backups.Checks;
 using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Backups.Retention;
 using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Disk.Backups;
 

@@ -1,9 +1,9 @@
 using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.Checks;
 using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Backups.Repositories.S3;
 using Strongroom.Deployment.Backups.Restore;
-using Strongroom.Deployment.Backups.S3;
-using Strongroom.Deployment.Backups.Uploads;
+using Strongroom.Deployment.Backups.Retention;
 using Strongroom.Deployment.Disk.Backups;
 
 namespace Strongroom.CloudHsmApi.Tests.Backups;
@@ -182,7 +182,7 @@ public sealed class StoreCheckTests : IAsyncLifetime
             {
                 "expire" => new StoreExpiry(store, 0, progress, _world.Clock).RunAsync(isDryRun: false, Cancel),
                 "choose" => _world.SetStoreAsync(store, key: "other.key"),
-                _ => new StoreRestore(new(_world.PathOf("empty")), store, null, new(null, null, false, false, false), progress, _world.Clock)
+                _ => new RepositoryRestore(new(_world.PathOf("empty")), store, null, new(null, null, false, false, false), progress, _world.Clock)
                 {
                     Backup = act == "restore" ? null : newest,
                 }.RunAsync(null, Cancel),

@@ -1,5 +1,5 @@
 using Strongroom.Deployment.Backups.Repositories;
-using Strongroom.Deployment.Backups.Uploads;
+using Strongroom.Deployment.Backups.Retention;
 using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.CloudHsmApi.Tests.Backups;

@@ -1,13 +1,13 @@
 using Strongroom.Deployment;
+using Strongroom.Deployment.Backups.Catalog;
 using Strongroom.Deployment.Backups.Checks;
-using Strongroom.Deployment.Backups.Parts;
-using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Backups.Contents;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.Restore;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Procedures.Reporting;
-using Strongroom.Deployment.Servers;
+using Strongroom.Deployment.Servers.Endpoint.Certifying;
 
 namespace Strongroom.CloudHsmApi.Tests.Backups;
 

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Clients.Apps;
+using Strongroom.Deployment.Clients.Bundles;
 
 namespace Strongroom.Manage.Tests.Deployment.Apps;
 

@@ -1,9 +1,9 @@
 using Strongroom.Deployment;
-using Strongroom.Deployment.Backups.Parts;
+using Strongroom.Deployment.Backups.Contents;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Servers;
-using Strongroom.Deployment.Servers;
 using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Servers.Endpoint.Certifying;
 using Strongroom.Store;
 using ClusterId = Strongroom.Deployment.ClusterId;
 using HsmId = Strongroom.Deployment.HsmId;

@@ -4,7 +4,7 @@ using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Disk.Setup;
-using Strongroom.Deployment.Servers;
+using Strongroom.Deployment.Servers.Endpoint.Certifying;
 using Strongroom.Deployment.Setup.Ceremony;
 
 namespace Strongroom.Manage.Tests.Deployment.Certificates;

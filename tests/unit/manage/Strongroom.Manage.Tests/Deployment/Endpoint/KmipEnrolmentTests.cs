@@ -4,7 +4,7 @@ using Strongroom.Aws.Clients;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Servers;
-using Strongroom.Deployment.Servers;
+using Strongroom.Deployment.Servers.Endpoint.Certifying;
 using Strongroom.Deployment.Servers.KmipServing;
 
 namespace Strongroom.Manage.Tests.Deployment.Endpoint;

@@ -1,6 +1,6 @@
 using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
-using Strongroom.Deployment.Servers;
+using Strongroom.Deployment.Servers.XksServing;
 using Strongroom.Xks;
 
 namespace Strongroom.Manage.Tests.Deployment.Endpoint;

@@ -1,6 +1,7 @@
 using Strongroom.Deployment.Backups.Checks;
-using Strongroom.Deployment.Health;
+using Strongroom.Deployment.Health.Rules;
 using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Health.Status.OfMachines;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Machines.Forks;
 using Strongroom.Manage.Tests.Deployment.Health;

@@ -1,9 +1,10 @@
 using Strongroom.Deployment.Clusters.Certificates;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Machines;
-using Strongroom.Deployment.Health;
 using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Health.Rules;
 using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Health.Status.OfMachines;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines;
 

@@ -1,5 +1,6 @@
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Health.Status.OfMachines;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines;
 

@@ -1,5 +1,5 @@
-using Strongroom.Deployment.Health;
 using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Health.Rules;
 
 namespace Strongroom.Manage.Tests.Deployment.Health;
 

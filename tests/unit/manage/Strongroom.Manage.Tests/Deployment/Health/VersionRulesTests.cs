@@ -1,5 +1,5 @@
-using Strongroom.Deployment.Health;
 using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Health.Rules;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
 

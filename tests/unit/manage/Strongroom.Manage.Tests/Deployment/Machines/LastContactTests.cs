@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Machines.EtcdMembership;
 
 namespace Strongroom.Manage.Tests.Deployment.Machines;
 

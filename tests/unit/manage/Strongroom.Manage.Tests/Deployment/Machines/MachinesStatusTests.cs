@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Health.Status.OfMachines;
 using Strongroom.Deployment.Machines;
 using Strongroom.Manage.Tests.Deployment.Health;
 

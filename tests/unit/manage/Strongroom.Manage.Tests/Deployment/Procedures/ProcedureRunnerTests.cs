@@ -1,7 +1,7 @@
 using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
-using Strongroom.Deployment.Health;
 using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Health.Rules;
 using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
 

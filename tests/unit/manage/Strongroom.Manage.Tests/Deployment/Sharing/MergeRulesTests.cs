@@ -1,5 +1,5 @@
-using Strongroom.Deployment.Backups.Records;
-using Strongroom.Deployment.Clusters.Sharing;
+using Strongroom.Deployment.Backups.Catalog;
+using Strongroom.Deployment.Clusters.Settings.Merging;
 
 namespace Strongroom.Manage.Tests.Deployment.Sharing;
 

@@ -1,6 +1,6 @@
 using Strongroom.Aws.Records;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Backups.Records;
+using Strongroom.Deployment.Backups.Catalog;
 
 namespace Strongroom.Manage.Tests.Deployment.Sharing;
 

@@ -4,7 +4,7 @@ using Strongroom.Aws.Records;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Clusters.KeyRules;
 using Strongroom.Deployment.Clusters.Settings;
-using Strongroom.Deployment.Clusters.Sharing;
+using Strongroom.Deployment.Clusters.Settings.Merging;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Servers;

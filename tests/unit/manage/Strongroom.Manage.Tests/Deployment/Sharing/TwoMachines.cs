@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 using Strongroom.Aws.Records;
-using Strongroom.Deployment.Clusters.Sharing;
+using Strongroom.Deployment.Clusters.Settings.Merging;
 
 namespace Strongroom.Manage.Tests.Deployment.Sharing;
 

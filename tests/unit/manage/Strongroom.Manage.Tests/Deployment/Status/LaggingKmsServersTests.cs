@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Health;
+using Strongroom.Deployment.Health.Rules;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
 

@@ -1,6 +1,6 @@
 using Strongroom.Deployment;
-using Strongroom.Deployment.Health;
 using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Health.Rules;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Hsms.Adding;

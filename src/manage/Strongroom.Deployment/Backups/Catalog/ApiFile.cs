@@ -1,0 +1,140 @@
+using System.Collections.Concurrent;
+using Strongroom.Aws.Records;
+using Strongroom.Deployment.Clusters.Settings.Merging;
+using Strongroom.Deployment.Disk.Backups;
+
+namespace Strongroom.Deployment.Backups.Catalog;
+
+/// <summary>
+/// cloudhsm-api.json. Each change replaces the whole file, and is durable before the API answers. So after a crash, the next process knows everything that the
+/// API has promised. Only one process at a time can have the file open.
+/// </summary>
+public sealed class ApiFile : IDisposable
+{
+    private readonly Layout _layout;
+    private readonly ConcurrentDictionary<string, ClusterRecords> _shared = new(StringComparer.Ordinal);
+    private readonly IDisposable _held;
+
+    // Held during a change, so that changes happen one after the other. Readers need no lock: they read the current record, which is replaced as a whole.
+    private readonly Lock _changing = new();
+    private volatile ApiRecord _current;
+
+    private ApiFile(Layout layout, IDisposable held, ApiRecord current) => (_layout, _held, _current) = (layout, held, current);
+
+    public ApiRecord Current => _current;
+
+    /// <summary>Whether the deployment has an account. By default it returns false, so no cluster changes its owner.</summary>
+    public Func<string, bool> IsAccount { get; set; } = _ => false;
+
+    /// <exception cref="RefusalException">Another process has the file open, or it can't be read.</exception>
+    public static ApiFile Open(Layout layout)
+    {
+        var held = new ApiRecordFile(layout).Lock();
+        try
+        {
+            return new ApiFile(layout, held, ReadFrom(layout));
+        }
+        catch
+        {
+            held.Dispose();
+            throw;
+        }
+    }
+
+    /// <summary>
+    /// Replaces the record by the result of <paramref name="change"/>, which can refuse the change by throwing. If it returns the same record, nothing is
+    /// written.
+    /// </summary>
+    /// <returns>The new record.</returns>
+    public ApiRecord Change(Func<ApiRecord, ApiRecord> change)
+    {
+        lock (_changing)
+        {
+            var changed = change(_current);
+            if (!ReferenceEquals(changed, _current))
+            {
+                new ApiRecordFile(_layout).Write(changed);
+                _current = changed;
+            }
+
+            return changed;
+        }
+    }
+
+    /// <summary>Changes one backup, if it still exists. Nothing is written if the result is equal.</summary>
+    public void ChangeBackup(string id, Func<BackupEntry, BackupEntry> change) => Change(record => record.WithBackup(id, change));
+
+    /// <summary>Like <see cref="Change"/>, but begins with the current <see cref="SharedChoices"/> of a cluster and its backups, and commits them for all machines.</summary>
+    /// <param name="change">May run several times.</param>
+    /// <exception cref="RefusalException">The change was not committed, or it is not known whether it was.</exception>
+    public ApiRecord ChangeSettings(string cluster, Func<ApiRecord, ApiRecord> change) =>
+        Change(record =>
+        {
+            if (record.Find(cluster) is not { Deleted: null })
+            {
+                return change(record);
+            }
+
+            var store = StoreOf(cluster);
+            if (store.Read() is null)
+            {
+                var here = change(record);
+                store.RequireAlone();
+                return SharedChoices.MarkChanged(record, here, cluster, isFinal: !store.HasOtherMachines);
+            }
+
+            var changed = record;
+            store.Change(shared =>
+            {
+                (var before, shared) = SharedChoices.Share(SharedChoices.Follow(record, cluster, shared), cluster, shared);
+                (changed, shared) = SharedChoices.Share(SharedChoices.MarkChanged(before, change(before), cluster, isFinal: true), cluster, shared);
+                return WithOwner(changed, cluster, shared);
+            });
+            return changed;
+        });
+
+    /// <summary>Like <see cref="ChangeSettings"/>, for the cluster of a backup.</summary>
+    public ApiRecord ChangeSettingsOfBackup(string backup, Func<ApiRecord, ApiRecord> change) =>
+        ChangeSettings(Array.Find(_current.Backups, entry => entry.Backup == backup)?.Content ?? "", change);
+
+    /// <summary>Copies the choices that callers have made at other machines, or that a restore has brought.</summary>
+    /// <returns>The clusters with choices that only this machine has. <see cref="ChangeSettings"/> commits them.</returns>
+    public string[] FollowSettings()
+    {
+        var unshared = new List<string>();
+        foreach (var cluster in _current.Clusters.Where(entry => entry.Deleted is null).Select(entry => entry.Cluster))
+        {
+            if (StoreOf(cluster).Read()?.Records is not { } shared)
+            {
+                continue;
+            }
+
+            ApiRecord Follow(ApiRecord record) => SharedOwner.Follow(SharedChoices.Follow(record, cluster, shared), cluster, shared, IsAccount);
+            var seen = _current;
+            if (!ReferenceEquals(Follow(seen), seen))
+            {
+                Change(Follow);
+            }
+
+            if (SharedChoices.HasUnshared(_current, cluster, shared) || !ReferenceEquals(WithOwner(_current, cluster, shared), shared))
+            {
+                unshared.Add(cluster);
+            }
+        }
+
+        return [.. unshared];
+    }
+
+    public void Dispose() => _held.Dispose();
+
+    private RecordSet WithOwner(ApiRecord record, string cluster, RecordSet shared)
+    {
+        var owned = SharedOwner.Share(record.Find(cluster), shared);
+        return !ReferenceEquals(owned, shared) && StoreOf(cluster).HasOtherMachines ? owned : shared;
+    }
+
+    private ClusterRecords StoreOf(string cluster) => _shared.GetOrAdd(cluster, id => new(_layout, id));
+
+    /// <summary>Reads the current record without opening the file for changes. Another process may have it open.</summary>
+    public static ApiRecord ReadFrom(Layout layout) => new ApiRecordFile(layout).Read();
+}

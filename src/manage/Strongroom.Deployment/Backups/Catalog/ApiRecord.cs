@@ -1,0 +1,85 @@
+namespace Strongroom.Deployment.Backups.Catalog;
+
+/// <summary>
+/// The data that the CloudHSM API stores in addition to strongroom.json and the HSMs' own stores: owners, subnets, tags, backups, and unfinished steps.
+/// </summary>
+/// <param name="Clusters">The clusters, including those that were deleted recently or still have backups.</param>
+/// <param name="Backups">The backups of all regions, in the order in which they were made or found. Their dates may come from a wrong clock.</param>
+public sealed record ApiRecord(int Format, ClusterEntry[] Clusters, BackupEntry[] Backups)
+{
+    /// <summary>The format that this version writes. Newer formats are refused.</summary>
+    public const int CurrentFormat = 1;
+
+    public static ApiRecord Empty { get; } = new(CurrentFormat, [], []);
+
+    /// <summary>The regions' stores that can't be used now. Null if none has ever failed.</summary>
+    public StoreFault[]? StoreFaults { get; init; }
+
+    public ClusterEntry? Find(string cluster) => Clusters.FirstOrDefault(entry => entry.Cluster == cluster);
+
+    /// <summary>Returns the record with this cluster. It replaces the cluster with the same id, or is added.</summary>
+    public ApiRecord With(ClusterEntry changed)
+    {
+        if (Find(changed.Cluster) is null)
+        {
+            return this with { Clusters = [.. Clusters, changed] };
+        }
+
+        return this with
+        {
+            Clusters = [.. Clusters.Select(entry => entry.Cluster == changed.Cluster ? changed : entry)],
+        };
+    }
+
+    /// <summary>Returns the record with this backup. It replaces the backup with the same id, or is added.</summary>
+    public ApiRecord With(BackupEntry changed)
+    {
+        if (Backups.All(entry => entry.Backup != changed.Backup))
+        {
+            return this with { Backups = [.. Backups, changed] };
+        }
+
+        return this with
+        {
+            Backups = [.. Backups.Select(entry => entry.Backup == changed.Backup ? changed : entry)],
+        };
+    }
+
+    /// <summary>Returns the same object if the backup does not exist or does not change.</summary>
+    public ApiRecord WithBackup(string id, Func<BackupEntry, BackupEntry> change)
+    {
+        if (Array.Find(Backups, entry => entry.Backup == id) is not { } old)
+        {
+            return this;
+        }
+
+        var changed = change(old);
+        return changed == old ? this : With(changed);
+    }
+
+    public ApiRecord WithoutBackup(string id) => this with { Backups = [.. Backups.Where(entry => entry.Backup != id)] };
+
+    /// <summary>The cluster's own backups, oldest first. Backups that belong to an earlier owner of the same cluster id are not included.</summary>
+    public IEnumerable<BackupEntry> BackupsOf(ClusterEntry cluster) =>
+        BackupHistory.Sort(
+            cluster,
+            Backups.Where(backup =>
+                backup is { Origin: null, IsForeign: false }
+                && backup.Content == cluster.Cluster
+                && backup.Account == cluster.Account
+                && backup.Region == cluster.Region
+            )
+        );
+
+    /// <summary>
+    /// The backup from which a cluster without HSMs is restored. This is its newest backup. If it has none since it was created, this is the backup that it was
+    /// created from.
+    /// </summary>
+    public BackupEntry? BackupToRestore(ClusterEntry cluster) =>
+        BackupsOf(cluster)
+            .LastOrDefault(backup => backup is { State: BackupState.Ready, IsDeleted: false, Damage: null } && BackupHistory.IsSinceCreation(cluster, backup))
+        ?? Backups.FirstOrDefault(backup => backup.State == BackupState.Ready && backup.Backup == cluster.SourceBackup);
+
+    /// <summary>The newest backup since the cluster was created, even if it is not finished; null if there is none.</summary>
+    public BackupEntry? LastBackupOf(ClusterEntry cluster) => BackupsOf(cluster).LastOrDefault(backup => BackupHistory.IsSinceCreation(cluster, backup));
+}

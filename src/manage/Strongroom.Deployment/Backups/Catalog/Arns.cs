@@ -1,0 +1,26 @@
+using System.Security.Cryptography;
+using System.Text;
+using Strongroom.Aws;
+
+namespace Strongroom.Deployment.Backups.Catalog;
+
+/// <summary>ARNs, and ids of network resources. Both are computed from other values, so they are not stored.</summary>
+public static class Arns
+{
+    private const int NetworkIdDigits = 17;
+
+    /// <summary>The ARN of a resource of the CloudHSM service.</summary>
+    /// <param name="region">The resource's region. It determines the partition in the ARN.</param>
+    /// <param name="account">The account's id, 12 digits.</param>
+    /// <param name="resource">For example backup/backup-abcdefghijk.</param>
+    public static string Of(string region, string account, string resource) => $"arn:{Partitions.Of(region)}:cloudhsm:{region}:{account}:{resource}";
+
+    /// <summary>Returns an ARN from a request with the partition of the request's region. Stored ARNs can have the partition aws in any region.</summary>
+    public static string In(AwsCall call, string arn) => Partitions.Shown(Partitions.Stored(arn), call.Region);
+
+    /// <summary>An id for a network resource that AWS has and Strongroom does not have. The same owner always gets the same id.</summary>
+    /// <param name="kind">vpc, subnet, sg or eni.</param>
+    /// <param name="owner">The owner of the network resource, for example a cluster's id.</param>
+    public static string NetworkId(string kind, string owner) =>
+        $"{kind}-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{kind} {owner}")))[..NetworkIdDigits]}";
+}

@@ -1,0 +1,50 @@
+using System.Text.Json;
+
+namespace Strongroom.Deployment.Backups.Catalog;
+
+/// <summary>A backup's tags and resource policy, and whether it expires.</summary>
+internal sealed class BackupChoices(BackupEntry entry) : SharedChoices
+{
+    internal sealed record BackupValues(bool NeverExpires, ResourceTag[] Tags, string? Policy, Dictionary<string, string>? PolicyIds);
+
+    protected override string Name => $"api/{entry.Backup}";
+
+    protected override SharingMark? Mark => entry.Sharing;
+
+    protected override string Json => Write(new(entry.NeverExpires, entry.Tags, entry.Policy, entry.PolicyIds));
+
+    protected override bool IsDefault => entry is { NeverExpires: false, Tags: [], Policy: null };
+
+    // The machine that deletes a backup also deletes its record. Other machines list the backup a little longer.
+    protected override bool IsOwn => !entry.IsForeign;
+
+    protected override bool IsDeleted => entry.IsDeleted;
+
+    // A caller at another server has seen the backup as ready, and was promised that it does not expire.
+    protected override ApiRecord Take(ApiRecord record, string json, SharingMark? mark)
+    {
+        var values = Read(json);
+        var isRescued = values.NeverExpires && entry is { NeverExpires: false, State: BackupState.PendingDeletion, IsDeleted: false };
+        return record.With(
+            (isRescued ? entry with { State = BackupState.Ready, Deletion = null } : entry) with
+            {
+                NeverExpires = values.NeverExpires,
+                Tags = values.Tags,
+                Policy = values.Policy,
+                PolicyIds = values.PolicyIds,
+                Sharing = mark,
+            }
+        );
+    }
+
+    protected override string Combine(string json)
+    {
+        var other = Read(json);
+        var joined = other with { NeverExpires = other.NeverExpires || entry.NeverExpires, Tags = [.. other.Tags.UnionBy(entry.Tags, tag => tag.Key)] };
+        return Write(other.Policy is null ? joined with { Policy = entry.Policy, PolicyIds = entry.PolicyIds } : joined);
+    }
+
+    private static BackupValues Read(string json) => JsonSerializer.Deserialize(json, ChoicesJson.Default.BackupValues)!;
+
+    private static string Write(BackupValues values) => JsonSerializer.Serialize(values, ChoicesJson.Default.BackupValues);
+}

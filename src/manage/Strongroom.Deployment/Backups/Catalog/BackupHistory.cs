@@ -1,0 +1,36 @@
+namespace Strongroom.Deployment.Backups.Catalog;
+
+/// <summary>Orders the backups that this machine has made or found.</summary>
+public static class BackupHistory
+{
+    /// <summary>
+    /// Sorts backups from the oldest to the newest state of the cluster. An automatic backup is newer than all that were listed before it, because it copied
+    /// the running cluster. A file that was found in a region's folder can have any age.
+    /// </summary>
+    /// <param name="listed">Its backups, in the order in which they were made or found.</param>
+    public static List<BackupEntry> Sort(ClusterEntry cluster, IEnumerable<BackupEntry> listed)
+    {
+        var history = new List<BackupEntry>();
+        foreach (var backup in listed)
+        {
+            history.Insert(backup.IsFound ? history.FindLastIndex(other => !IsOlder(cluster, backup, other)) + 1 : history.Count, backup);
+        }
+
+        return history;
+    }
+
+    /// <summary>Whether a backup is of this cluster, and not of a deleted cluster with the same id.</summary>
+    public static bool IsSinceCreation(ClusterEntry cluster, BackupEntry backup) =>
+        backup.ClusterMade is { } made ? made == cluster.Created : backup.Created >= cluster.Created;
+
+    // A deleted cluster may have reached a higher epoch than its successor. Dates come last, because clocks can be wrong.
+    private static bool IsOlder(ClusterEntry cluster, BackupEntry backup, BackupEntry other)
+    {
+        if (IsSinceCreation(cluster, backup) != IsSinceCreation(cluster, other))
+        {
+            return IsSinceCreation(cluster, other);
+        }
+
+        return backup.Position is null || other.Position is null ? backup.Created < other.Created : BackupOrder.IsNewer(other, backup);
+    }
+}

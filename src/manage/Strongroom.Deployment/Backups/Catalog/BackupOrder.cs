@@ -1,0 +1,43 @@
+using Strongroom.Deployment.Disk.Backups;
+
+namespace Strongroom.Deployment.Backups.Catalog;
+
+/// <summary>
+/// The only place that chooses the newest of a cluster's backups by their content. Epoch and sequences decide, and dates order equal states.
+/// <para>
+/// A backup copies the KMS first, and then the cluster. So if a second machine makes its backup in between, that one has the newer KMS and the older
+/// cluster. It counts as newer, because the cluster's keys can be copied from the other backup, and those of the KMS can't.
+/// </para>
+/// </summary>
+public static class BackupOrder
+{
+    private static readonly TimeSpan MaxClockSkew = TimeSpan.FromMinutes(5);
+
+    /// <returns>Null if there are no backups.</returns>
+    public static BackupEntry? Newest(IEnumerable<BackupEntry> backups) => NewestFirst(backups, backup => backup).FirstOrDefault();
+
+    public static bool IsNewer(BackupEntry backup, BackupEntry other) => !ReferenceEquals(Newest([other, backup]), other);
+
+    public static IEnumerable<T> NewestFirst<T>(IEnumerable<T> backups, Func<T, BackupEntry> entryOf)
+        where T : class
+    {
+        var left = backups.OrderByDescending(one => (BackupPosition.Order(entryOf(one).Position), entryOf(one).Created)).ToList();
+        while (left is [var first, ..])
+        {
+            var newest = left.Where(one => WasMadeDuring(entryOf(one), entryOf(first))).MaxBy(one => entryOf(one).Position!.KmsSequence) ?? first;
+            left.Remove(newest);
+            yield return newest;
+        }
+    }
+
+    /// <summary>Whether a backup has commits that another one of the same epoch lacks.</summary>
+    public static bool HasMoreThan(BackupEntry backup, BackupEntry other) =>
+        backup.Position is { } one && other.Position is { } two && one.Epoch == two.Epoch && (one.Sequence > two.Sequence || one.KmsSequence > two.KmsSequence);
+
+    // A KMS that was created again counts from zero. The dates and the HSMs distinguish that from an overlap.
+    private static bool WasMadeDuring(BackupEntry inner, BackupEntry outer) =>
+        inner.Position?.KmsSequence > outer.Position?.KmsSequence
+        && inner.Position!.Epoch == outer.Position!.Epoch
+        && inner.Hsm != outer.Hsm
+        && outer.Created - inner.Created < MaxClockSkew;
+}

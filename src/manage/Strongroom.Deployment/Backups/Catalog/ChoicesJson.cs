@@ -1,0 +1,9 @@
+using System.Text.Json.Serialization;
+
+namespace Strongroom.Deployment.Backups.Catalog;
+
+/// <summary>Reads and writes the choices that all machines share.</summary>
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]
+[JsonSerializable(typeof(ClusterChoices.ClusterValues))]
+[JsonSerializable(typeof(BackupChoices.BackupValues))]
+internal sealed partial class ChoicesJson : JsonSerializerContext;

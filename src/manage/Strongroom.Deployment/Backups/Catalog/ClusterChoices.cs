@@ -1,0 +1,53 @@
+using System.Text.Json;
+
+namespace Strongroom.Deployment.Backups.Catalog;
+
+/// <summary>A cluster's type, retention, tags and subnets.</summary>
+internal sealed class ClusterChoices(ClusterEntry entry) : SharedChoices
+{
+    internal sealed record ClusterValues(string HsmType, int RetentionDays, ResourceTag[] Tags, ZoneSubnet[] Subnets);
+
+    protected override string Name => "api/cluster";
+
+    protected override SharingMark? Mark => entry.Sharing;
+
+    protected override string Json => Write(new(entry.HsmType, entry.RetentionDays, entry.Tags, entry.Subnets));
+
+    protected override ApiRecord Take(ApiRecord record, string json, SharingMark? mark)
+    {
+        var values = Read(json);
+        return record.With(
+            entry with
+            {
+                HsmType = values.HsmType,
+                RetentionDays = values.RetentionDays,
+                Tags = values.Tags,
+                Subnets = SubnetsWith(values),
+                Sharing = mark,
+            }
+        );
+    }
+
+    protected override string Combine(string json)
+    {
+        var other = Read(json);
+        return Write(
+            new(
+                entry.IsAdopted ? other.HsmType : entry.HsmType,
+                Math.Max(other.RetentionDays, entry.RetentionDays),
+                [.. other.Tags.UnionBy(entry.Tags, tag => tag.Key)],
+                SubnetsWith(other)
+            )
+        );
+    }
+
+    private static ClusterValues Read(string json) => JsonSerializer.Deserialize(json, ChoicesJson.Default.ClusterValues)!;
+
+    private static string Write(ClusterValues values) => JsonSerializer.Serialize(values, ChoicesJson.Default.ClusterValues);
+
+    // Nobody has chosen the type and the subnets of a cluster that the API did not create.
+    private ZoneSubnet[] SubnetsWith(ClusterValues other) =>
+        entry.IsAdopted
+            ? [.. other.Subnets.UnionBy(entry.Subnets, subnet => subnet.Zone).OrderBy(subnet => subnet.Zone, StringComparer.Ordinal)]
+            : entry.Subnets;
+}

@@ -1,0 +1,67 @@
+using Strongroom.Aws;
+
+namespace Strongroom.Deployment.Backups.Catalog;
+
+/// <summary>A cluster in the API's records.</summary>
+/// <param name="Cluster">The cluster's id.</param>
+/// <param name="Account">The account that owns it.</param>
+/// <param name="HsmType">hsm1.medium or hsm2m.medium. This is only a name.</param>
+/// <param name="Mode">FIPS or NON_FIPS.</param>
+/// <param name="Created">When it was created, UTC.</param>
+public sealed record ClusterEntry(string Cluster, string Account, string Region, string HsmType, string Mode, DateTimeOffset Created)
+{
+    public const int DefaultRetentionDays = 90;
+
+    /// <summary>How long clients can still see a deleted cluster.</summary>
+    public static readonly TimeSpan ListedAfterDeletion = TimeSpan.FromHours(1);
+
+    /// <summary>The subnets, one for each availability zone.</summary>
+    public ZoneSubnet[] Subnets { get; init; } = [];
+
+    /// <summary>How many days its backups are kept.</summary>
+    public int RetentionDays { get; init; } = DefaultRetentionDays;
+
+    /// <summary>The backup that the cluster was created from.</summary>
+    public string? SourceBackup { get; init; }
+
+    public ResourceTag[] Tags { get; init; } = [];
+
+    /// <summary>Null in records of release 0.1.</summary>
+    public SharingMark? Sharing { get; init; }
+
+    public ClusterStage Stage { get; init; }
+
+    /// <summary>The code that sets the first admin's password. It is kept until the cluster is active.</summary>
+    public string? ActivationCode { get; init; }
+
+    /// <summary>
+    /// HSMs that are being created or deleted. A task is recorded before it starts and stays until it is done, so that an interrupted task is continued.
+    /// </summary>
+    public HsmTask[] Tasks { get; init; } = [];
+
+    /// <summary>HSMs that no longer start and have been replaced.</summary>
+    public string[] Replaced { get; init; } = [];
+
+    /// <summary>Whether strongroom.json lists the cluster. If it no longer does, a command has deleted the cluster.</summary>
+    public bool IsDeployed { get; init; }
+
+    /// <summary>Whether a command created the cluster, not this API.</summary>
+    public bool IsAdopted { get; init; }
+
+    /// <summary>Whether the API of another machine has created the cluster for its account.</summary>
+    public bool HasSharedOwner { get; init; }
+
+    /// <summary>Whether DeleteCluster was called. The cluster's files may still exist.</summary>
+    public bool IsDeleting { get; init; }
+
+    /// <summary>When the cluster was deleted.</summary>
+    public DateTimeOffset? Deleted { get; init; }
+
+    public bool BelongsTo(AwsCall call) => Account == call.Caller.AccountId && Region == call.Region;
+
+    /// <summary>The cluster as an entry of strongroom.json.</summary>
+    public DeployedCluster ToDeployed() => new(Cluster, Mode, Created);
+
+    /// <summary>The cluster as strongroom.json lists it, or as it will be listed when it has an HSM.</summary>
+    public DeployedCluster DeployedIn(Layout layout) => DeploymentFile.Read(layout).Clusters.FirstOrDefault(known => known.Cluster == Cluster) ?? ToDeployed();
+}

@@ -1,0 +1,89 @@
+using Strongroom.Deployment.Disk.Backups;
+
+namespace Strongroom.Deployment.Backups.Catalog;
+
+/// <summary>
+/// A deployment that does not serve AWS's APIs has no accounts, but it has clusters and automatic backups. When the deployment gets an endpoint, these clusters
+/// and backups are assigned to the endpoint's first account and its region.
+/// </summary>
+public static class Ownership
+{
+    /// <summary>The account of clusters and backups that have no account yet.</summary>
+    public const string Nobody = "";
+
+    /// <summary>
+    /// Assigns clusters and backups without an account to this account. Also assigns the clusters that commands created, because the first account changes when
+    /// the KMS joins other servers. Can be repeated after an interruption.
+    /// </summary>
+    public static void Take(ApiFile records, Layout layout, string account, string region)
+    {
+        TakeFromReplaced(records, new ApiRecordFile(layout), account);
+
+        // Move the files first. If this is interrupted, the record still shows that the backups have no account.
+        var moved = records
+            .Current.Backups.Where(backup => backup.Account == Nobody && new RegionFiles(layout).TryMove(backup, region))
+            .Select(backup => backup.Backup)
+            .ToHashSet();
+        records.Change(record =>
+        {
+            if (!record.Clusters.Any(IsFree) && record.Backups.All(backup => backup.Account != Nobody))
+            {
+                return record;
+            }
+
+            return record with
+            {
+                Clusters = [.. record.Clusters.Select(TakeCluster)],
+                Backups = [.. record.Backups.Select(backup => TakeBackup(record, backup))],
+            };
+        });
+
+        ClusterEntry TakeCluster(ClusterEntry cluster)
+        {
+            if (!IsFree(cluster))
+            {
+                return cluster;
+            }
+
+            var home = cluster.Account == Nobody ? region : cluster.Region;
+            return cluster with
+            {
+                Account = account,
+                Region = home,
+                Subnets = [.. cluster.Subnets.Select(subnet => ZoneSubnet.Of(account, home, subnet.Zone))],
+            };
+        }
+
+        BackupEntry TakeBackup(ApiRecord record, BackupEntry backup)
+        {
+            if (backup.Account == Nobody)
+            {
+                return backup with { Account = account, Region = moved.Contains(backup.Backup) ? region : backup.Region };
+            }
+
+            var followsCluster = record.Find(backup.Content) is { } cluster && IsFree(cluster) && cluster.Account == backup.Account;
+            return followsCluster ? backup with { Account = account } : backup;
+        }
+
+        bool IsFree(ClusterEntry cluster) => cluster.Account == Nobody || (cluster is { IsAdopted: true, HasSharedOwner: false } && cluster.Account != account);
+    }
+
+    // A restored KMS has replaced the endpoint and its accounts. Their clusters and backups stay in their regions.
+    private static void TakeFromReplaced(ApiFile records, ApiRecordFile file, string account)
+    {
+        var replaced = file.ReadReplacedAccounts();
+        if (replaced is null || replaced.Contains(account))
+        {
+            return;
+        }
+
+        records.Change(record =>
+            record with
+            {
+                Clusters = [.. record.Clusters.Select(cluster => replaced.Contains(cluster.Account) ? cluster with { Account = account } : cluster)],
+                Backups = [.. record.Backups.Select(backup => replaced.Contains(backup.Account) ? backup with { Account = account } : backup)],
+            }
+        );
+        file.DeleteReplacedAccounts();
+    }
+}

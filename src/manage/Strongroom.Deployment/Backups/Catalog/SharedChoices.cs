@@ -1,0 +1,90 @@
+using Strongroom.Aws.Records;
+using Strongroom.Deployment.Clusters.Settings.Merging;
+
+namespace Strongroom.Deployment.Backups.Catalog;
+
+/// <summary>
+/// The members of one entry that callers of the CloudHSM API choose. They are a record in the cluster's store, so all servers give the same answer. The
+/// entry in cloudhsm-api.json is a copy, with which the API also works while the cluster is sealed or has no HSM.
+/// </summary>
+internal abstract class SharedChoices
+{
+    protected abstract string Name { get; }
+
+    /// <summary>Null if the choices were made without the record, as in release 0.1. They are then combined with those of the other machines.</summary>
+    protected abstract SharingMark? Mark { get; }
+
+    protected abstract string Json { get; }
+
+    /// <summary>Whether nobody has chosen anything, so that no record is needed.</summary>
+    protected virtual bool IsDefault => false;
+
+    /// <summary>Whether this machine commits the choices again if the store has lost them.</summary>
+    protected virtual bool IsOwn => true;
+
+    protected virtual bool IsDeleted => false;
+
+    /// <summary>Copies the choices that other machines have committed. Returns the same object if there are none.</summary>
+    public static ApiRecord Follow(ApiRecord record, string cluster, RecordSet shared)
+    {
+        foreach (var own in In(record, cluster))
+        {
+            if (own.Find(shared) is { } stored && own.Decide(stored) == MergeStep.Follow)
+            {
+                record = own.Take(record, stored.Json!, new(stored.Revision));
+            }
+        }
+
+        return record;
+    }
+
+    public static bool HasUnshared(ApiRecord record, string cluster, RecordSet shared) => In(record, cluster).Any(own => own.NeedsCommit(own.Find(shared)));
+
+    /// <summary>Moves the choices that only this machine has into the records.</summary>
+    public static (ApiRecord Record, RecordSet Shared) Share(ApiRecord record, string cluster, RecordSet shared)
+    {
+        foreach (var own in In(record, cluster))
+        {
+            var stored = own.Find(shared);
+            if (own.IsDeleted && stored is not null)
+            {
+                shared = shared.Without(SharedValue.Kind, value => value.Name == own.Name);
+            }
+            else if (own.NeedsCommit(stored))
+            {
+                var json = own.Decide(stored) == MergeStep.Conflict ? own.Combine(stored!.Json!) : own.Json;
+                var next = SharedValue.After(stored, own.Mark?.Revision ?? 0, own.Mark is not { IsChanged: false }, own.Name, json);
+                (record, shared) = (own.Take(record, json, new(next.Revision)), shared.With(SharedValue.Kind, next));
+            }
+        }
+
+        return (record, shared);
+    }
+
+    /// <summary>Marks the entries whose choices differ between two versions of the API's record as not committed.</summary>
+    /// <param name="isFinal">False if other machines may change the same choices before this machine can commit.</param>
+    public static ApiRecord MarkChanged(ApiRecord before, ApiRecord after, string cluster, bool isFinal)
+    {
+        var earlier = In(before, cluster).ToDictionary(own => own.Name, own => own.Json);
+        return In(after, cluster)
+            .Where(own => earlier.GetValueOrDefault(own.Name) != own.Json)
+            .Aggregate(after, (all, own) => own.Take(all, own.Json, isFinal ? new(own.Mark?.Revision ?? 0, IsChanged: true) : null));
+    }
+
+    /// <summary>Returns the API's record with these choices in this entry.</summary>
+    protected abstract ApiRecord Take(ApiRecord record, string json, SharingMark? mark);
+
+    /// <summary>Combines the choices of two machines, so that no backup expires sooner than either has promised.</summary>
+    protected abstract string Combine(string json);
+
+    private static IEnumerable<SharedChoices> In(ApiRecord record, string cluster) =>
+        record.Find(cluster) is { Deleted: null } entry
+            ? [new ClusterChoices(entry), .. record.Backups.Where(backup => backup.Content == cluster).Select(backup => new BackupChoices(backup))]
+            : [];
+
+    private SharedValue? Find(RecordSet shared) => shared.Find(SharedValue.Kind, Name) is { Json: not null } stored ? stored : null;
+
+    private MergeStep Decide(SharedValue? stored) => ChoiceRules.Decide(Mark, stored?.Revision, IsDefault, IsOwn, IsDeleted);
+
+    private bool NeedsCommit(SharedValue? stored) => Decide(stored) is MergeStep.Commit or MergeStep.Conflict;
+}

@@ -1,0 +1,257 @@
+using System.Net;
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Records;
+using Strongroom.Deployment.Backups.Catalog;
+using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Servers.Endpoint.Certifying;
+using Strongroom.Deployment.Upgrades;
+using Strongroom.Store;
+using Strongroom.Store.Etcd;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Backups.Contents;
+
+/// <summary>
+/// The KMS's part in the backups of the cluster that makes its keys. It always contains the KMS's records, which include the deployment's users and secrets.
+/// On a machine with a KMS server, it also contains that server's identity and addresses. It does not contain the log of calls.
+/// </summary>
+public sealed class KmsInBackups(Layout layout)
+{
+    private readonly KmsFiles _kms = new(layout);
+    private readonly EndpointFiles _endpoint = new(layout);
+    private readonly ServerFolders _servers = new(layout);
+    private readonly RestoredKmsFolder _waiting = new(layout);
+
+    /// <summary>The folder that contains a backup's KMS until it is put into use.</summary>
+    public string Arrival { get; } = layout.RestoredKms.Root;
+
+    /// <summary>Finds the records that KMS servers share. Tests replace it.</summary>
+    internal IStoreKind SharedStores { get; init; } = new EtcdStoreKind();
+
+    /// <summary>The cluster whose restored KMS is in <see cref="Arrival"/>. Null if there is none.</summary>
+    public string? WaitingCluster => _waiting.Cluster;
+
+    /// <summary>Whether the waiting KMS replaces the deployment's, and none of its folders is in use yet.</summary>
+    internal bool ReplacesKms => _waiting.ReplacesKms;
+
+    /// <summary>Whether the waiting KMS comes from a machine without a KMS server.</summary>
+    internal bool LacksServer => _waiting.IsUntouched && new KmsFiles(layout.RestoredKms).Read() is null;
+
+    /// <summary>The places in etcd to which the HSM has moved the records that were in the way.</summary>
+    internal string[] MovedRecords => _waiting.ReadMovedRecords();
+
+    /// <summary>Refuses if the KMS of a cluster's backup could not be put into use here. This changes nothing.</summary>
+    /// <param name="replacesEndpoint">Whether an endpoint without a KMS may be replaced.</param>
+    public void RequireRoom(string cluster, bool replacesEndpoint)
+    {
+        const string Otherwise = "To restore only the cluster, add --without-kms.";
+        var own = _kms.Read()?.Cluster;
+        var other = FindOtherWaiting(cluster) ?? own ?? cluster;
+        if (other != cluster)
+        {
+            throw new RefusalException(
+                $"Nothing was restored: {layout.Root} has the KMS of {other}, and a deployment can have only one KMS.",
+                $"Restore the backup into another --dir. {Otherwise}"
+            );
+        }
+
+        if (own is null && !replacesEndpoint && _servers.List() is not [])
+        {
+            throw new RefusalException(
+                $"Nothing was restored: {layout.Root} has its own endpoint, and the backup's KMS brings another one.",
+                $"Add --replace-endpoint. The users and access keys of this endpoint then stop working. {Otherwise}"
+            );
+        }
+    }
+
+    /// <summary>Prepares <see cref="Arrival"/> for the KMS of a cluster's backup. The caller must have the deployment's turn.</summary>
+    /// <param name="replacesKms">Whether the backup's KMS may replace the one that the deployment has for this cluster.</param>
+    /// <returns>False if the deployment keeps its KMS of this cluster, or if the KMS of another cluster waits there.</returns>
+    public bool TryReserve(DeployedCluster cluster, bool replacesKms = false)
+    {
+        ArgumentNullException.ThrowIfNull(cluster);
+        var hasOwn = _kms.Read()?.Cluster == cluster.Cluster;
+        if ((hasOwn && !replacesKms) || FindOtherWaiting(cluster.Cluster) is not null)
+        {
+            return false;
+        }
+
+        if (WaitingCluster is { } waiting && waiting != cluster.Cluster)
+        {
+            _waiting.Delete(); // Its cluster was deleted.
+        }
+
+        _waiting.Reserve(cluster.Cluster, replacesKms: hasOwn);
+        return true;
+    }
+
+    /// <summary>Removes what an earlier restore of a cluster has left waiting, so that the files of two backups don't mix. The cluster must have no HSM.</summary>
+    internal void DiscardWaiting(string cluster)
+    {
+        if (WaitingCluster == cluster)
+        {
+            _waiting.Delete();
+        }
+    }
+
+    /// <summary>Moves the deployment's endpoint, and a KMS that is replaced, out of the way of a restored KMS. This can be repeated after an interruption.</summary>
+    /// <returns>The folder that has their files now. Null if nothing was moved.</returns>
+    public string? SetAside(TimeProvider time)
+    {
+        ArgumentNullException.ThrowIfNull(time);
+        var taken = InTheWay();
+        var keepsKms = taken is ["kms", ..] && _kms.Read() is not null && !ReplacesKms;
+        if (taken is [] || keepsKms)
+        {
+            return null;
+        }
+
+        NoteReplacedAccounts();
+        return _servers.MoveAside(taken, time);
+    }
+
+    /// <summary>Where the records of the cluster's KMS are. Null if this machine can find none.</summary>
+    /// <exception cref="RefusalException">etcd does not answer.</exception>
+    internal async Task<string?> FindStoreAsync(DeployedCluster cluster, CancellationToken cancel)
+    {
+        var store = new ClusterStore(layout, cluster);
+        try
+        {
+            if (_kms.Read() is { } kms && kms.Cluster == cluster.Cluster)
+            {
+                return kms.IsShared ? store.KmsLocation : _kms.Store;
+            }
+
+            if (store.IsEtcd && await SharedStores.ExistsAsync(store.KmsLocation, cancel))
+            {
+                return store.KmsLocation;
+            }
+
+            return null;
+        }
+        catch (StoreException away)
+        {
+            throw new RefusalException($"Cannot look for the KMS's records in etcd: {away.Message}", inner: away);
+        }
+    }
+
+    /// <summary>Writes a backup with its parts besides the cluster. Repeats it if the KMS has meanwhile got a file that a restore needs.</summary>
+    /// <param name="file">The file that <paramref name="write"/> creates.</param>
+    /// <param name="write">Gets the KMS's store, which is empty if the backup gets no KMS, and the files. Gets null if there are no such parts.</param>
+    internal async Task<T> WriteAsync<T>(
+        DeployedCluster cluster,
+        bool withKms,
+        string file,
+        Func<(string Store, WireBackupFile[] Files)?, Task<T>> write,
+        CancellationToken cancel
+    )
+    {
+        var store = withKms ? await FindStoreAsync(cluster, cancel) : null;
+        var hasServer = store is not null && _kms.Read()?.Cluster == cluster.Cluster;
+
+        // The first start creates the anchor, and the first rotation creates first-identity.sealed. Each happens only once, so the loop ends.
+        while (true)
+        {
+            WireBackupFile[] files = [.. hasServer ? _servers.FindForBackup(IsNeedlessCopy) : [], .. FindSettings(cluster)];
+            var written = await write(store is null && files is [] ? null : (store ?? "", files));
+            if (!hasServer || !_servers.HasLateFile(files))
+            {
+                return written;
+            }
+
+            BackupFile.Delete(file);
+        }
+    }
+
+    /// <summary>Where the records of a backup's KMS are restored. If the cluster's records are in etcd, this is the same etcd.</summary>
+    public string StoreFor(DeployedCluster cluster) =>
+        new ClusterStore(layout, cluster) is { IsEtcd: true } store ? store.KmsLocation : Path.Combine(Arrival, Path.GetRelativePath(layout.Root, _kms.Store));
+
+    /// <summary>Moves a restored KMS to its place. This can be repeated after an interruption.</summary>
+    /// <param name="cluster">The restored cluster.</param>
+    /// <param name="address">The endpoint's new address, if clients can't use the old one; null for a loopback address.</param>
+    /// <param name="time">The clock for a new certificate.</param>
+    /// <returns>The endpoint for AWS clients, and whether it has kept its address. Null if there is no restored KMS.</returns>
+    /// <exception cref="RefusalException">The deployment has its own endpoint or KMS. Nothing was moved, and the restored files are
+    /// kept.</exception>
+    public (EndpointRecord Endpoint, bool IsWhereItWas)? Install(DeployedCluster cluster, IPAddress? address, TimeProvider time, bool isTrial = false)
+    {
+        if (!_waiting.HasArrived || (WaitingCluster is { } waiting && waiting != cluster.Cluster))
+        {
+            return null;
+        }
+
+        layout.Create();
+        if (InTheWay() is [var taken, ..])
+        {
+            throw new RefusalException(
+                $"The backup's KMS, users and access keys wait in {Arrival}, because {layout.Root} has its own {(taken == "kms" ? "KMS" : "endpoint")}.",
+                Problem.KmsInTheWay,
+                taken
+            );
+        }
+
+        _waiting.BeginMove();
+        if (LacksServer)
+        {
+            new KmsFiles(layout.RestoredKms).CreateUnenrolled(cluster.Cluster);
+        }
+
+        // Programs trust this CA. It is moved before the endpoint to which it belongs, and never again after that.
+        _waiting.MoveAuthority();
+
+        // The servers of the backup's machine could write their settings, so the files that these name are never lent.
+        new LentFiles(layout).Begin(() => []);
+        _waiting.MoveServerFolders();
+        _kms.SetShared(new ClusterStore(layout, cluster).IsEtcd);
+        var endpoint = new EndpointSetup(layout, time).Adopt(address, isTrial, out var isWhereItWas);
+        _waiting.Delete();
+        return (endpoint, isWhereItWas);
+    }
+
+    private WireBackupFile[] FindSettings(DeployedCluster cluster) =>
+        [.. new StoresInBackups(layout, cluster).Find(), .. new SettingsInBackups(layout, cluster).Find()];
+
+    // A folder that the backup lacks is in the way too. Otherwise the restored deployment would have a part of another one.
+    private string[] InTheWay() => [.. _servers.List().Where(folder => _waiting.IsUntouched || _waiting.Has(folder))];
+
+    private string? FindOtherWaiting(string cluster) =>
+        WaitingCluster is { } other
+        && other != cluster
+        && (ListedClusters.Contains(layout, other) || DeploymentFile.Read(layout).Clusters.Any(known => known.Cluster == other))
+            ? other
+            : null;
+
+    private void NoteReplacedAccounts()
+    {
+        try
+        {
+            if (_endpoint.Exist)
+            {
+                new ApiRecordFile(layout).WriteReplacedAccounts(_endpoint.Identities.Read().Record.Accounts);
+            }
+        }
+        catch (IdentityException)
+        {
+            // Damaged users may be the reason for the restore.
+        }
+    }
+
+    // A backup has no room for a large copy, and that of a withdrawn server is outdated. The restored KMS writes the copy again from its records.
+    private bool IsNeedlessCopy(string file)
+    {
+        try
+        {
+            return Path.GetFileName(file) == DeploymentRecords.FileName
+                && _endpoint.Records.Local is { Queue: [] } copy
+                && (copy.Revision > 0 ? copy.IsWithdrawn || ServerFolders.IsTooLarge(file) : new EarlierReleases(layout).HaveAllOf(copy));
+        }
+        catch (IdentityException damaged)
+        {
+            throw new RefusalException(damaged.Message, inner: damaged);
+        }
+    }
+}

@@ -1,0 +1,76 @@
+using Strongroom.Deployment.Clusters.Certificates;
+using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Servers.XksServing;
+
+namespace Strongroom.Deployment.Backups.Contents;
+
+/// <summary>A server with a folder in DIR. Backups, restores and <c>doctor</c> take its files and certificates from this table.</summary>
+/// <param name="Rebuilt">The files that no backup needs, because the server writes them again or they belong to a step on this machine.</param>
+internal sealed record ServerPart(string Folder, params string[] Rebuilt)
+{
+    private static readonly string[] KeptEndings = [".json", ".sealed", ".key", ".crt", ".pem"];
+
+    // Locks, drafts, and files of earlier releases whose content is in the records now.
+    private static readonly string[] PassingEndings = [".lock", ".new", ".sock", ".imported", ".damaged"];
+
+    /// <summary>In the order in which they are restored. The endpoint is last, because it is served as soon as it exists.</summary>
+    public static ServerPart[] All { get; } =
+    [
+        new("kms", "identity.next", "rotation", "went-back", "undecided", "check-keys", "unusable-keys", "kmip-certificates", "kmip-scopes", "seed.json.result")
+        {
+            Certificates = OfKms,
+        },
+        new("vault"),
+        new("kmip") { Certificates = layout => new KmipCertificateDates(layout).Read() },
+        new("xks", "password-refused") { Certificates = OfXks },
+        new("endpoint", "env", "common-settings", "authority.shared", "identities.frozen") { Certificates = OfEndpoint },
+    ];
+
+    /// <summary>Reads the certificates without which the server fails.</summary>
+    public Func<Layout, IEnumerable<DatedCertificate>> Certificates { get; private init; } = _ => [];
+
+    /// <summary>The paths of the files that a backup contains.</summary>
+    public IEnumerable<string> KeptIn(Layout layout) => FilesIn(layout).Where(IsKept);
+
+    /// <summary>Names the files that no server declares, such as a person's copy of a certificate. A restore would lack them.</summary>
+    public static IEnumerable<Finding> FindOmitted(Layout layout) =>
+        from part in All
+        from file in part.FilesIn(layout)
+        where !IsKept(file) && !PassingEndings.Contains(Path.GetExtension(file)) && !part.Rebuilt.Contains(Path.GetFileName(file))
+        select new Finding(FindingKind.FileNotBackedUp, Printable.Text(file), $"backups don't contain {Printable.Text(file)}");
+
+    private static DatedCertificate[] OfEndpoint(Layout layout) =>
+        new EndpointFiles(layout) is { Exist: true } files
+            ? [.. Chain(CertificateKind.Endpoint, "endpoint", files.Certificate), .. Chain(CertificateKind.EndpointCa, "endpoint", files.Authority)]
+            : [];
+
+    private static DatedCertificate[] OfXks(Layout layout) =>
+        XksSetup.FileOf(layout).Read() is { } xks
+            ? [.. Chain(CertificateKind.Xks, "XKS proxy", xks.Certificate), .. Authorities(CertificateKind.XksClientCa, "XKS proxy", xks.ClientAuthority)]
+            : [];
+
+    private static DatedCertificate[] OfKms(Layout layout) =>
+        new KmsFiles(layout).Read() is { } kms
+            ?
+            [
+                .. Chain(CertificateKind.KmsClient, "KMS", kms.ProxyClientCertificate),
+                .. Chain(CertificateKind.KmsClient, "KMS", kms.ClusterClientCertificate),
+                .. Authorities(CertificateKind.KmsProxyCa, "KMS", kms.ProxyAuthorities),
+                .. Authorities(CertificateKind.KmsAttestationCa, "KMS", kms.AttestationAuthorities),
+            ]
+            : [];
+
+    private static DatedCertificate[] Chain(CertificateKind kind, string of, string? file) =>
+        file is { Length: > 0 } ? [DatedCertificate.OfChain(kind, of, file)] : [];
+
+    private static DatedCertificate[] Authorities(CertificateKind kind, string of, string? file) =>
+        file is { Length: > 0 } ? [DatedCertificate.OfAuthorities(kind, of, file)] : [];
+
+    private static bool IsKept(string file) => KeptEndings.Contains(Path.GetExtension(file));
+
+    private string[] FilesIn(Layout layout) => new ServerFolders(layout).FilesOf(this);
+}

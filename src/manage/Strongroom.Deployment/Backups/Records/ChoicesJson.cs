@@ -1,9 +1,0 @@
-using System.Text.Json.Serialization;
-
-namespace Strongroom.Deployment.Backups.Records;
-
-/// <summary>Reads and writes the choices that all machines share.</summary>
-[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]
-[JsonSerializable(typeof(ClusterChoices.ClusterValues))]
-[JsonSerializable(typeof(BackupChoices.BackupValues))]
-internal sealed partial class ChoicesJson : JsonSerializerContext;

@@ -1,4 +1,0 @@
-namespace Strongroom.Deployment.Backups.Records;
-
-/// <summary>A key and a value that an owner attaches to a cluster or backup.</summary>
-public sealed record ResourceTag(string Key, string Value);

@@ -1,0 +1,221 @@
+using System.Net;
+using System.Security.Cryptography;
+using System.Xml;
+using Amazon.Runtime;
+using Amazon.S3;
+using Amazon.S3.Model;
+
+namespace Strongroom.Deployment.Backups.Repositories.S3;
+
+/// <summary>A store in an S3 bucket: all objects whose names begin with the same prefix.</summary>
+internal sealed class S3RegionStore(RegionRecord store) : IRegionStore
+{
+    private const int MaxListed = 1_000_000;
+
+    private readonly S3Connection _connection = new(store);
+    private readonly string _bucket = store.Bucket!.Value.Name;
+    private readonly string _prefix = store.Bucket!.Value.Prefix;
+
+    private AmazonS3Client Client => _connection.Client;
+
+    public Task<IReadOnlyList<StoredFile>> ListAsync(bool withVersions, CancellationToken cancel) =>
+        AskAsync<IReadOnlyList<StoredFile>>(async () =>
+        {
+            try
+            {
+                if (withVersions)
+                {
+                    return
+                    [
+                        .. from found in await ListVersionsAsync(_prefix, cancel)
+                        where found.IsDeleteMarker != true
+                        select FileOf(found.Key, found.Size, found.LastModified) with
+                        {
+                            Version = found.IsLatest == true ? null : found.VersionId,
+                        },
+                    ];
+                }
+            }
+            catch (AmazonS3Exception refusal) when (IsRefusal(refusal))
+            {
+                // The credentials may not list versions, or the server has none.
+            }
+
+            return await ListCurrentAsync(_prefix, cancel);
+        });
+
+    // One request takes up to 5 GB. Unlike an upload in parts, it leaves nothing behind if it is interrupted.
+    public Task PutAsync(string name, Stream content, CancellationToken cancel) =>
+        AskAsync(async () =>
+        {
+#pragma warning disable CA5351 // S3 defines this checksum. The file is also read back, and compared by SHA-256.
+            var checksum = await MD5.HashDataAsync(content, cancel);
+#pragma warning restore CA5351
+            content.Position = 0;
+            var request = new PutObjectRequest
+            {
+                BucketName = _bucket,
+                Key = _prefix + name,
+                InputStream = content,
+                AutoCloseStream = false,
+                MD5Digest = Convert.ToBase64String(checksum),
+                DisableDefaultChecksumValidation = true,
+                UseChunkEncoding = false, // R2 refuses streaming signatures.
+                ServerSideEncryptionMethod = store.S3Encryption is { } method ? new(method) : null,
+                ServerSideEncryptionKeyManagementServiceKeyId = store.S3KmsKey,
+            };
+            return await Client.PutObjectAsync(request, cancel);
+        });
+
+    public Task GetAsync(string name, string? version, Stream target, CancellationToken cancel) =>
+        AskAsync(async () =>
+        {
+            using var found = await Client.GetObjectAsync(
+                new GetObjectRequest
+                {
+                    BucketName = _bucket,
+                    Key = _prefix + name,
+                    VersionId = version,
+                },
+                cancel
+            );
+            await found.ResponseStream.CopyToAsync(target, cancel);
+            return true;
+        });
+
+    // In a bucket with versions, deleting a name only hides its content behind a delete marker. A deleted backup must be gone, because it contains keys.
+    public Task DeleteAsync(string name, CancellationToken cancel) =>
+        AskAsync(async () =>
+        {
+            DeleteObjectResponse deleted;
+            try
+            {
+                deleted = await Client.DeleteObjectAsync(_bucket, _prefix + name, cancel);
+            }
+            catch (AmazonS3Exception refusal) when (IsRefusal(refusal))
+            {
+                // The listing also fails if the credentials are not valid at all.
+                if ((await ListCurrentAsync(_prefix + name, cancel)).Any(file => file.Name == name))
+                {
+                    throw new DeletionRefusedException($"s3://{_bucket}/{_prefix}{name} can't be deleted: {CauseOf(refusal)}", refusal);
+                }
+
+                return true;
+            }
+
+            if (string.Equals(deleted.DeleteMarker, "true", StringComparison.OrdinalIgnoreCase))
+            {
+                await DeleteVersionsAsync(_prefix + name, cancel);
+            }
+
+            return true;
+        });
+
+    public void Dispose() => _connection.Dispose();
+
+    // Amazon answers 403 for a locked version, and MinIO 400.
+    private static bool IsRefusal(AmazonS3Exception refusal) =>
+        refusal.StatusCode is HttpStatusCode.Forbidden or HttpStatusCode.BadRequest or HttpStatusCode.MethodNotAllowed or HttpStatusCode.NotImplemented;
+
+    private static string CauseOf(Exception failed) =>
+        failed switch
+        {
+            AmazonS3Exception { ErrorCode.Length: > 0 } refusal => $"{refusal.Message.TrimEnd('.')} ({refusal.ErrorCode}, HTTP {(int)refusal.StatusCode})",
+            _ => failed.GetBaseException().Message.TrimEnd('.'),
+        };
+
+    private static void RequireEnd(int listed, string? next, string? before)
+    {
+        if (listed > MaxListed || next is null || next == before)
+        {
+            throw new IOException($"The listing has more than {MaxListed} objects, or does not end.");
+        }
+    }
+
+    private StoredFile FileOf(string key, long? size, DateTime? written) =>
+        new(key[Math.Min(key.Length, _prefix.Length)..], size ?? 0, written?.ToUniversalTime() ?? DateTime.UtcNow);
+
+    private async Task<List<StoredFile>> ListCurrentAsync(string prefix, CancellationToken cancel)
+    {
+        var (files, request) = (
+            new List<StoredFile>(),
+            new ListObjectsV2Request
+            {
+                BucketName = _bucket,
+                Prefix = prefix,
+                Delimiter = "/",
+            }
+        );
+        while (true)
+        {
+            var page = await Client.ListObjectsV2Async(request, cancel);
+            files.AddRange((page.S3Objects ?? []).Select(found => FileOf(found.Key, found.Size, found.LastModified)));
+            if (page.IsTruncated != true)
+            {
+                return files;
+            }
+
+            RequireEnd(files.Count, page.NextContinuationToken, request.ContinuationToken);
+            request.ContinuationToken = page.NextContinuationToken;
+        }
+    }
+
+    private async Task<List<S3ObjectVersion>> ListVersionsAsync(string prefix, CancellationToken cancel)
+    {
+        var (versions, request) = (
+            new List<S3ObjectVersion>(),
+            new ListVersionsRequest
+            {
+                BucketName = _bucket,
+                Prefix = prefix,
+                Delimiter = "/",
+            }
+        );
+        while (true)
+        {
+            var page = await Client.ListVersionsAsync(request, cancel);
+            versions.AddRange(page.Versions ?? []);
+            if (page.IsTruncated != true)
+            {
+                return versions;
+            }
+
+            RequireEnd(versions.Count, page.NextKeyMarker + page.NextVersionIdMarker, request.KeyMarker + request.VersionIdMarker);
+            (request.KeyMarker, request.VersionIdMarker) = (page.NextKeyMarker, page.NextVersionIdMarker);
+        }
+    }
+
+    private async Task DeleteVersionsAsync(string key, CancellationToken cancel)
+    {
+        try
+        {
+            // The markers go last. Otherwise an interruption would make an old version visible again.
+            foreach (
+                var version in (await ListVersionsAsync(key, cancel)).Where(version => version.Key == key).OrderBy(version => version.IsDeleteMarker == true)
+            )
+            {
+                await Client.DeleteObjectAsync(_bucket, key, version.VersionId, cancel);
+            }
+        }
+        catch (AmazonS3Exception refusal) when (IsRefusal(refusal))
+        {
+            throw new DeletionRefusedException(
+                $"s3://{_bucket}/{key} still has old versions: {CauseOf(refusal)}. Deleting them needs s3:ListBucketVersions and s3:DeleteObjectVersion, and the end of any object lock.",
+                refusal
+            );
+        }
+    }
+
+    private async Task<T> AskAsync<T>(Func<Task<T>> ask)
+    {
+        try
+        {
+            return await ask();
+        }
+        catch (Exception failed)
+            when (failed is AmazonServiceException or AmazonClientException or HttpRequestException or HttpIOException or XmlException or FormatException)
+        {
+            throw new IOException($"s3://{_bucket}/{_prefix} can't be used: {CauseOf(failed)}", failed);
+        }
+    }
+}

@@ -1,0 +1,325 @@
+using System.Globalization;
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
+using Strongroom.Deployment.Backups.Catalog;
+using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Backups.Uploads;
+using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Procedures.Reporting;
+
+namespace Strongroom.Deployment.Backups.Restore;
+
+/// <summary>
+/// Chooses and fetches the newest whole backup of a store. The cards only give the order. The HSM compares each card with the opened backup before it
+/// restores anything, so a card can't claim too much. It can claim too little: the store's dates reveal that.
+/// </summary>
+/// <param name="keyFile">The file with the region key. Null if none was given.</param>
+public sealed class RepositoryRestore(
+    Layout layout,
+    RegionRecord settings,
+    string? keyFile,
+    RestoreOptions options,
+    IProgress<ProgressReport> progress,
+    TimeProvider time
+)
+{
+    private static readonly PosixSignal[] Signals = [PosixSignal.SIGINT, PosixSignal.SIGTERM, PosixSignal.SIGHUP, PosixSignal.SIGQUIT];
+
+    // Several machines upload at the same time, and a change of the store copies in any order.
+    private static readonly TimeSpan MaxDelay = TimeSpan.FromHours(1);
+
+    private readonly DownloadFolder _folder = DownloadFolder.OfRestore(layout);
+
+    /// <summary>Restores a backup's file with these options, and returns the parts that are missing.</summary>
+    public delegate Task<IReadOnlyList<RefusalException>> Restore(string path, BackupFile backup, RestoreOptions options);
+
+    /// <summary>The cluster to restore. Null: the only one in the store.</summary>
+    public string? Cluster { get; init; }
+
+    /// <summary>The id of the backup to restore. Null: the newest that is whole.</summary>
+    public string? Backup { get; set; }
+
+    /// <inheritdoc cref="RestoreOptions.IsDoubtful"/>
+    public bool IsDoubtful { get; private set; }
+
+    /// <summary>Returns the plaintext root key that a killed restore has left behind; null if there is none.</summary>
+    public static string? FindLeftRootKey(Layout layout) => DownloadFolder.OfRestore(layout).FindRootKey();
+
+    /// <param name="restore">Null to show only the plan.</param>
+    public async Task<IReadOnlyList<RefusalException>> RunAsync(Restore? restore, CancellationToken cancel)
+    {
+        // A signal can end the process while it waits for a person.
+        var handlers = Array.ConvertAll(restore is null ? [] : Signals, signal => PosixSignalRegistration.Create(signal, _ => _folder.ShredRootKey()));
+        try
+        {
+            return await TryEachAsync(restore, cancel);
+        }
+        finally
+        {
+            if (restore is not null)
+            {
+                _folder.DeleteDownloads();
+            }
+
+            Array.ForEach(handlers, handler => handler.Dispose());
+        }
+    }
+
+    private async Task<IReadOnlyList<RefusalException>> TryEachAsync(Restore? restore, CancellationToken cancel)
+    {
+        var key = keyFile is null ? null : new RegionKeyFile(keyFile).Read();
+        var listed = await ListedBackup.ListAsync(settings, cancel);
+
+        // A cluster that an interrupted run has accepted may have written newer backups since.
+        var accepted = new Journal(layout).Read().Where(entry => !entry.IsPaused && entry.Cluster == (Cluster ?? entry.Cluster));
+        Backup ??= accepted.Select(entry => entry.Backup?.AcceptedId).FirstOrDefault(id => listed.Any(backup => backup.Id == id));
+        var candidates = Choose(listed);
+        var needsKms = Backup is null && !options.WithoutKms && ListedBackup.OfferKms(candidates);
+        var skipped = Backup is null ? await _folder.ReadSkippedAsync(cancel) : [];
+        foreach (var backup in candidates)
+        {
+            try
+            {
+                Require(backup, needsKms, skipped);
+                WarnOfGaps(backup, [.. candidates.SkipWhile(other => other != backup).Where(other => other.Fault is null)]);
+                var later = candidates
+                    .SkipWhile(other => other != backup)
+                    .Where(other => other.Arrived - backup.Arrived > MaxDelay)
+                    .MaxBy(other => other.Arrived);
+                return await TryAsync(backup, later, key, restore, cancel);
+            }
+            catch (UnusableBackupException unusable)
+            {
+                progress.Warning($"Skipped {backup.Id}: {unusable.Message.TrimEnd('.')}.");
+            }
+        }
+
+        var named = Backup is null ? "" : $" {Backup}";
+        var ofCluster = Cluster is null ? "" : $" of {Cluster}";
+        var sought = candidates is [] ? $"no backup{named}{ofCluster}" : "no such backup that is whole";
+        throw new RefusalException($"{settings.Store} has {sought}.", "`strongroom backup list` shows its backups. It takes the same options for the store.");
+    }
+
+    private void WarnOfGaps(ListedBackup chosen, ListedBackup[] older)
+    {
+        if (chosen.Entry is not { } entry)
+        {
+            return;
+        }
+
+        if (Array.Find(older, other => BackupOrder.HasMoreThan(other.Entry!, entry)) is { } overlapping)
+        {
+            progress.Warning(
+                $"{overlapping.Id} has commits that {chosen.Id} lacks. If a key or user is missing afterwards, look for it there: docs/operate/repair.md."
+            );
+        }
+
+        if (entry.Position is { UnusableKeys: > 0 } position)
+        {
+            var better = Array.Find(older, other => other.Entry!.HasKms == entry.HasKms && entry.HasMoreUnusableKeysThan(other.Entry));
+            var advice = better is null ? "" : $" They may work in an older backup. To restore it, use an empty --dir, and add --backup {better.Id}.";
+            progress.Warning($"The HSM could not decrypt {position.UnusableKeys} of the keys in {chosen.Id}.{advice}");
+        }
+    }
+
+    private void Require(ListedBackup backup, bool needsKms, string[] skipped)
+    {
+        var isNamedAndPresent = Backup is not null && backup.Files is not [];
+        if (backup.Fault is { } fault && !isNamedAndPresent)
+        {
+            throw new UnusableBackupException(fault);
+        }
+
+        if (skipped.Contains(backup.Id))
+        {
+            throw new UnusableBackupException("an earlier run has found that it is damaged, or older than its card says");
+        }
+
+        if (needsKms && backup.Entry!.HasKms == false)
+        {
+            throw new UnusableBackupException($"it lacks the KMS. To restore it anyway, add --backup {backup.Id}");
+        }
+    }
+
+    private ListedBackup[] Choose(ListedBackup[] all)
+    {
+        if (Backup is null)
+        {
+            return ListedBackup.InOrderOfRestore(all, Cluster, settings.Store);
+        }
+
+        var named = Array.FindAll(all, backup => backup.Id == Backup);
+        ListedBackup.RequireComplete(named is [] ? all : named, settings.Store);
+        return Array.FindAll(named, backup => Cluster is null || (backup.Entry?.Content ?? Cluster) == Cluster);
+    }
+
+    private async Task<IReadOnlyList<RefusalException>> TryAsync(
+        ListedBackup backup,
+        ListedBackup? later,
+        string? key,
+        Restore? restore,
+        CancellationToken cancel
+    )
+    {
+        var path = _folder.FileOf(backup.Id);
+        await FetchAsync(backup, restore is null ? null : path, cancel);
+        var rootKey = options.RootKey is null && backup.Card?.RootKey is not null && key is not null ? OpenRootKey(backup, key) : null;
+        ShowPlan(backup);
+        IsDoubtful = later is not null;
+        if (later is not null)
+        {
+            progress.Warning(
+                $"{later.Id} reached the store later, but its card says that it is older. A clock was wrong, a trial has written to the store, or a card was forged. "
+                    + $"Compare the two with `strongroom backup list`. To restore that backup, use an empty --dir, and add --backup {later.Id}."
+            );
+        }
+
+        if (restore is null)
+        {
+            CryptographicOperations.ZeroMemory(rootKey);
+            return [];
+        }
+
+        var file = BackupFile.ReadOrNull(path) ?? throw new UnusableBackupException("it is not a backup that this version can read");
+        if (backup.Entry is { } entry && (file.Cluster != entry.Content || file.Hsm != entry.Hsm || file.HasKms != (entry.HasKms ?? file.HasKms)))
+        {
+            throw new UnusableBackupException("its first line contradicts its card");
+        }
+
+        try
+        {
+            var given = options with
+            {
+                RootKey = options.RootKey ?? (file.RootOfTrust == RootsOfTrust.InFile ? WriteRootKey(backup, rootKey) : null),
+                AtLeast = Backup is null ? backup.Entry?.Position ?? new(0, 0) : new(0, 0),
+                Source = (settings, key),
+                IsDoubtful = IsDoubtful,
+                WhenLoaded = _folder.ShredRootKey,
+            };
+            return await restore(path, file, given);
+        }
+        catch (UnusableBackupException)
+        {
+            await _folder.SkipAsync(backup.Id, cancel);
+            throw;
+        }
+    }
+
+    // A store that fails ends the command, because the backup may be whole.
+    private async Task FetchAsync(ListedBackup backup, string? path, CancellationToken cancel)
+    {
+        try
+        {
+            using var store = RegionStores.Open(settings);
+            foreach (var version in backup.Files)
+            {
+                if (path is not null)
+                {
+                    _folder.Create();
+                }
+
+                var hash = await (
+                    path is null
+                        ? store.HashAsync(version.Name, version.Version, Stream.Null, cancel)
+                        : store.DownloadAsync(version.Name, version.Version, path, cancel)
+                );
+                if (hash == (backup.Entry?.Sha256 ?? hash))
+                {
+                    return;
+                }
+            }
+        }
+        catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
+        {
+            throw new RefusalException($"Cannot fetch {backup.Id} from {settings.Store}: {failed.Message}", "Correct that, and repeat the command.", failed);
+        }
+
+        if (path is not null)
+        {
+            BackupFile.Delete(path);
+        }
+
+        throw new UnusableBackupException("its content has changed");
+    }
+
+    private void ShowPlan(ListedBackup backup)
+    {
+        if (backup.Entry is not { } entry)
+        {
+            progress.Line($"The plan: restore {backup.Id}. It has no card, so only the restore itself can show that it is whole.");
+            return;
+        }
+
+        var age = time.GetUtcNow() - entry.Created;
+        var when = age switch
+        {
+            { TotalMinutes: < -1 } => "which is in the future, so a clock was wrong",
+            { TotalMinutes: < 2 } => "just now",
+            { TotalHours: < 2 } => $"{(int)age.TotalMinutes} minutes ago",
+            { TotalDays: < 2 } => $"{(int)age.TotalHours} hours ago",
+            _ => $"{(int)age.TotalDays} days ago",
+        };
+        var ofKms = entry.Position?.KmsSequence is { } sequence ? $", and sequence {sequence} of the KMS" : "";
+        var state = entry.Position is { } at ? $" It has epoch {at.Epoch}, sequence {at.Sequence}{ofKms}." : "";
+        progress.Line(
+            $"The plan: restore {entry.Content}{(entry.HasKms == true && !options.WithoutKms ? " and its KMS" : "")} from {backup.Id} into {layout.Root}."
+        );
+        progress.Line(
+            string.Create(
+                CultureInfo.InvariantCulture,
+                $"{entry.Hsm} made it on {entry.Created.UtcDateTime:yyyy-MM-dd 'at' HH:mm} UTC, {when}.{state} Later changes are lost."
+            )
+        );
+        progress.Line($"You need {backup.OpensWith}, the identity CAs of the ceremony, and the admins' passwords of that time.");
+        if (backup.Card?.Shares is not null && options.HasExternalKey)
+        {
+            progress.Line($"You need no shares if {entry.Hsm} had the same external key, and that key works.");
+        }
+
+        if (backup.IsDeletionScheduled)
+        {
+            progress.Warning($"The deletion of {backup.Id} is scheduled. If nobody has asked for that, a machine may have been compromised.");
+        }
+
+        if (!options.WithoutRegionStore && !options.WithoutKms)
+        {
+            progress.Line("The restored cluster will write its backups to the store that it used at that time. For a trial, add --without-region-store.");
+        }
+    }
+
+    private string WriteRootKey(ListedBackup backup, byte[]? rootKey)
+    {
+        if (rootKey is null)
+        {
+            throw new RefusalException(
+                $"The root of trust of {backup.Id} is a file.",
+                backup.Card?.RootKey is null
+                    ? "Give a copy of its HSM's root.key with --root-key, or choose another backup with --backup."
+                    : "Give the region key with --key."
+            );
+        }
+
+        return _folder.WriteRootKey(rootKey);
+    }
+
+    private byte[]? OpenRootKey(ListedBackup backup, string key)
+    {
+        try
+        {
+            return backup.Card!.OpenRootKey(Convert.FromHexString(key));
+        }
+        catch (IOException) when (backup.Card!.RegionKeyId == StoredBackupCard.IdOf(Convert.FromHexString(key)))
+        {
+            throw new UnusableBackupException("its card was changed");
+        }
+        catch (IOException failed)
+        {
+            throw new RefusalException(
+                $"{keyFile} does not open {backup.Id}: {failed.Message}.",
+                "Give the key of this backup with --key, or choose another backup with --backup.",
+                failed
+            );
+        }
+    }
+}

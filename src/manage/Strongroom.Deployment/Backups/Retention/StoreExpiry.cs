@@ -1,0 +1,190 @@
+using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Backups.Uploads;
+using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Deployment.Procedures.Reporting;
+
+namespace Strongroom.Deployment.Backups.Retention;
+
+/// <summary>
+/// Deletes the backups that a deployment may not delete itself. This runs elsewhere, with other credentials. A thief on one of the deployment's machines can
+/// write any card and any notice, even a card that makes junk look like the newest backup. The thief can't change the store's own dates, so only the age of a
+/// backup really protects it.
+/// </summary>
+/// <param name="keptDays">No regular backup that is younger is deleted.</param>
+public sealed class StoreExpiry(RegionRecord settings, int keptDays, IProgress<ProgressReport> progress, TimeProvider time)
+{
+    private static readonly string[] NoticeEndings = [ExpiryRequest.Ending, Notices.Replaced, Notices.Deleting];
+
+    /// <summary>The cluster whose last backups may be deleted too; null if there is none.</summary>
+    public string? IncludingLastOf { get; init; }
+
+    private static readonly TimeSpan ExtraKept = TimeSpan.FromDays(1);
+
+    /// <param name="isDryRun">Whether only to report what would be deleted.</param>
+    /// <returns>The number of backups that are due, but that the credentials may not delete. Locked backups do not count.</returns>
+    public async Task<int> RunAsync(bool isDryRun, CancellationToken cancel)
+    {
+        if (keptDays is < 0 or > 3650)
+        {
+            throw new RefusalException($"Backups can be kept for 0 to 3650 days, not for {keptDays}.");
+        }
+
+        try
+        {
+            using var store = RegionStores.Open(settings);
+            return await RunAsync(store, isDryRun, cancel);
+        }
+        catch (IOException failed)
+        {
+            throw new RefusalException($"The store can't be used: {failed.Message}", inner: failed);
+        }
+    }
+
+    private async Task<int> RunAsync(IRegionStore store, bool isDryRun, CancellationToken cancel)
+    {
+        var files = await store.ListAsync(withVersions: true, cancel);
+        var (listed, versions) = (await ListedBackup.ListAsync(store, files, cancel), files.ToLookup(file => file.Name));
+
+        if (IncludingLastOf is { } cluster && listed is not [] && !listed.Any(backup => backup.IsUnread || backup.Entry?.Content == cluster))
+        {
+            throw new RefusalException($"{settings.Store} has no backup of {cluster}.", "`strongroom backup list` shows the clusters.");
+        }
+
+        // If this machine's clock is ahead, the store's newest file limits it.
+        var newest = files.Select(file => file.Written).DefaultIfEmpty().Max();
+        var now = newest < time.GetUtcNow() ? newest : time.GetUtcNow();
+        var due = listed.Where(backup => !backup.IsUnread && IsDue(backup)).ToArray();
+        var early = listed.Count(backup => AgeOfNotice(backup, Notices.Deleting) is not null && AgeOf(backup).TotalDays < keptDays);
+        if (early > 0)
+        {
+            progress.Warning(
+                $"The deletion of {early} of the backups is announced, but they stay until they are {keptDays} days old. If nobody has asked for that, a machine may be compromised."
+            );
+        }
+
+        var last = await FindLastAsync(store, listed.Where(backup => due.Any(one => one.Entry?.Content == backup.Entry?.Content)), cancel);
+        var (deleted, refused) = (0, 0);
+        foreach (var backup in due)
+        {
+            if (last.Contains(backup) && backup.Entry!.Content != IncludingLastOf)
+            {
+                progress.Line(
+                    $"{backup.Id} stays, because it is the last whole backup of {backup.Entry!.Content} with these parts. To give it up, add --including-last {backup.Entry.Content}."
+                );
+            }
+            else if (isDryRun)
+            {
+                progress.Line($"{backup.Id} would be deleted.");
+            }
+            else
+            {
+                // The notices go last, so that an interrupted run continues.
+                string[] names =
+                [
+                    .. NoticeEndings
+                        .Prepend(RegionUpload.Ending)
+                        .Prepend(StoredBackupCard.Ending)
+                        .Select(ending => backup.Id + ending)
+                        .Where(versions.Contains),
+                ];
+                var refusal = await TryDeleteAsync(store, names, cancel);
+                if (refusal is null)
+                {
+                    progress.Line($"{backup.Id} is deleted.");
+                    deleted++;
+                }
+                else if (refusal.IsLocked)
+                {
+                    progress.Line($"{backup.Id} stays until its object lock ends.");
+                }
+                else
+                {
+                    progress.Line($"{backup.Id} stays: {refusal.Message.TrimEnd('.')}.");
+                    refused++;
+                }
+            }
+        }
+
+        // These are left by probes, and by deployments whose deletion was interrupted or has nothing left to delete.
+        var ids = listed.Select(backup => backup.Id).ToHashSet();
+        foreach (var left in versions.Where(all => !isDryRun && IsLeftOver(all.Key, ids) && all.All(file => now - file.Written >= ExtraKept)))
+        {
+            await TryDeleteAsync(store, [left.Key], cancel);
+        }
+
+        ListedBackup.RequireComplete(listed, settings.Store);
+        var summary = isDryRun ? "nothing was deleted" : $"deleted {deleted} of {listed.Length} backups in {settings.Store}";
+        if (refused == 0)
+        {
+            progress.Done(summary);
+        }
+        else
+        {
+            progress.Line(summary);
+        }
+
+        return refused;
+
+        bool IsDue(ListedBackup backup) =>
+            (AgeOf(backup).TotalDays >= keptDays && AgeOfNotice(backup, Notices.Deleting)?.TotalDays >= Math.Min(keptDays, DeletionNotices.Period.Days))
+            || (
+                (backup.Entry?.IsExtra ?? AgeOf(backup).TotalDays >= keptDays)
+                && AgeOfNotice(backup, Notices.Replaced)?.TotalDays >= Math.Min(keptDays, ExtraKept.Days)
+            );
+
+        TimeSpan AgeOf(ListedBackup backup) => now - versions[backup.Id + RegionUpload.Ending].Select(file => file.Written).DefaultIfEmpty().Min();
+
+        TimeSpan? AgeOfNotice(ListedBackup backup, string ending) =>
+            now - versions[backup.Id + ending].FirstOrDefault(file => file is { Version: null, Bytes: 0 })?.Written;
+    }
+
+    private static bool IsLeftOver(string name, HashSet<string> backups)
+    {
+        var id = Path.GetFileNameWithoutExtension(name);
+        var isNotice = NoticeEndings.Contains(Path.GetExtension(name)) && ResourceName.IsOf(id, "backup-");
+        return ResourceName.IsOf(name, "probe-") || (isNotice && !backups.Contains(id));
+    }
+
+    // For each cluster: the newest backup that is whole, and the newest whole one with the KMS.
+    private static async Task<HashSet<ListedBackup>> FindLastAsync(IRegionStore store, IEnumerable<ListedBackup> listed, CancellationToken cancel)
+    {
+        var last = new HashSet<ListedBackup>();
+        foreach (var backup in listed.Where(backup => backup.Fault is null))
+        {
+            var isReplaced = last.Any(newer =>
+                newer.Entry!.Content == backup.Entry!.Content
+                && (newer.Entry.HasKms == true || backup.Entry.HasKms == false)
+                && !newer.Entry.HasMoreUnusableKeysThan(backup.Entry)
+            );
+            if (isReplaced)
+            {
+                continue;
+            }
+
+            var hash = await store.HashAsync(backup.Files[0].Name, backup.Files[0].Version, Stream.Null, cancel);
+            if (hash == (backup.Entry!.Sha256 ?? hash))
+            {
+                last.Add(backup);
+            }
+        }
+
+        return last;
+    }
+
+    private static async Task<DeletionRefusedException?> TryDeleteAsync(IRegionStore store, string[] names, CancellationToken cancel)
+    {
+        try
+        {
+            foreach (var name in names)
+            {
+                await store.DeleteAsync(name, cancel);
+            }
+
+            return null;
+        }
+        catch (DeletionRefusedException refusal)
+        {
+            return refusal;
+        }
+    }
+}

@@ -1,0 +1,131 @@
+using Strongroom.Deployment.Backups.Catalog;
+using Strongroom.Deployment.Backups.Uploads;
+using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Procedures.Reporting;
+
+namespace Strongroom.Deployment.Backups.Retention;
+
+/// <summary>Finds backups that nothing will delete. Keys that were deleted after such a backup can still be restored from it.</summary>
+public static class UnexpiringBackups
+{
+    private const int MaxNamed = 3;
+
+    public static Finding[] Find(Layout layout, DateTimeOffset now)
+    {
+        try
+        {
+            var record = ApiFile.ReadFrom(layout);
+            return
+            [
+                .. new RegionFiles(layout).Stored.SelectMany(region => OfOthers(layout, record, region, now).Concat(Undeleted(layout, record, region, now))),
+                .. Own(layout, record, now),
+            ];
+        }
+        catch (Exception broken) when (broken is RefusalException or IOException or UnauthorizedAccessException)
+        {
+            return [Unexpiring($"the expiry of backups can't be checked: {broken.Message}", "Put back a good copy of the file, or correct its permissions.")];
+        }
+    }
+
+    private static IEnumerable<Finding> OfOthers(Layout layout, ApiRecord record, string region, DateTimeOffset now)
+    {
+        var (requests, lost) = (ExpiryRequest.ReadAll(layout, region), new LostBackups(layout, region));
+        foreach (var made in ForeignBackups.In(record, region).Where(made => made.IsSilent(now)))
+        {
+            var subject = $"backups of {made.Newest.Content} by a deployment that has stored none for {(now - made.Newest.Created).Days} days";
+            var expire = OwnCommand.In(layout, "backup region expire", "--region", region, "--cluster", made.Newest.Content);
+            var ready = made.Backups.Where(IsMeantToExpire).ToArray();
+            if (Names(ready.Select(backup => backup.Backup).Except(requests.Keys)) is { } unrequested)
+            {
+                yield return Unexpiring($"{subject} do not expire: {unrequested}", $"If that deployment is lost: {expire}");
+            }
+            else if (
+                Names(ready.Where(backup => lost.WhyKept(made, backup, requests[backup.Backup], record) is not null).Select(backup => backup.Backup)) is
+                { } last
+            )
+            {
+                yield return Unexpiring(
+                    $"the last {subject} do not expire: {last}",
+                    $"Restore the cluster here. Or give up its keys: {expire} --including-last"
+                );
+            }
+            else if (Names(ready.Select(backup => backup.Backup).Where(id => now > requests[id].Due.AddDays(1))) is { } late)
+            {
+                yield return Unexpiring(
+                    $"{subject} are due, but not deleted yet: {late}",
+                    $"To see the cause, run {OwnCommand.In(layout, "logs")}. {ToExpire(new RegionFiles(layout).Read(region)!.Store)}"
+                );
+            }
+            else if (ready.Length > 0)
+            {
+                yield return Finding.Passed($"{subject} will expire");
+            }
+        }
+    }
+
+    private static IEnumerable<Finding> Undeleted(Layout layout, ApiRecord record, string region, DateTimeOffset now)
+    {
+        var regions = new RegionFiles(layout);
+        var refused = record.Backups.Where(backup => backup is { IsDeleted: true, Refused: not null } && regions.StoreOf(backup) == region);
+
+        // `backup expire` deletes an extra backup a day after its notice, and may itself run only daily.
+        if (Names(refused.Where(backup => !backup.IsExtra || now - backup.Deletion > TimeSpan.FromDays(2)).Select(backup => backup.Backup)) is { } overdue)
+        {
+            var store = regions.Read(region)!.Store;
+            yield return Unexpiring($"backups are overdue, because {store} does not let this machine delete them: {overdue}", ToExpire(store));
+        }
+
+        foreach (var (file, left) in new FormerStoreFiles(layout, region).WithOriginals.Where(one => one.Left.Cause is not null))
+        {
+            yield return Unexpiring(
+                $"the former store {left.Store.Store} still has backups that have expired: {left.Cause!.TrimEnd('.')}",
+                $"Make that store available, or delete its backups yourself. If it is gone, delete {file}."
+            );
+        }
+    }
+
+    private static string ToExpire(string store) =>
+        $"Wait until the object lock ends. If the credentials can't delete, run this on another machine, with credentials that can:\n{OwnCommand.Of("backup expire", "--from", store, "--s3-credentials", "FILE")}";
+
+    private static IEnumerable<Finding> Own(Layout layout, ApiRecord record, DateTimeOffset now)
+    {
+        var listed = record.Backups.Where(backup => !backup.IsForeign && IsMeantToExpire(backup) && IsOld(backup.Content, backup.Restored ?? backup.Created));
+        if (Names(listed.Select(backup => $"{backup.Backup} in {backup.Region}")) is { } ids)
+        {
+            yield return Unexpiring(
+                $"backups are past their retention time, but do not expire, because they are copies or no newer backup replaces them: {ids}",
+                "If you no longer need their keys, delete them with `aws cloudhsmv2 delete-backup`. Otherwise, mark them with `aws cloudhsmv2 modify-backup-attributes --never-expires`."
+            );
+        }
+
+        var manual = new ManualBackupFolder(layout).List().Order(StringComparer.Ordinal);
+        if (Names(manual.Where(file => BackupFile.ReadOrNull(file) is { Made: { } made } backup && IsOld(backup.Cluster, made))) is { } files)
+        {
+            yield return Unexpiring(
+                $"manual backups are past their retention time, and never expire: {files}",
+                "Delete those that you no longer need, and move the others to your archive. Backups that you make with `strongroom backup --region REGION` expire."
+            );
+        }
+
+        // The servers get one more day to expire a backup.
+        bool IsOld(string cluster, DateTimeOffset since) =>
+            (now - since).TotalDays > 1 + (record.Find(cluster)?.RetentionDays ?? ClusterEntry.DefaultRetentionDays);
+    }
+
+    private static Finding Unexpiring(string text, string remedy) => new(FindingKind.BackupsNotExpiring, "backups", text, remedy);
+
+    private static bool IsMeantToExpire(BackupEntry backup) => backup is { State: BackupState.Ready, NeverExpires: false, IsMissing: false, IsDeleted: false };
+
+    private static string? Names(IEnumerable<string> names)
+    {
+        var all = names.ToArray();
+        if (all is [])
+        {
+            return null;
+        }
+
+        var more = all.Length > MaxNamed ? $" and {all.Length - MaxNamed} more" : "";
+        return string.Join(", ", all.Take(MaxNamed)) + more;
+    }
+}

@@ -1,0 +1,204 @@
+using System.Net;
+using System.Security.Cryptography.X509Certificates;
+using System.Text.Json.Serialization;
+using Strongroom.Aws.SigV4;
+using Strongroom.Client;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Disk.Clients;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Clients.Bundles;
+
+/// <summary>One file with everything that a client needs to reach a deployment. That of an application also has its credentials.</summary>
+/// <param name="ClusterKey">The SHA-256 of the key in the cluster's certificate.</param>
+/// <param name="ClusterCa">The customer's CA in PEM.</param>
+/// <param name="Hsms">IP:PORT of each HSM.</param>
+public sealed record Bundle(int Format, string Cluster, string ClusterKey, string ClusterCa, string[] Hsms)
+{
+    /// <summary>The name of the file without credentials that `init` writes beside the admins' keys.</summary>
+    public const string OfAdmins = "cluster.bundle";
+
+    internal const int CurrentFormat = 1;
+
+    /// <summary>The URL for AWS's clients. Null if the deployment has no endpoint.</summary>
+    public string? Endpoint { get; init; }
+
+    public string? Region { get; init; }
+
+    public string? EndpointCa { get; init; }
+
+    /// <summary>USER:PASSWORD of the application's crypto user.</summary>
+    public string? Pin { get; init; }
+
+    public string? AccessKeyId { get; init; }
+
+    public string? SecretAccessKey { get; init; }
+
+    /// <summary>When `strongroom app` created the credentials. Null for the first ones, from `init`.</summary>
+    public DateTimeOffset? Issued { get; init; }
+
+    /// <summary>Describes a deployment.</summary>
+    public static async Task<Bundle> OfAsync(Layout layout, DeployedCluster cluster, CancellationToken cancel)
+    {
+        var (clusters, files) = (new ClusterControl(layout), new EndpointFiles(layout));
+        var (certificates, endpoint) = (await clusters.FindCertificatesAsync(cluster, cancel), files.Read());
+        using var certificate = X509Certificate2.CreateFromPem(certificates.ClusterCertificate);
+        var hsms = clusters
+            .Hsms(cluster)
+            .Select(hsm => new IPEndPoint(IPAddress.Parse(hsm.Address), HsmAddress.Port))
+            .Concat(KnownCluster.Find(layout, clusters.Hsms(cluster))?.EndPoints ?? []);
+        return new(CurrentFormat, cluster.Cluster, ClusterTrust.KeySha256(certificate), certificates.TrustAnchor, [.. hsms.Select(hsm => hsm.ToString())])
+        {
+            Endpoint = endpoint is null ? null : UrlOf(endpoint),
+            Region = endpoint?.Region,
+            EndpointCa = endpoint is not null && files.HasAuthority ? files.ReadAuthority() : null,
+        };
+    }
+
+    public static Bundle Read(string file) => BundleFiles.Read(file);
+
+    public void Write(string file) => BundleFiles.Write(file, this);
+
+    /// <summary>Connects without a login, and returns this bundle with the cluster's present HSMs.</summary>
+    /// <param name="only">The only address to use. Null: those in the bundle, and the HSMs that these list.</param>
+    /// <param name="use">Gets the connected client.</param>
+    public async Task<Bundle> UseAsync(IPAddress? only, Func<HsmClient, Task> use, CancellationToken cancel)
+    {
+        IPEndPoint[] known = only is null ? [.. Hsms.Select(IPEndPoint.Parse).Distinct()] : [new(only, HsmAddress.Port)];
+        await using var client = new HsmClient(
+            new HsmClientOptions
+            {
+                ClusterId = Cluster,
+                Hsms = known,
+                FollowCluster = only is null,
+                Trust = new ClusterTrust(Parse(ClusterCa), ClusterKey),
+                Application = "strongroom",
+                ReachWithin = TimeSpan.FromSeconds(15),
+            }
+        );
+        var listed = await ListAsync(client, known, cancel);
+        await use(client);
+        var places = Array.ConvertAll(listed, hsm => new IPEndPoint(IPAddress.Parse(hsm.Address), (int)hsm.Port));
+
+        // Other machines don't reach an HSM on a loopback address.
+        var reachable = Array.FindAll(places, place => !IPAddress.IsLoopback(place.Address));
+        var present = this with { Hsms = [.. (reachable is [] ? places : reachable).Select(place => place.ToString())] };
+
+        // A restored copy has the identity of its original, but none of its HSMs. Its clients must not call the original's endpoint.
+        if (only is null || Endpoint is null || Hsms.Select(IPEndPoint.Parse).Intersect(places).Any())
+        {
+            return present;
+        }
+
+        return present with
+        {
+            Endpoint = new UriBuilder(Endpoint) { Host = only.ToString() }.Uri.GetLeftPart(UriPartial.Authority),
+        };
+    }
+
+    // The default implementation would print the credentials.
+    public override string ToString() => Cluster;
+
+    // An endpoint's first name is taken for that of its load balancer.
+    private static string UrlOf(EndpointRecord endpoint)
+    {
+        var balancer = endpoint.IsOfDrill ? null : endpoint.AllNames.FirstOrDefault(name => !name.StartsWith('*'));
+        return (endpoint with { Address = balancer ?? endpoint.Address }).Url;
+    }
+
+    private static X509Certificate2Collection Parse(string pem)
+    {
+        var all = new X509Certificate2Collection();
+        all.ImportFromPem(pem);
+        return all;
+    }
+
+    private async Task<WireHsmPlace[]> ListAsync(HsmClient client, IPEndPoint[] known, CancellationToken cancel)
+    {
+        try
+        {
+            return (await client.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), cancel)).Hsms;
+        }
+        catch (HsmUnreachableException silent)
+        {
+            throw new RefusalException(
+                $"No HSM of {Cluster} serves at {string.Join(", ", known.Select(hsm => hsm.ToString()))}: {silent.Message}",
+                "Name a machine of the cluster that works with --address.",
+                silent
+            );
+        }
+    }
+
+    internal string? FindInvalidMember()
+    {
+        if (Format != CurrentFormat)
+        {
+            return "format";
+        }
+
+        if (!ResourceName.IsOf(Cluster, "cluster-"))
+        {
+            return "cluster";
+        }
+
+        if (ClusterKey.Length != 64 || !ClusterKey.All(char.IsAsciiHexDigit))
+        {
+            return "cluster_key";
+        }
+
+        if (Parse(ClusterCa).Count == 0)
+        {
+            return "cluster_ca";
+        }
+
+        if (Hsms.Length is 0 or > ClusterLimits.MaxHsms || !Hsms.All(hsm => IPEndPoint.TryParse(hsm ?? "", out var place) && place.Port > 0))
+        {
+            return "hsms (a list of IP:PORT)";
+        }
+
+        if (Pin?.Contains(':', StringComparison.Ordinal) == false)
+        {
+            return "pin";
+        }
+
+        if (!HasValidEndpoint())
+        {
+            return "endpoint, endpoint_ca or region";
+        }
+
+        if ((AccessKeyId is null) != (SecretAccessKey is null))
+        {
+            return "access_key_id or secret_access_key";
+        }
+
+        return null;
+    }
+
+    private bool HasValidEndpoint()
+    {
+        if (Endpoint is null)
+        {
+            return Region is null;
+        }
+
+        if (!Uri.IsWellFormedUriString(Endpoint, UriKind.Absolute) || !RegionName.IsValid(Region ?? ""))
+        {
+            return false;
+        }
+
+        var scheme = new Uri(Endpoint).Scheme;
+        return scheme == Uri.UriSchemeHttp || (scheme == Uri.UriSchemeHttps && Parse(EndpointCa ?? "").Count > 0);
+    }
+}
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true,
+    WriteIndented = true
+)]
+[JsonSerializable(typeof(Bundle))]
+internal sealed partial class BundleJson : JsonSerializerContext;

@@ -1,0 +1,33 @@
+using Strongroom.Aws.Identities;
+
+namespace Strongroom.Deployment.Clients.Credentials;
+
+/// <summary>The IAM user of an application. It may use the KMS keys alias/NAME and alias/NAME/*.</summary>
+internal static class ApplicationPolicy
+{
+    public const string Name = "own-keys";
+
+    public static User? FindUser(IdentityRecord record, string name) =>
+        Array.Find(record.Users, user => user.Account == record.Accounts[0] && user.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
+
+    public static IdentityRecord WithUser(IdentityRecord record, string name, DateTimeOffset now)
+    {
+        record = record.WithUser(record.Accounts[0], name, now);
+        return record.WithPolicy(FindUser(record, name)!, new UserPolicy(Name, Policy(name)));
+    }
+
+    // The application can't change aliases, so it can't extend its own access. Its name has only letters, digits and underscores.
+    private static string Policy(string name) =>
+        $$"""
+            {
+              "Version": "2012-10-17",
+              "Statement": [{
+                "Effect": "Allow",
+                "Action": ["kms:DescribeKey", "kms:GetPublicKey", "kms:Encrypt", "kms:Decrypt", "kms:ReEncrypt*", "kms:GenerateDataKey*",
+                  "kms:Sign", "kms:Verify", "kms:GenerateMac", "kms:VerifyMac", "kms:DeriveSharedSecret"],
+                "Resource": "*",
+                "Condition": { "ForAnyValue:StringLike": { "kms:ResourceAliases": ["alias/{{name}}", "alias/{{name}}/*"] } }
+              }]
+            }
+            """;
+}

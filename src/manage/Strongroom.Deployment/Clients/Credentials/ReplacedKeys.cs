@@ -1,0 +1,66 @@
+using System.Globalization;
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Records;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Machines;
+
+namespace Strongroom.Deployment.Clients.Credentials;
+
+/// <summary>Deletes replaced access keys when their overlap ends. The setting <c>replaced-key-ID</c> has that time, in Unix seconds. The clocks of most machines decide.</summary>
+public sealed class ReplacedKeys(Layout layout, TimeProvider time)
+{
+    private const string Prefix = "replaced-key-";
+
+    private readonly EndpointFiles _files = new(layout);
+
+    public void Add(string id, DateTimeOffset end) =>
+        _files.Records.Change(all =>
+            Setting.Write(all, Prefix + id, Setting.Read(all, Prefix + id) ?? end.ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture))
+        );
+
+    public bool Has(string id) => Setting.Read(_files.Records.Read(), Prefix + id) is not null;
+
+    /// <summary>Returns the replaced keys that programs have used on this machine since a time, with their users' names.</summary>
+    internal (string Key, string User, DateTimeOffset Used)[] ListUsedSince(DateTimeOffset since)
+    {
+        if (!_files.Exist)
+        {
+            return [];
+        }
+
+        return
+        [
+            .. from use in AccessKeyUses.Read(_files.Folder)
+            where use.Value.Time > since && Has(use.Key)
+            from user in _files.Identities.Read().Record.Users
+            where user.Keys.Any(key => key.Id == use.Key) && use.Value.Time > user.Keys.Max(key => key.Created)
+            select (use.Key, user.Name, use.Value.Time),
+        ];
+    }
+
+    public Task RunAsync(CancellationToken stop) => Background.RepeatAfterPauseAsync(TimeSpan.FromSeconds(5), TimeProvider.System, EndDueAsync, stop);
+
+    private async Task EndDueAsync(CancellationToken cancel)
+    {
+        try
+        {
+            var due = _files.Exist ? _files.Records.Read().All(Setting.Kind).Where(setting => IsDue(setting, TimeSpan.Zero)).ToArray() : [];
+            var offset = due is [] ? default : (await MachineClocks.ReadAsync(MachineList.Find(layout), cancel)).Earliest;
+            foreach (var setting in due.Where(setting => IsDue(setting, offset)))
+            {
+                var id = setting.Name[Prefix.Length..];
+                _files.Identities.Change(record => record.Users.Any(user => user.Keys.Any(key => key.Id == id)) ? record.WithoutKey(id) : record);
+                _files.Records.Change(all => Setting.Write(all, setting.Name, null));
+            }
+        }
+        catch (Exception away) when (away is IdentityException or RefusalException or IOException or UnauthorizedAccessException)
+        {
+            // The status shows why the records can't be changed. The next round tries again.
+        }
+    }
+
+    private bool IsDue(Setting setting, TimeSpan offset) =>
+        setting.Name.StartsWith(Prefix, StringComparison.Ordinal)
+        && long.TryParse(setting.Value, CultureInfo.InvariantCulture, out var end)
+        && end <= (time.GetUtcNow() + offset).ToUnixTimeSeconds();
+}

@@ -1,0 +1,134 @@
+using System.Globalization;
+using Strongroom.Client;
+using Strongroom.Deployment.Clusters.Approvals;
+using Strongroom.Deployment.Procedures;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Pkcs11;
+using Strongroom.Wire;
+using static Strongroom.Deployment.Procedures.ProcedureStep;
+
+namespace Strongroom.Deployment.Clusters.KeyRotation;
+
+/// <summary>
+/// The procedure of <c>strongroom cluster rotate-key</c>: replaces the key under which a cluster encrypts its records. The HSMs finish an interrupted rotation
+/// by themselves. A repeated command begins another one, because the newest key may have leaked since.
+/// </summary>
+/// <param name="admin">A client that is logged in as an admin of the cluster.</param>
+/// <param name="approve">Runs a change with the approvals that the cluster's quorum requires.</param>
+public sealed class ClusterKeyRotation(
+    Layout layout,
+    string cluster,
+    HsmClient admin,
+    Func<ApprovedChange, Func<Task>, Task> approve,
+    IProgress<ProgressReport> progress,
+    TimeProvider time
+)
+{
+    private static readonly TimeSpan MaxStandstill = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan HsmsConfirmWithin = TimeSpan.FromSeconds(5);
+
+    /// <summary>Whether the rotation ends all logins.</summary>
+    public bool EndsLogins { get; init; }
+
+    internal Procedure Procedure =>
+        new(
+            "cluster rotate-key",
+            [
+                Check("check that the HSMs can rotate", ReadAsync),
+                Change("begin a new epoch, with the admins' approvals", BeginAsync),
+                Ensure("wait until all records have the new key", AwaitRecordsAsync),
+                Ensure("wait until all HSMs have confirmed it", AwaitHsmsAsync),
+            ]
+        )
+        {
+            TakesTurn = false,
+        };
+
+    /// <summary>Begins a rotation, and waits until all records are encrypted under the new key.</summary>
+    /// <exception cref="RefusalException">The rotation makes no progress. It continues by itself when the cause is gone.</exception>
+    public async Task RunAsync(CancellationToken cancel)
+    {
+        await new ProcedureRunner(layout, progress, time).RunAsync(Procedure, cancel);
+        progress.Line(
+            EndsLogins
+                ? "All logins have ended. Restart programs that don't log in again by themselves."
+                : "Login tickets of the old key end within 16 minutes. Programs that are in use renew theirs, and so can a thief who has forged one.\nIf the old key has leaked, repeat the command with --end-logins, and change all passwords."
+        );
+        progress.Note("Earlier backups still contain the keys of their time. After a theft, continue with docs/operate/incidents.md.");
+    }
+
+    /// <summary>Begins a new epoch. The HSMs do the rest in the background.</summary>
+    public async Task BeginAsync(CancellationToken cancel)
+    {
+        await approve(new(EndsLogins ? ApprovedOperation.EndLogins : ApprovedOperation.RotateClusterKey, cluster), async () =>
+        {
+            var epoch = EndsLogins
+                ? (await admin.CallAsync<EndLoginsRequest, EndLoginsReply>(new(), cancel)).Epoch
+                : (await admin.CallAsync<RotateClusterKeyRequest, RotateClusterKeyReply>(new(), cancel)).Epoch;
+            progress.Done($"epoch {epoch} has begun");
+        });
+    }
+
+    /// <summary>Lets the HSMs rotate the key at an interval, without further approvals.</summary>
+    /// <param name="days">The interval; null: never.</param>
+    public async Task ScheduleAsync(int? days, CancellationToken cancel)
+    {
+        await ReadAsync(cancel);
+        await approve(new(ApprovedOperation.ScheduleClusterRotation, (days ?? 0).ToString(CultureInfo.InvariantCulture)), () =>
+            admin.CallAsync<ScheduleClusterRotationRequest, ScheduleClusterRotationReply>(new((ulong)(days ?? 0)), cancel)
+        );
+        progress.Done(days is null ? $"{cluster} has no schedule for rotations" : $"the HSMs replace the key of {cluster} every {days} days");
+        ClusterKeyStatus.ReportNext(cluster, (await ReadAsync(cancel)).Next, progress);
+    }
+
+    /// <summary>Reads the progress from one HSM.</summary>
+    public async Task<GetClusterRotationReply> ReadAsync(CancellationToken cancel)
+    {
+        try
+        {
+            return await admin.CallAsync<GetClusterRotationRequest, GetClusterRotationReply>(new(), cancel);
+        }
+        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported)
+        {
+            throw new RefusalException("An HSM runs a program that can't replace the cluster key.", "Upgrade every HSM first.", refusal);
+        }
+    }
+
+    private async Task AwaitRecordsAsync(CancellationToken cancel)
+    {
+        for (var (poll, shown) = (new PollTimer(MaxStandstill, time), ""); ; await poll.PauseAsync(cancel))
+        {
+            var status = await ReadAsync(cancel);
+            if (status is { RecordsLeft: 0, WaitsForTokenEpoch: false })
+            {
+                return;
+            }
+
+            var remaining = status.RecordsLeft > 0 ? $"{status.RecordsLeft} records are left to encrypt" : "the KMS's new domain key has not reached every HSM";
+            if (remaining != shown)
+            {
+                progress.Working(remaining);
+                (poll, shown) = (new PollTimer(MaxStandstill, time), remaining);
+            }
+            else if (poll.IsOver)
+            {
+                throw new RefusalException(
+                    $"The rotation is not finished: {remaining}. It continues by itself when all HSMs serve and their disks have room. To check this, run:",
+                    OwnCommand.In(layout, "status")
+                );
+            }
+        }
+    }
+
+    private async Task AwaitHsmsAsync(CancellationToken cancel)
+    {
+        var status = await ReadAsync(cancel);
+        for (var poll = new PollTimer(HsmsConfirmWithin, time); status.KeptUntil == 0 && !poll.IsOver; status = await ReadAsync(cancel))
+        {
+            await poll.PauseAsync(cancel);
+        }
+
+        progress.Done($"all records of {cluster} are encrypted under the new cluster key");
+        ClusterKeyStatus.ReportOldKeys(cluster, status.Lacking, status.KeptUntil, progress);
+    }
+}

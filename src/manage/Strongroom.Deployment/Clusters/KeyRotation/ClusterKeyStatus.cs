@@ -1,0 +1,63 @@
+using System.Globalization;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Procedures.Reporting;
+
+namespace Strongroom.Deployment.Clusters.KeyRotation;
+
+/// <summary>Describes what remains of a rotation of the cluster key, and when the next one begins.</summary>
+public static class ClusterKeyStatus
+{
+    private const string Prefix = "strongroom_rotation_";
+
+    /// <summary>Reports each cluster as its most current HSM sees it. Reports nothing for a cluster with one key and no schedule.</summary>
+    public static void Report(IEnumerable<HsmStatus> hsms, IProgress<ProgressReport> progress)
+    {
+        foreach (var hsm in hsms.GroupBy(hsm => hsm.Cluster, (_, same) => same.MaxBy(hsm => hsm.Sequence)!))
+        {
+            if (Read("records_left") is > 0 and var left)
+            {
+                progress.Line($"{hsm.Cluster}: {left} records are not yet encrypted under the newest cluster key.");
+            }
+
+            if (Read("old_keys") > 0 && AwaitedBy(hsm) is "")
+            {
+                ReportOldKeys(hsm.Cluster, "", Read("destruction_timestamp_seconds"), progress);
+            }
+
+            ReportNext(hsm.Cluster, Read("next_timestamp_seconds"), progress);
+
+            ulong Read(string name) => hsm.Counters.GetValueOrDefault(Prefix + name);
+        }
+    }
+
+    /// <summary>Lists the HSMs for which an HSM keeps old cluster keys.</summary>
+    internal static string AwaitedBy(HsmStatus hsm) =>
+        hsm.Counters.GetValueOrDefault($"{Prefix}old_keys") == 0
+            ? ""
+            : string.Join(
+                ", ",
+                hsm.Counters.Keys.Where(name => name.StartsWith($"{Prefix}waits_for{{", StringComparison.Ordinal)).Select(name => name.Split('"')[1])
+            );
+
+    internal static void ReportOldKeys(string cluster, string lacking, ulong keptUntil, IProgress<ProgressReport> progress)
+    {
+        if (lacking.Length > 0)
+        {
+            progress.Warning($"{cluster}: the old cluster keys are kept until these HSMs serve or are removed: {lacking}.");
+        }
+        else if (keptUntil > 0)
+        {
+            progress.Line($"{cluster}: the old cluster keys are kept until {Day(keptUntil)}, for older copies of the store.");
+        }
+    }
+
+    internal static void ReportNext(string cluster, ulong next, IProgress<ProgressReport> progress)
+    {
+        if (next > 0)
+        {
+            progress.Line($"{cluster}: the next rotation of the cluster key is due on {Day(next)}.");
+        }
+    }
+
+    private static string Day(ulong seconds) => DateTimeOffset.FromUnixTimeSeconds((long)seconds).ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
+}

@@ -1,0 +1,166 @@
+using Strongroom.Aws.Records;
+using Strongroom.Client;
+using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Pkcs11;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Clusters.Settings.Merging;
+
+/// <summary>The settings in a cluster's store. This machine's HSMs read and write them. Thread-safe, and each call blocks until an HSM has answered.</summary>
+internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingStore
+{
+    private const int Attempts = 50,
+        MaxContent = 60_000;
+
+    // An HSM that hangs holds up each caller for seconds, and an HSM of release 0.1 logs each refusal.
+    private static readonly TimeSpan PauseAfterSilence = TimeSpan.FromSeconds(10);
+
+    private volatile Seen? _seen;
+    private volatile Failure? _failure;
+
+    private sealed record Seen(HsmRecord Hsm, ulong Version, DateTimeOffset Changed, RecordSet Records);
+
+    /// <param name="IsTooOld">Whether an HSM runs release 0.1. Then each machine keeps its own settings, as in that release.</param>
+    /// <param name="Paused">When a pause began; null if there is none.</param>
+    private sealed record Failure(string Cause, bool IsTooOld = false, long? Paused = null);
+
+    public string Cluster => cluster;
+
+    public MergeFiles Files => MergeFiles.OfCluster(layout, cluster);
+
+    public bool HasOtherMachines => KnownCluster.ElsewhereOf(layout, Hsms) is not [];
+
+    /// <summary>Whether this machine has an HSM of the cluster that could read the records.</summary>
+    public bool IsHere => Joined.Any();
+
+    private HsmRecord[] Hsms => [.. DeploymentFile.Read(layout).Hsms.Where(hsm => hsm.Cluster == cluster)];
+
+    private IEnumerable<HsmRecord> Joined => Hsms.Where(hsm => layout.HasJoined(hsm.Id));
+
+    public (RecordSet Records, DateTimeOffset Changed)? Read()
+    {
+        var isPaused = _failure?.Paused is { } since && TimeProvider.System.GetElapsedTime(since) < PauseAfterSilence;
+        if (isPaused || Look() is not { } seen)
+        {
+            return null;
+        }
+
+        return (seen.Records, seen.Changed);
+    }
+
+    public void RequireAlone()
+    {
+        if (_failure is { IsTooOld: false } failure && HasOtherMachines)
+        {
+            throw NotCommitted($"{cluster} has several machines, and this one can't use their common settings: {failure.Cause}. Nothing was changed");
+        }
+    }
+
+    /// <exception cref="RefusalException">The change was not committed, or it is not known whether it was.</exception>
+    public RecordSet Change(Func<RecordSet, RecordSet> change)
+    {
+        for (var attempt = 0; attempt < Attempts; attempt++)
+        {
+            var seen = Look() ?? throw NotCommitted($"The settings of {cluster} can't be read: {_failure?.Cause}. Nothing was changed");
+            var changed = change(seen.Records);
+            if (TryWrite(seen, seen.Records.WritesTo(changed)))
+            {
+                return changed;
+            }
+        }
+
+        throw NotCommitted($"Nothing was changed, because other changes of the settings of {cluster} came first");
+    }
+
+    private Seen? Look()
+    {
+        var failure = new Failure("it has no HSM of the cluster");
+        foreach (var hsm in Joined.OrderBy(hsm => hsm != _seen?.Hsm))
+        {
+            var began = TimeProvider.System.GetTimestamp();
+            try
+            {
+                (var seen, failure) = Call(hsm, control => ReadAsync(hsm, control));
+                if (seen is not null)
+                {
+                    _failure = null;
+                    return _seen = seen;
+                }
+            }
+            catch (HsmRefusedException refusal)
+            {
+                failure = new(refusal.Cause, refusal.Rv == Ckr.FunctionNotSupported, began);
+            }
+            catch (HsmUnreachableException)
+            {
+                var hangs = TimeProvider.System.GetElapsedTime(began) > TimeSpan.FromSeconds(1);
+                failure = new($"{hsm.Hsm} does not answer", Paused: hangs ? began : null);
+            }
+        }
+
+        _failure = failure;
+        return null;
+    }
+
+    private async Task<(Seen? Seen, Failure Failure)> ReadAsync(HsmRecord hsm, ControlClient control)
+    {
+        var known = _seen;
+        var (version, writes) = (0ul, new List<RecordWrite>());
+        while (true)
+        {
+            var page = await control.ReadSharedRecordsAsync(known?.Version ?? 0, writes is [.., var last] ? last.Path : "");
+            if (page.Version == 0)
+            {
+                return (null, page.Cause is "" ? new("an HSM of the cluster runs release 0.1", IsTooOld: true) : new(page.Cause));
+            }
+
+            if (writes is not [] && page.Version != version)
+            {
+                writes.Clear();
+                continue;
+            }
+
+            version = page.Version;
+            writes.AddRange(page.Records.Select(record => new RecordWrite(record.Name, record.Content.ToArray())));
+            if (!page.More)
+            {
+                var records = version == known?.Version ? known.Records : RecordSet.Empty.Apply(writes.Where(write => write.Path.Contains('/')));
+                return (new(hsm, version, TimeProvider.System.GetUtcNow().AddSeconds(-(double)page.Age), records), new(""));
+            }
+        }
+    }
+
+    // Each record is committed separately. That is enough, because no record depends on another.
+    private bool TryWrite(Seen basis, RecordWrite[] writes)
+    {
+        if (Array.Find(writes, write => write.Content?.Length > MaxContent) is { } large)
+        {
+            throw new RefusalException($"{large.Path} is not shared with other machines, because it has more than {MaxContent} bytes.");
+        }
+
+        try
+        {
+            var version = basis.Version;
+            return writes.All(write =>
+                (version = Call(basis.Hsm, control => control.WriteSharedRecordAsync(version, new WireSharedRecord(write.Path, write.Content)))) != 0
+            );
+        }
+        catch (Exception failed) when (failed is HsmRefusedException or HsmUnreachableException)
+        {
+            throw NotCommitted($"{basis.Hsm.Hsm} has not confirmed the change: {(failed as HsmRefusedException)?.Cause ?? failed.Message}");
+        }
+    }
+
+    private T Call<T>(HsmRecord hsm, Func<ControlClient, Task<T>> call) =>
+        Task.Run(async () =>
+            {
+                await using var control = new ControlClient(layout.ControlSocket(hsm.Id));
+                return await call(control);
+            })
+            .GetAwaiter()
+            .GetResult();
+
+    private RefusalException NotCommitted(string text) =>
+        new($"{text.TrimEnd('.')}. Use another machine, or run: {OwnCommand.In(layout, "status")}", Problem.NotCommitted);
+}

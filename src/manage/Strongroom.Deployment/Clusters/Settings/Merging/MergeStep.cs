@@ -1,0 +1,20 @@
+namespace Strongroom.Deployment.Clusters.Settings.Merging;
+
+/// <summary>What a machine does with its copy of a shared value.</summary>
+internal enum MergeStep
+{
+    /// <summary>Nothing needs to be done.</summary>
+    None,
+
+    /// <summary>Both copies are equal. The machine notes that as their common value.</summary>
+    Remember,
+
+    /// <summary>This machine's copy replaces the record.</summary>
+    Commit,
+
+    /// <summary>The record replaces this machine's copy.</summary>
+    Follow,
+
+    /// <summary>The copies were changed independently, so neither replaces the other.</summary>
+    Conflict,
+}

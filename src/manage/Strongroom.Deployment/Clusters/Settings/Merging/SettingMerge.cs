@@ -1,0 +1,230 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Records;
+using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Procedures.Reporting;
+
+namespace Strongroom.Deployment.Clusters.Settings.Merging;
+
+/// <summary>
+/// Keeps settings equal to their records in one store. If only the file has changed, the edit is committed. If only the record has changed, the file
+/// follows. If both have changed, both stay, and <see cref="Check"/> reports the conflict. <see cref="SettingRules"/> has all rules.
+/// </summary>
+/// <param name="settingsIn">Returns the settings, given the store's records.</param>
+internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<RecordSet, IEnumerable<SharedSetting>> settingsIn)
+{
+    // The servers look every second. A difference that is younger than this is not worth a warning.
+    private static readonly TimeSpan Grace = TimeSpan.FromSeconds(10);
+
+    /// <summary>False if the store can have further settings that this merge leaves out. They must still be treated as restored when they are first merged.</summary>
+    public bool IsComplete { get; init; } = true;
+
+    /// <summary>Whether the store has restored settings that are not in this machine's files yet.</summary>
+    public bool IsRestoring => store.Files.IsRestored && IsComplete && store.Read() is not null;
+
+    public static bool IsFailure(Exception failed) =>
+        failed
+            is RefusalException
+                or IdentityException
+                or IOException
+                or UnauthorizedAccessException
+                or JsonException
+                or InvalidOperationException // JsonNode: a value has another type
+                or ArgumentException; // JsonNode: an object has a name twice
+
+    /// <inheritdoc cref="SharedSettings.Set"/>
+    public void Set(SharedSetting setting, JsonNode? value, Action write)
+    {
+        // A restored store can't commit before admins have accepted the cluster.
+        if (store.Files.IsRestored || store.Read() is null)
+        {
+            if (!store.Files.IsRestored)
+            {
+                store.RequireAlone();
+            }
+
+            write();
+            return;
+        }
+
+        using var held = store.Files.Lock();
+        var (json, known) = (SharedValue.JsonOf(value), store.Files.CommonOf(setting)?.Revision ?? 0);
+        var after = store.Change(all => all.With(SharedValue.Kind, SharedValue.After(Find(all, setting), known, isNew: true, setting.Name, json)));
+        write();
+        store.Files.Remember(setting, Find(after, setting), null);
+    }
+
+    /// <inheritdoc cref="SharedSettings.Inherit"/>
+    public void Inherit(Func<RecordSet, IEnumerable<SharedSetting>> meant)
+    {
+        if (store.Read()?.Records is not { } records)
+        {
+            return;
+        }
+
+        var unset = meant(records).Where(setting => Compare(setting, records) is (MergeStep.Follow, Own: null)).ToArray();
+        foreach (var setting in unset)
+        {
+            Update(setting);
+        }
+    }
+
+    /// <summary>Commits the edits of this machine, and follows those of other machines.</summary>
+    /// <param name="written">Receives the settings whose files were written.</param>
+    /// <param name="failures">Receives why others could not be updated.</param>
+    /// <param name="onlyCommits">Whether to write no files, because the caller can't put new values into effect.</param>
+    public void Update(List<SharedSetting> written, List<string> failures, bool onlyCommits = false, SettledSettings? settled = null)
+    {
+        var (isRestored, isSettled) = (store.Files.IsRestored, !onlyCommits);
+        var last = isRestored ? null : settled?.Find(store);
+
+        // Without other machines, each commit also changes a file here. So the HSM need not be asked.
+        if (
+            last is not null
+            && store is ClusterRecords { HasOtherMachines: false }
+            && last == SettledSettings.Observe(store, last.Records, settingsIn(last.Records))
+        )
+        {
+            return;
+        }
+
+        if (store.Read()?.Records is not { } records)
+        {
+            return;
+        }
+
+        SharedSetting[] settings = [.. settingsIn(records)];
+        var seen = SettledSettings.Observe(store, records, settings);
+        if (seen == last)
+        {
+            return;
+        }
+
+        var areEqual = true;
+        foreach (var setting in settings)
+        {
+            var step = MergeStep.None;
+            try
+            {
+                step = Compare(setting, records).Step;
+                areEqual &= step == MergeStep.None;
+                var isDue = onlyCommits ? step == MergeStep.Commit : step is not (MergeStep.None or MergeStep.Conflict);
+                if (isDue && Update(setting))
+                {
+                    written.Add(setting);
+                }
+            }
+            catch (Exception failed) when (IsFailure(failed))
+            {
+                isSettled &= step == MergeStep.None;
+                failures.Add(failed.Message);
+            }
+        }
+
+        if (areEqual && failures is [])
+        {
+            settled?.Add(store, seen);
+        }
+
+        if (isRestored && isSettled && IsComplete)
+        {
+            store.Files.EndRestore();
+        }
+    }
+
+    /// <inheritdoc cref="SharedSettings.Check"/>
+    public Finding[] Check(DateTimeOffset now) =>
+        store.Read() is { } read ? [.. settingsIn(read.Records).Select(setting => FindingOf(setting, read.Records, read.Changed, now)).OfType<Finding>()] : [];
+
+    private static SharedValue? Find(RecordSet records, SharedSetting setting) => records.Find(SharedValue.Kind, setting.Name);
+
+    private Finding? FindingOf(SharedSetting setting, RecordSet records, DateTimeOffset changed, DateTimeOffset now)
+    {
+        try
+        {
+            var isLate = (now - changed).Duration() > Grace && (now - SettingFile.LastChangeOf(setting)).Duration() > Grace;
+            var logs = $"This machine's servers do that. To see why they don't, run: {OwnCommand.In(layout, "logs")}";
+            return Compare(setting, records).Step switch
+            {
+                MergeStep.Conflict => new Finding(
+                    setting.IsEssential ? FindingKind.SettingConflict : FindingKind.SettingPending,
+                    setting.Name,
+                    $"{setting.Title} differs from the value that the deployment has from elsewhere",
+                    setting.ConflictRemedy
+                ),
+                MergeStep.Commit when setting.PendingCheck is { } command => Pending($"the edit of {setting.Title} is not in effect yet", $"Run: {command}"),
+                MergeStep.Commit when isLate => Pending($"the edit of {setting.Title} is not committed for all machines yet", logs),
+                MergeStep.Follow when isLate => Pending($"{setting.Title} does not have the deployment's value yet", logs),
+                _ when store.Files.CommonOf(setting)?.Written is { } written && setting.RestartFor(written) is { } command => Pending(
+                    $"{setting.Title} has got the deployment's value, which is not in effect yet",
+                    $"Run: {command}"
+                ),
+                _ => null,
+            };
+        }
+        catch (Exception failed) when (IsFailure(failed))
+        {
+            return Pending($"{setting.FileName} is not valid, so it is not shared with other machines: {failed.Message.TrimEnd('.')}", "Correct it.");
+        }
+
+        Finding Pending(string text, string remedy) => new(FindingKind.SettingPending, setting.Name, text, remedy);
+    }
+
+    private (MergeStep Step, string? Own) Compare(SharedSetting setting, RecordSet records)
+    {
+        var (common, shared) = (store.Files.CommonOf(setting), Find(records, setting));
+        var own = SharedValue.JsonOf(ReadOwn());
+        var isRestored = common is null && store.Files.IsRestored;
+        var isLeftOut = isRestored && own is null && shared?.Json is not null && setting.IsLeftOutOfTrials && store.Files.IsTrial;
+        var context = new MergeContext(setting.IsEssential, isRestored, setting.IsRestoredAsFile, isLeftOut);
+        return (SettingRules.Decide(own, shared, common, context), own);
+
+        JsonNode? ReadOwn()
+        {
+            try
+            {
+                return setting.Read();
+            }
+            catch (IOException missing) when (missing is FileNotFoundException or DirectoryNotFoundException && common is null && shared?.Json is not null)
+            {
+                return null; // A restored setting names a file of the lost machine.
+            }
+        }
+    }
+
+    // Returns whether it has written the file. It reads the records again, because a command may have committed a value before it had the lock.
+    private bool Update(SharedSetting setting)
+    {
+        using var held = store.Files.Lock();
+        if (store.Read()?.Records is not { } records)
+        {
+            throw new RefusalException($"{setting.Title} is not updated, because its store does not answer any more.");
+        }
+
+        var (step, own) = Compare(setting, records);
+        var shared = Find(records, setting);
+        var common = store.Files.CommonOf(setting);
+        switch (step)
+        {
+            case MergeStep.Follow:
+                setting.Write(shared!.Json is null ? null : JsonNode.Parse(shared.Json));
+                store.Files.Remember(setting, shared, DateTime.UtcNow); // It is compared with the times of files.
+                return true;
+            case MergeStep.Commit when setting.PendingCheck is null || (common is null && store.Files.IsRestored): // A restored HSM checks its settings when it is accepted.
+                var next = SharedValue.After(shared, common?.Revision ?? 0, SharedValue.HashOf(own) != common?.Hash, setting.Name, own);
+                if (Find(store.Change(all => Find(all, setting) == shared ? all.With(SharedValue.Kind, next) : all), setting) == next)
+                {
+                    store.Files.Remember(setting, next, null);
+                }
+
+                return false;
+            case MergeStep.Remember:
+                store.Files.Remember(setting, shared, common?.Written);
+                return false;
+            default:
+                return false;
+        }
+    }
+}

@@ -1,0 +1,94 @@
+namespace Strongroom.Deployment.Clusters.Settings.Merging;
+
+/// <summary>Decides which copy of a setting wins. The first rule that applies decides.</summary>
+internal static class SettingRules
+{
+    /// <param name="own">The JSON in this machine's file. Null if the file has no value.</param>
+    /// <param name="shared">The record. Null if the store has none.</param>
+    /// <param name="common">The last value that both had. Null if they were never merged.</param>
+    public static MergeStep Decide(string? own, SharedValue? shared, CommonValue? common, MergeContext context)
+    {
+        var isFirstAfterRestore = context.IsRestored && common is null;
+        var isFileUnchanged = SharedValue.HashOf(own) == common?.Hash;
+        var sharedJson = shared?.Json;
+        var revision = shared?.Revision ?? 0;
+        var knownRevision = common?.Revision ?? 0;
+
+        var areEqual = own == sharedJson;
+        if (areEqual)
+        {
+            var isRemembered = isFileUnchanged && revision == knownRevision && !isFirstAfterRestore;
+            return isRemembered ? MergeStep.None : MergeStep.Remember;
+        }
+
+        var hasNoRecord = shared is null;
+        if (hasNoRecord)
+        {
+            return MergeStep.Commit;
+        }
+
+        // The file may already have been outdated when the backup was made.
+        var areBothFromBackup = isFirstAfterRestore && context.IsRestoredAsFile;
+        if (areBothFromBackup)
+        {
+            return MergeStep.Follow;
+        }
+
+        var wasSetBeforeRestore = isFirstAfterRestore && own is not null;
+        if (wasSetBeforeRestore)
+        {
+            return MergeStep.Commit;
+        }
+
+        // The commit removes the value, so that the trial does not write to the original's repository or receivers.
+        var isLeftOutOfTrial = isFirstAfterRestore && context.IsLeftOut;
+        if (isLeftOutOfTrial)
+        {
+            return MergeStep.Commit;
+        }
+
+        var fileLacksEssentialValue = context.IsEssential && own is null;
+        if (fileLacksEssentialValue)
+        {
+            return MergeStep.Follow;
+        }
+
+        var storeWentBack = revision < knownRevision;
+        if (storeWentBack)
+        {
+            return MergeStep.Commit;
+        }
+
+        var recordLacksEssentialValue = context.IsEssential && sharedJson is null;
+        if (recordLacksEssentialValue)
+        {
+            return MergeStep.Commit;
+        }
+
+        if (isFileUnchanged)
+        {
+            return MergeStep.Follow;
+        }
+
+        var isRecordUnchanged = SharedValue.HashOf(sharedJson) == common?.Hash;
+        if (isRecordUnchanged)
+        {
+            return MergeStep.Commit;
+        }
+
+        // Both copies have changed. A new value wins against a removal.
+        var wasRemovedElsewhere = sharedJson is null;
+        if (wasRemovedElsewhere)
+        {
+            return MergeStep.Commit;
+        }
+
+        var wasRemovedHere = own is null;
+        if (wasRemovedHere)
+        {
+            return MergeStep.Follow;
+        }
+
+        return MergeStep.Conflict;
+    }
+}

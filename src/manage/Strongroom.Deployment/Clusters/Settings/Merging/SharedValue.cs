@@ -1,0 +1,61 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
+using Strongroom.Aws.Records;
+
+namespace Strongroom.Deployment.Clusters.Settings.Merging;
+
+/// <summary>The record of a <see cref="SharedSetting"/>.</summary>
+/// <param name="Json">The value, with sorted members. Null if somebody has removed the setting.</param>
+/// <param name="Revision">Counts its changes. So a machine notices a store that has gone back, and commits its newer value again.</param>
+internal sealed record SharedValue(string Name, string? Json, long Revision)
+{
+    public static RecordKind<SharedValue> Kind { get; } = new("shared-settings", SharingJson.Default.SharedValue, value => value.Name);
+
+    public static string? JsonOf(JsonNode? value) => Sort(value)?.ToJsonString();
+
+    /// <summary>Returns the record that replaces a stored one.</summary>
+    /// <param name="known">The newest revision that this machine has seen.</param>
+    /// <param name="isNew">False if the value is that of the known revision. It keeps that number, so a machine with a later one can still replace it.</param>
+    public static SharedValue After(SharedValue? stored, long known, bool isNew, string name, string? json)
+    {
+        var revision = stored?.Revision ?? 0;
+        if (stored is not null && stored.Json == json && revision >= known)
+        {
+            return stored;
+        }
+
+        if (!isNew && known > revision)
+        {
+            return new(name, json, known);
+        }
+
+        return new(name, json, Math.Max(known, revision) + 1);
+    }
+
+    /// <summary>Identifies a value without revealing it.</summary>
+    public static string? HashOf(string? json) => json is null ? null : Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(json)));
+
+    // The default implementation would print the value, which may be secret.
+    public override string ToString() => Name;
+
+    private static JsonNode? Sort(JsonNode? node) =>
+        node switch
+        {
+            JsonObject members => new JsonObject(
+                members.OrderBy(member => member.Key, StringComparer.Ordinal).Select(member => KeyValuePair.Create(member.Key, Sort(member.Value)))
+            ),
+            JsonArray items => new JsonArray([.. items.Select(Sort)]),
+            _ => node?.DeepClone(),
+        };
+}
+
+/// <summary>The last value that a file and the records had in common. It shows which of them has changed since.</summary>
+/// <param name="Written">When the file got the value from the records, UTC. Null if the value was set in this file.</param>
+internal sealed record CommonValue(string? Hash, long Revision, DateTime? Written);
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]
+[JsonSerializable(typeof(SharedValue))]
+[JsonSerializable(typeof(Dictionary<string, CommonValue>))]
+internal sealed partial class SharingJson : JsonSerializerContext;

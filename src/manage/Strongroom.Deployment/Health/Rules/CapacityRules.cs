@@ -1,0 +1,69 @@
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Hsms;
+
+namespace Strongroom.Deployment.Health.Rules;
+
+/// <summary>The rules for resources that can run out: connections, the audit log's space, users and approvers.</summary>
+internal static class CapacityRules
+{
+    // The alerts that read an HSM's own metrics have the same thresholds.
+    private const double NearLimit = 0.9,
+        FillingLog = 0.8;
+    private const ulong MinSpareUsers = 20;
+
+    public static IEnumerable<Finding> Find(DeploymentStatus status) =>
+        [.. OfLimits(status), .. status.Hsms.SelectMany(OfLog), .. status.Hsms.SelectMany(OfUsers)];
+
+    private static IEnumerable<Finding> OfLimits(DeploymentStatus status) =>
+        from limit in LimitStatus.All(status)
+        where limit.Used >= limit.Max * NearLimit
+        select new Finding(
+            FindingKind.LimitNear,
+            limit.Of,
+            $"{limit.Of}: {limit.Used} of {limit.Max} {limit.Name} are in use. Since the start, {limit.Evicted} idle ones were dropped and {limit.Refused} new ones were refused"
+        );
+
+    private static IEnumerable<Finding> OfLog(HsmStatus hsm)
+    {
+        if (hsm.HasFullLog)
+        {
+            yield break;
+        }
+
+        var (used, capacity) = (Read(hsm, "audit_used_bytes"), Read(hsm, "audit_capacity_bytes"));
+        if (Read(hsm, "audit_full") == 1 || Read(hsm, "audit_failing") == 1)
+        {
+            yield return new(
+                FindingKind.AuditLogSkipping,
+                hsm.Hsm,
+                $"{hsm.Hsm} uses keys without logging that, because its audit log has no room or can't be written"
+            );
+        }
+        else if (used > capacity * FillingLog)
+        {
+            yield return new(FindingKind.AuditLogFilling, hsm.Hsm, $"the audit log of {hsm.Hsm} has used {used >> 20} of {capacity >> 20} MiB");
+        }
+    }
+
+    private static IEnumerable<Finding> OfUsers(HsmStatus hsm)
+    {
+        var (users, max) = (Read(hsm, "users"), Read(hsm, "users_max"));
+        if (users + MinSpareUsers > max)
+        {
+            yield return new(FindingKind.UsersNearLimit, hsm.Cluster, $"{hsm.Cluster} has {users} of at most {max} users");
+        }
+
+        var (approvers, needed) = (Read(hsm, "approvers"), Read(hsm, "approvals_needed"));
+        if (needed > 1 && approvers <= needed)
+        {
+            yield return new(
+                FindingKind.FewApprovers,
+                hsm.Cluster,
+                $"only {approvers} admins of {hsm.Cluster} can approve, and changes need {needed}. If one approval key is lost, nobody can make those changes"
+            );
+        }
+    }
+
+    private static ulong? Read(HsmStatus hsm, string counter) => hsm.Counters.TryGetValue($"strongroom_{counter}", out var value) ? value : null;
+}

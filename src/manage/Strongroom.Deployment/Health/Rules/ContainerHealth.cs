@@ -1,0 +1,41 @@
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.Setup.Development;
+
+namespace Strongroom.Deployment.Health.Rules;
+
+/// <summary>
+/// A container is healthy while one HSM is active, and its endpoint and KMS have no fault of their own. Some engines restart an unhealthy container, which
+/// seals its HSMs. So an outage of the store, or another sealed HSM, does not count.
+/// </summary>
+public static class ContainerHealth
+{
+    private const ulong StartSeconds = 60;
+
+    private static readonly FindingKind[] OfServers = [FindingKind.ServersDown, FindingKind.EndpointFailing, FindingKind.KmsFailing];
+
+    /// <summary>Returns the deployment that runs in this container.</summary>
+    public static Layout FindDeployment(Layout named) => DeploymentFile.Exists(named) && !DevelopmentMode.IsOn(named) ? named : FindDevelopment() ?? named;
+
+    /// <returns>Null if the container is healthy.</returns>
+    public static Finding? FindObstacle(DeploymentStatus status, FindingList findings)
+    {
+        if (status.IsDevelopment || !status.Hsms.Any(hsm => hsm.State == HsmRunState.Active))
+        {
+            return findings.FindObstacle(Calls.Hsm | Calls.Aws);
+        }
+
+        // Silent servers may only be overloaded. So they count only while the container starts.
+        var starting = status.Hsms.All(hsm => hsm.UptimeSeconds < StartSeconds) ? findings.Of(FindingKind.ServersSilent).FirstOrDefault() : null;
+        return starting ?? findings.AtLeast(Severity.Fault).FirstOrDefault(finding => finding.Stops.HasFlag(Calls.Aws) && OfServers.Contains(finding.Kind));
+    }
+
+    // `strongroom dev` may use a temporary folder.
+    private static Layout? FindDevelopment()
+    {
+        using var hsm = ProcessHandle.Running(Path.GetFileName(InstalledPrograms.Hsm), ["--exit-with-parent", "--development"]);
+        return hsm?.CommandLine.SkipWhile(word => word != "--state").ElementAtOrDefault(1) is { } state ? new Layout(Path.Combine(state, "..", "..")) : null;
+    }
+}

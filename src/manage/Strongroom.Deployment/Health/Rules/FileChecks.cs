@@ -1,0 +1,134 @@
+using Strongroom.Aws.Identities;
+using Strongroom.Deployment.Backups.Checks;
+using Strongroom.Deployment.Backups.Contents;
+using Strongroom.Deployment.Backups.Restore;
+using Strongroom.Deployment.Backups.Retention;
+using Strongroom.Deployment.Backups.TestRestore;
+using Strongroom.Deployment.Clients.Credentials;
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Machines.EtcdProcess;
+using Strongroom.Deployment.Machines.Forks;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Processes.Sandbox;
+using Strongroom.Deployment.Processes.UserSeparation;
+using Strongroom.Deployment.Servers.Kms;
+using Strongroom.Kms.Maintenance;
+
+namespace Strongroom.Deployment.Health.Rules;
+
+/// <summary>The checks that ask the code which owns a file. One that can't run becomes a finding, and does not stop the others.</summary>
+internal static class FileChecks
+{
+    // The endpoint saves the uses of access keys once a minute.
+    private static readonly TimeSpan RecentUse = TimeSpan.FromMinutes(10);
+
+    /// <summary>Runs the quick checks, which all outputs include.</summary>
+    public static Finding[] Run(Layout layout, DeploymentStatus status, TimeProvider time) =>
+        [
+            .. Try(() => OfLeftovers(layout)),
+            .. Try(() => OfJournal(layout)),
+            .. FindLostFiles(layout, status),
+            .. Try(() => RepositoryCheck.FindWarnings(layout, status.Hsms.Where(hsm => hsm.IsServing).Select(hsm => hsm.Id))),
+            .. Try(() => ServiceFolders.Check(layout)),
+            .. Try(() => ClockStatus.Read(layout) is { } clock ? [new(FindingKind.DeletionsDelayed, "clock", clock.Text)] : []),
+            .. Try(() => status.Endpoint is { IsServing: true } ? OfReplacedKeys(layout, time) : []),
+        ];
+
+    /// <summary>Runs the checks of <c>doctor</c>, which read all policies and the newest backups. The servers read those backups by themselves too.</summary>
+    public static async Task<Finding[]> RunSlowAsync(Layout layout, DeploymentStatus status, DateTimeOffset now, CancellationToken cancel)
+    {
+        var servers = status.AreServersSilent ? null : await MaintenanceSocket.AskAsync(layout.KmsSocket, new() { ChecksPolicies = true }, cancel);
+        var isRepositoryAway = status.Backups.SelectMany(backups => backups.Problems).Any(problem => problem.Kind == BackupProblemKind.NotStored);
+        return
+        [
+            .. isRepositoryAway ? [] : await StoredBackupCheck.RunAsync(layout, cancel),
+            .. UnexpiringBackups.Find(layout, now),
+            .. Try(() => PolicyChecks.Find(layout, servers?.IdleStatements ?? [])),
+            .. Try(() => status.IsDevelopment ? [] : KmsSeeding.FindSeededKeys(layout, servers)),
+            .. Try(() => ServerPart.FindOmitted(layout)),
+            .. Try(() => status.AreServersSilent ? [] : ServersUser.Check(layout)),
+            .. status.Machines is not null || status.Etcd is not [] ? OfEtcd(await EtcdVersion.FindAsync(cancel)) : [],
+        ];
+    }
+
+    public static Finding[] FindLostFiles(Layout layout, DeploymentStatus status) => Try(() => NeededFiles.Check(layout, status));
+
+    public static bool IsUnreadable(Exception failed) => failed is RefusalException or IdentityException or IOException or UnauthorizedAccessException;
+
+    private static Finding[] Try(Func<IEnumerable<Finding>> check)
+    {
+        try
+        {
+            return [.. check()];
+        }
+        catch (Exception failed) when (IsUnreadable(failed))
+        {
+            return
+            [
+                new(
+                    FindingKind.CheckFailed,
+                    "files",
+                    $"a check could not run: {failed.Message}",
+                    "Put back a good copy of the file, or correct its permissions."
+                ),
+            ];
+        }
+    }
+
+    private static Finding[] OfEtcd(Version? version) =>
+        version is null || EtcdVersion.IsSafe(version)
+            ? []
+            : [new(FindingKind.EtcdUnsafe, "etcd", $"this machine has etcd {version}, which can lose writes in a crash", EtcdVersion.Remedy)];
+
+    private static IEnumerable<Finding> OfReplacedKeys(Layout layout, TimeProvider time) =>
+        from use in new ReplacedKeys(layout, time).ListUsedSince(time.GetUtcNow() - RecentUse)
+        select new Finding(
+            FindingKind.ReplacedKeyInUse,
+            use.User,
+            $"a program has used the replaced access key {use.Key} of {use.User} at {use.Used:u}, and will fail when the overlap ends"
+        );
+
+    private static IEnumerable<Finding> OfJournal(Layout layout) =>
+        from entry in new Journal(layout).Read()
+        where entry.IsInterrupted
+        select new Finding(
+            FindingKind.ProcedureUnfinished,
+            entry.Command,
+            $"`strongroom {entry.Command}` has not finished. Its last step was to {entry.Step}",
+            $"To continue, run:\n{entry.CommandToContinue(layout)}"
+        );
+
+    private static IEnumerable<Finding> OfLeftovers(Layout layout)
+    {
+        if (InstalledPrograms.FindLostTarget(layout) is { } program)
+        {
+            yield return new(
+                FindingKind.ProgramMissing,
+                layout.Programs,
+                $"{layout.Programs} points to {program}, which no longer exists",
+                OwnCommand.In(layout, "up")
+            );
+        }
+
+        if (TrialHsm.IsLeftBehind(layout))
+        {
+            yield return new(
+                FindingKind.SecretLeft,
+                layout.BackupTest.Root,
+                $"an interrupted backup test has left {layout.BackupTest.Root}, which can contain a backup, its root key and the secrets of its KMS server",
+                "Delete the folder, or repeat `strongroom backup test`."
+            );
+        }
+
+        if (RepositoryRestore.FindLeftRootKey(layout) is { } file)
+        {
+            yield return new(
+                FindingKind.SecretLeft,
+                file,
+                $"{file} is a backup's root key in plaintext",
+                "If no restore is running, repeat the interrupted one, or delete the file."
+            );
+        }
+    }
+}

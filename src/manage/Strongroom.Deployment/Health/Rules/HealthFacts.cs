@@ -1,0 +1,50 @@
+using Strongroom.Deployment.Backups.Checks;
+using Strongroom.Deployment.Clusters.Certificates;
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Procedures.Reporting;
+
+namespace Strongroom.Deployment.Health.Rules;
+
+/// <summary>Everything that was observed about a deployment. A fact that was not read has a value that causes no finding.</summary>
+public sealed record HealthFacts(DeploymentStatus Status, DateTimeOffset Now)
+{
+    public HostFacts Host { get; init; } = new();
+
+    public DatedCertificate[] Certificates { get; init; } = [];
+
+    /// <summary>By the ids of this machine's HSMs, like the next two. Null if the probe could not be tried.</summary>
+    public IReadOnlyDictionary<string, HsmProbe?> Probes { get; init; } = new Dictionary<string, HsmProbe?>();
+
+    public IReadOnlyDictionary<string, StartTrial> Trials { get; init; } = new Dictionary<string, StartTrial>();
+
+    public IReadOnlyDictionary<string, RootFacts> Roots { get; init; } = new Dictionary<string, RootFacts>();
+
+    /// <summary>The results of the checks that belong to the code which owns the checked files.</summary>
+    public Finding[] Checked { get; init; } = [];
+
+    internal Layout Layout => new(Status.Directory);
+
+    /// <summary>Applies all rules. They ask no process and no other machine.</summary>
+    public FindingList Diagnose() =>
+        new([
+            .. HostRules.Find(this),
+            .. MachineRules.Find(Status),
+            .. HsmRules.Find(this),
+            .. CapacityRules.Find(Status),
+            .. ServerRules.Find(this),
+            .. CertificateRules.Find(Layout, Certificates, Now),
+            .. BackupFindings.Of(Status.Directory, Status.Backups),
+            .. RootRules.Find(this),
+            .. FipsRules.Find(this),
+            .. VersionRules.Find(Status, InstalledPrograms.Version),
+            .. Status.Settings,
+            .. Status.Reported,
+            .. Checked,
+        ]);
+
+    /// <summary>Returns a command for one of this machine's HSMs.</summary>
+    internal string CommandFor(HsmStatus hsm, string command, params string[] options) =>
+        OwnCommand.In(Layout, command, ["--cluster", hsm.Cluster, "--hsm", hsm.Hsm, .. options]);
+}

@@ -1,0 +1,103 @@
+using System.Net;
+using System.Security.Cryptography;
+using Strongroom.Client;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Clusters.Certificates;
+using Strongroom.Deployment.Clusters.Settings.Merging;
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Hsms;
+
+namespace Strongroom.Deployment.Health.Rules;
+
+/// <summary>Observes a deployment. It decides nothing: <see cref="HealthFacts.Diagnose"/> does.</summary>
+/// <param name="consoleCertificates">Reads the certificates of the web console, which belongs to a higher layer.</param>
+/// <param name="consoleSettings">The console's shared settings.</param>
+public sealed class HealthReader(Layout layout, TimeProvider time, Func<IEnumerable<DatedCertificate>> consoleCertificates, SharedSetting consoleSettings)
+{
+    private static readonly TimeSpan CertificatesWithin = TimeSpan.FromSeconds(3);
+
+    private readonly StatusReader _status = new(layout, time) { MoreSettings = [consoleSettings] };
+    private readonly CertificateTable _certificates = new(layout, consoleCertificates);
+
+    /// <summary>Asks all machines, and tries what this machine's HSMs need at their next start.</summary>
+    public Task<HealthFacts> ReadAsync(CancellationToken cancel) => ReadAsync(isUnattended: true, cancel);
+
+    /// <summary>Asks only this machine's processes. That is enough for <see cref="FindingList.FindObstacle"/>.</summary>
+    public async Task<HealthFacts> ReadOwnAsync(CancellationToken cancel)
+    {
+        var status = await _status.ReadOwnAsync(cancel);
+        return AddOwnFiles(status) with { Probes = await ProbeAsync(status, cancel) };
+    }
+
+    /// <summary>Asks all machines for their state.</summary>
+    public Task<DeploymentStatus> ReadStatusAsync(CancellationToken cancel) => _status.ReadAsync(cancel);
+
+    /// <summary>Completes a status that a command has already read. It asks no process.</summary>
+    public HealthFacts AddFiles(DeploymentStatus status) =>
+        AddOwnFiles(status) with
+        {
+            Roots = status.Hsms.DistinctBy(hsm => hsm.Hsm).ToDictionary(hsm => hsm.Hsm, hsm => RootFacts.Read(layout, hsm)),
+            Checked = FileChecks.Run(layout, status, time),
+        };
+
+    /// <summary>Returns the findings of <c>doctor</c>. It also checks a machine that has no deployment yet.</summary>
+    /// <param name="searchPath">The folders in which programs are searched, in the form of PATH.</param>
+    public async Task<FindingList> ExamineAsync(string searchPath, CancellationToken cancel)
+    {
+        var facts = await ReadAsync(isUnattended: false, cancel);
+        Finding[] checks = [.. HostChecks.Run(layout, searchPath, isRunning: !facts.Status.IsStopped), .. facts.Checked];
+        if (!DeploymentFile.Exists(layout))
+        {
+            return new([.. checks, .. HostRules.OfDisks(facts.Status, facts.Host), Finding.Passed($"there is no deployment in {layout.Root} yet")]);
+        }
+
+        return (facts with { Checked = [.. checks, .. await FileChecks.RunSlowAsync(layout, facts.Status, facts.Now, cancel)] }).Diagnose();
+    }
+
+    internal async Task<HealthFacts> ReadWithoutTrialsAsync(CancellationToken cancel)
+    {
+        var status = await _status.ReadAsync(cancel);
+        var (probes, members) = (ProbeAsync(status, cancel), _certificates.AskMembersAsync(cancel));
+        var facts = AddFiles(status);
+        return facts with { Probes = await probes, Certificates = [.. facts.Certificates, .. await members] };
+    }
+
+    internal HealthFacts AddOwnFiles(DeploymentStatus status) =>
+        new(status, time.GetUtcNow()) { Host = HostFacts.Read(layout, status), Certificates = _certificates.ReadFiles(status.Hsms) };
+
+    private async Task<HealthFacts> ReadAsync(bool isUnattended, CancellationToken cancel)
+    {
+        var facts = await ReadWithoutTrialsAsync(cancel);
+        return facts with { Trials = await StartTrial.RunAsync(layout, facts.Status.Hsms, isUnattended, cancel) };
+    }
+
+    private async Task<Dictionary<string, HsmProbe?>> ProbeAsync(DeploymentStatus status, CancellationToken cancel)
+    {
+        var serving = status.Hsms.Where(hsm => hsm is { IsServing: true, HasFullLog: false }).DistinctBy(hsm => hsm.Hsm).GroupBy(hsm => hsm.Cluster);
+        return (await Task.WhenAll(serving.Select(cluster => ProbeAsync(cluster, cancel)))).SelectMany(probes => probes).ToDictionary();
+    }
+
+    private async Task<(string Hsm, HsmProbe? Probe)[]> ProbeAsync(IGrouping<string, HsmStatus> cluster, CancellationToken cancel)
+    {
+        try
+        {
+            using var deadline = new AnswerDeadline(CertificatesWithin, cancel);
+            var clusters = new ClusterControl(layout);
+            var hsms = new RemoteHsms(await clusters.ClientOptionsAsync(clusters.Find(cluster.Key), deadline.Token));
+            return await Task.WhenAll(
+                cluster.Select(async hsm => (hsm.Hsm, await hsms.ProbeAsync(new(IPAddress.Parse(hsm.Address), HsmAddress.Port), cancel)))
+            );
+        }
+        catch (Exception failed)
+            when ((
+                    failed is HsmRefusedException or HsmUnreachableException or OperationCanceledException or CryptographicException
+                    || FileChecks.IsUnreadable(failed)
+                ) && !cancel.IsCancellationRequested
+            )
+        {
+            // Without the certificates, this machine can't act as a client. That says nothing about the HSMs.
+            return [.. cluster.Select(hsm => (hsm.Hsm, (HsmProbe?)null))];
+        }
+    }
+}

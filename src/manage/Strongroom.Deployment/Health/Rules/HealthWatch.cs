@@ -1,0 +1,123 @@
+using System.ComponentModel;
+using Microsoft.Extensions.Logging;
+using Strongroom.Client;
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Health.Status;
+
+namespace Strongroom.Deployment.Health.Rules;
+
+/// <summary>Keeps the list of findings inside the control plane, for the metrics, the console, the health URLs and the other machines.</summary>
+public sealed class HealthWatch(Layout layout, HealthReader reader, ILogger log) : IDisposable
+{
+    private static readonly TimeProvider Time = TimeProvider.System;
+
+    // The owner of an external key sees each trial in a log, so this is also the shortest time between two trials.
+    private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
+
+    // Anybody can read the metrics, so their readers can't cause more work than one look in this time.
+    private static readonly TimeSpan MinPause = TimeSpan.FromSeconds(3);
+
+    // Prometheus waits ten seconds by default.
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan MaxAge = TimeSpan.FromMinutes(5),
+        CertificatesEvery = TimeSpan.FromSeconds(2);
+
+    private readonly PeerWatch _peers = new(layout);
+    private readonly SemaphoreSlim _wanted = new(0);
+
+    // Each of these is replaced as a whole.
+    private volatile IReadOnlyDictionary<string, StartTrial> _trials = new Dictionary<string, StartTrial>();
+    private volatile Look _last = new(new([]), Time.GetTimestamp());
+    private volatile Look? _certificates;
+    private volatile TaskCompletionSource _next = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>The loops, for <see cref="Aws.Serving.WatchedLoops"/>. A device that hangs delays only the trials.</summary>
+    public (string Name, Func<CancellationToken, Task> Run)[] Loops =>
+        [
+            ("checking the health", stop => Background.RepeatAsync(MinPause, Time, LookWhenDueAsync, stop)),
+            ("trying external keys and FIPS modules", stop => Background.RepeatAfterPauseAsync(Interval, Time, TryStartsAsync, stop)),
+            ("asking the other machines", _peers.RunAsync),
+        ];
+
+    /// <inheritdoc cref="PeerWatch"/>
+    public Finding[] OfPeers => _peers.Findings;
+
+    /// <summary>Returns the findings that make calls fail although the servers work. It does not wait for any process.</summary>
+    public IEnumerable<Finding> ListOutages()
+    {
+        if (_certificates is not { } known || Time.GetElapsedTime(known.Ended) > CertificatesEvery)
+        {
+            _certificates = known = new(new(CertificateRules.Find(layout, CertificateTable.OfServers(layout), Time.GetUtcNow())), Time.GetTimestamp());
+        }
+
+        return new FindingList([.. OfPeers, .. known.Findings.AtLeast(Severity.Fault)]).AtLeast(Severity.Fault);
+    }
+
+    /// <summary>Observes the deployment now. Only the trials can be a minute old.</summary>
+    public async Task<HealthFacts> ReadAsync(CancellationToken cancel) => await reader.ReadWithoutTrialsAsync(cancel) with { Trials = _trials };
+
+    /// <summary>Returns this machine's own findings for a status that was just read.</summary>
+    public FindingList Diagnose(DeploymentStatus own) =>
+        (reader.AddOwnFiles(own) with { Trials = _trials, Checked = FileChecks.FindLostFiles(layout, own) }).Diagnose();
+
+    /// <summary>Asks for a new list. Returns the last one if that takes long, as it does while a machine is away.</summary>
+    public async Task<FindingList> ReadRecentAsync(CancellationToken cancel)
+    {
+        var next = _next.Task;
+        if (!next.IsCompleted && _wanted.CurrentCount == 0)
+        {
+            _wanted.Release();
+        }
+
+        await next.WaitAsync(MaxWait, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return Time.GetElapsedTime(_last.Ended) < MaxAge ? _last.Findings : Unknown("the checks have not finished for five minutes");
+    }
+
+    public void Dispose() => _wanted.Dispose();
+
+    private static FindingList Unknown(string cause) => new([new(FindingKind.CheckFailed, "health", cause)]);
+
+    private static (string Code, string Subject) NameOf(Finding finding) => (finding.Kind.Code, finding.Subject);
+
+    private async Task LookWhenDueAsync(CancellationToken cancel)
+    {
+        _next = _next.Task.IsCompleted ? new(TaskCreationOptions.RunContinuationsAsynchronously) : _next;
+        await _wanted.WaitAsync(Interval, cancel);
+        var (before, now) = (_last.Findings.AtLeast(Severity.Warning), await LookAsync(cancel));
+        foreach (var finding in now.AtLeast(Severity.Warning).ExceptBy(before.Select(NameOf), NameOf))
+        {
+            log.FindingBegan(finding.Kind.Code, finding.Text);
+        }
+
+        _last = new(now, Time.GetTimestamp());
+        _next.SetResult();
+    }
+
+    private async Task<FindingList> LookAsync(CancellationToken cancel)
+    {
+        try
+        {
+            return (await ReadAsync(cancel)).Diagnose();
+        }
+#pragma warning disable CA1031 // Whatever stops the checks, an alert must say so.
+        catch (Exception failed) when (!cancel.IsCancellationRequested)
+#pragma warning restore CA1031
+        {
+            return Unknown(failed.Message);
+        }
+    }
+
+    private async Task TryStartsAsync(CancellationToken cancel)
+    {
+        try
+        {
+            _trials = await StartTrial.RunAsync(layout, (await new StatusReader(layout).ReadHsmsAsync(cancel)).Hsms, isUnattended: true, cancel);
+        }
+        catch (Exception unread) when (FileChecks.IsUnreadable(unread) || unread is HsmRefusedException or Win32Exception)
+        {
+            // Another finding names the file or the missing program.
+        }
+    }
+
+    private sealed record Look(FindingList Findings, long Ended);
+}

@@ -1,0 +1,87 @@
+using System.Globalization;
+using System.Runtime.InteropServices;
+using Strongroom.Deployment.Health.Findings;
+
+namespace Strongroom.Deployment.Health.Rules;
+
+/// <summary>Checks whether a machine has what HSMs need.</summary>
+internal static unsafe partial class HostChecks
+{
+    // Each HSM locks this much memory for its keys (SecretArena).
+    private const long LockedMemory = 4 << 20;
+    private const int NotSynchronised = 5; // TIME_ERROR, adjtimex(2)
+    private static readonly (string Program, string Package, string For)[] Programs =
+    [
+        ("openssl", "openssl", "to act as your CA"),
+        ("pkcs11-tool", "opensc", "for quickstart's first signature"),
+        ("aws", "awscli", "for the KMS and CloudHSM APIs"),
+    ];
+
+    /// <param name="isRunning">Whether the HSMs run. The limits of the caller's shell then stop nothing.</param>
+    public static IEnumerable<Finding> Run(Layout layout, string searchPath, bool isRunning)
+    {
+        var unfit = isRunning ? FindingKind.HostAdvice : FindingKind.HostUnfit;
+        return
+        [
+            Environment.IsPrivilegedProcess ? Finding.Passed("root may lock memory") : Memory(ThisHost.ReadLimits(), unfit),
+            Addresses(layout, unfit),
+            Clock(),
+            .. Programs.Select(program =>
+                ThisHost.HasProgram(program.Program, searchPath)
+                    ? Finding.Passed($"{program.Program} is installed")
+                    : new(
+                        FindingKind.HostAdvice,
+                        program.Program,
+                        $"{program.Program} is not installed; it is needed {program.For}",
+                        $"apt-get install {program.Package}"
+                    )
+            ),
+        ];
+    }
+
+    /// <summary>Checks the hard limit for locked memory in the lines of /proc/PID/limits. An HSM raises its soft limit to that.</summary>
+    internal static Finding Memory(string[] limits, FindingKind unfit)
+    {
+        var row = limits.First(line => line.StartsWith("Max locked memory", StringComparison.Ordinal));
+        var hard = row[26..].Split(' ', StringSplitOptions.RemoveEmptyEntries)[1];
+        return hard == "unlimited" || long.Parse(hard, CultureInfo.InvariantCulture) >= LockedMemory
+            ? Finding.Passed($"an HSM may lock its keys in memory (limit: {hard} bytes)")
+            : new Finding(
+                unfit,
+                "memory",
+                $"only {hard} bytes of memory may be locked; an HSM needs {LockedMemory}",
+                "ulimit -l unlimited, or LimitMEMLOCK=infinity in the service's unit, or --ulimit memlock=-1 for a container"
+            );
+    }
+
+    private static Finding Addresses(Layout layout, FindingKind unfit)
+    {
+        try
+        {
+            HsmAddress.Choose(DeploymentFile.Read(layout).Hsms.Select(hsm => hsm.Address).OfType<string>().ToHashSet());
+            return Finding.Passed($"ports {HsmAddress.Port} and {HsmAddress.MetricsPort} are free for another HSM");
+        }
+        catch (RefusalException refusal)
+        {
+            return new Finding(unfit, "ports", refusal.Message, "Stop the program that listens on these ports of all addresses (ss -ltnp), or bind it to one.");
+        }
+    }
+
+    // The clock decides when tokens, tickets and signatures of requests expire.
+    private static Finding Clock()
+    {
+        var state = stackalloc long[64]; // struct timex has 208 bytes; with zeros, adjtimex only returns the state
+        new Span<long>(state, 64).Clear();
+        return adjtimex(state) == NotSynchronised
+            ? new Finding(
+                FindingKind.HostAdvice,
+                "clock",
+                "this machine's clock is not synchronized; AWS's clients are refused once it is 5 minutes off",
+                "apt-get install systemd-timesyncd, or another NTP client"
+            )
+            : Finding.Passed("the clock is set by NTP");
+    }
+
+    [LibraryImport("libc")]
+    private static partial int adjtimex(void* state);
+}

@@ -1,0 +1,54 @@
+using System.Net;
+using System.Net.Sockets;
+using Strongroom.Deployment.Disk.Hsms;
+using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Machines.MovingToEtcd;
+using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.Processes.UserSeparation;
+
+namespace Strongroom.Deployment.Health.Rules;
+
+/// <summary>The disk and the addresses of this machine.</summary>
+public sealed record HostFacts
+{
+    public long FreeBytes { get; init; } = long.MaxValue;
+
+    public bool IsDiskFull { get; init; }
+
+    /// <summary>Why the deployment's folder can't be written; null if it can.</summary>
+    public string? WriteFault { get; init; }
+
+    /// <summary>The address of an HSM that is down, or of the member of etcd, if no network interface has it.</summary>
+    public string? LostAddress { get; init; }
+
+    /// <summary>The commands that move the endpoint. Null unless it is on loopback although the cluster has other machines.</summary>
+    public string? ToMoveEndpoint { get; init; }
+
+    /// <summary>Whether the servers have a user of their own, and that user's unit does not run.</summary>
+    public bool IsServersUnitStopped { get; init; }
+
+    internal static HostFacts Read(Layout layout, DeploymentStatus status)
+    {
+        var disk = ThisHost.MeasureDisk(layout);
+        var list = MachineList.Find(layout);
+        var addresses = status
+            .Hsms.Where(hsm => hsm.State == HsmRunState.Down)
+            .Select(hsm => HsmSettings.ReadAddress(layout, hsm.Id))
+            .Prepend(list?.Member.Address);
+        var isShared = list is { Known.Length: > 1 } && !IPAddress.IsLoopback(IPAddress.Parse(list.Member.Address)) && status.Endpoint is { IsServing: true };
+        return new()
+        {
+            FreeBytes = disk.FreeBytes,
+            IsDiskFull = disk.IsFull,
+            WriteFault = DeploymentFile.FindWriteFault(layout),
+            LostAddress = addresses.FirstOrDefault(IsLost),
+            ToMoveEndpoint = isShared && StoreMove.ToMoveEndpoint(layout, list!.Member.Address) is [_, ..] commands ? string.Join('\n', commands) : null,
+            IsServersUnitStopped = status.AreServersSilent && layout.HasServersUser && UnixUser.Listening(ServersLauncher.SocketOf(layout)) is null,
+        };
+    }
+
+    private static bool IsLost(string? address) =>
+        IPAddress.TryParse(address, out var parsed) && HsmAddress.TryBind(parsed, 0) is { SocketErrorCode: SocketError.AddressNotAvailable };
+}

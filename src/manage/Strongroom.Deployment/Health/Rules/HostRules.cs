@@ -1,0 +1,95 @@
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Processes.Supervision;
+using Strongroom.Deployment.Setup.Development;
+
+namespace Strongroom.Deployment.Health.Rules;
+
+/// <summary>The rules for this machine's address, disks and supervisor.</summary>
+internal static class HostRules
+{
+    private const long MinFreeBytes = 1L << 30;
+
+    public static IEnumerable<Finding> Find(HealthFacts facts) =>
+        [.. OfMachine(facts.Status, facts.Host), .. OfDisks(facts.Status, facts.Host), .. OfSupervisor(facts.Status)];
+
+    /// <summary>The step for a process that may only be slow. Ending it must be harmless.</summary>
+    public static string WaitOrKill(int pid) =>
+        $"Wait if it has just started, or if the machine is overloaded. Otherwise, end it, so that it starts again:\nkill -KILL {pid}";
+
+    public static IEnumerable<Finding> OfDisks(DeploymentStatus status, HostFacts host)
+    {
+        string[] ofHsms = [.. from hsm in status.Hsms from disk in HsmMetrics.FullDisks(hsm.Counters) select $"{hsm.Hsm}: the disk of its {disk} is full"];
+        var free = $"{host.FreeBytes >> 20} MiB are free on the disk of {status.Directory}";
+        if (host.IsDiskFull)
+        {
+            yield return new(FindingKind.DiskFull, status.Directory, $"this machine's disk is full, so {status.Directory} can't get new files");
+        }
+        else if (ofHsms is not [])
+        {
+            yield return new(FindingKind.DiskFull, status.Directory, string.Join(". ", ofHsms));
+        }
+        else
+        {
+            yield return host.FreeBytes < MinFreeBytes ? new(FindingKind.DiskNearlyFull, status.Directory, $"only {free}") : Finding.Passed(free);
+        }
+
+        if (host.WriteFault is { } fault)
+        {
+            yield return new(FindingKind.FolderReadOnly, status.Directory, $"this user can't change {status.Directory}: {fault}");
+        }
+    }
+
+    private static IEnumerable<Finding> OfMachine(DeploymentStatus status, HostFacts host)
+    {
+        if (status.IsDevelopment)
+        {
+            yield return new(FindingKind.DevelopmentMode, status.Directory, DevelopmentMode.Warning);
+        }
+
+        if (host.LostAddress is { } address)
+        {
+            var otherwise = status.Machines is null
+                ? "If it must keep the new one, move each HSM there with `strongroom hsm set-address`."
+                : "If it is a clone, switch it off. If it must keep the new address, replace the machine: docs/operate/machines.md";
+            yield return new(
+                FindingKind.AddressChanged,
+                address,
+                $"this machine's address has changed: it no longer has {address}",
+                $"{FindingKind.AddressChanged.Step}\n{otherwise}"
+            );
+        }
+    }
+
+    private static IEnumerable<Finding> OfSupervisor(DeploymentStatus status)
+    {
+        if (status.Hsms is [])
+        {
+            yield return new(FindingKind.NoHsm, status.Directory, "There is no HSM yet", OwnCommand.Of("quickstart", "--dir", status.Directory));
+        }
+        else if (status.IsStopped)
+        {
+            yield return new(FindingKind.NotRunning, status.Directory, "Strongroom is not running on this machine", OwnService.StartCommand(status.Directory));
+        }
+        else if (status.SupervisorPid == 0)
+        {
+            yield return new(
+                FindingKind.NoSupervisor,
+                "supervisor",
+                "no supervisor runs. The HSMs go on, but nothing starts them again when they fail",
+                OwnService.StartCommand(status.Directory)
+            );
+        }
+        else if (status.Processes is null)
+        {
+            yield return new(
+                FindingKind.SupervisorSilent,
+                "supervisor",
+                "the supervisor runs, but has not answered",
+                $"{WaitOrKill(status.SupervisorPid)}\n{OwnService.StartCommand(status.Directory)}"
+            );
+        }
+    }
+}

@@ -1,0 +1,163 @@
+using Strongroom.Deployment.Clusters.KeyRotation;
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Procedures.Reporting;
+
+namespace Strongroom.Deployment.Health.Rules;
+
+/// <summary>The rules for whether HSMs serve.</summary>
+internal static class HsmRules
+{
+    public static IEnumerable<Finding> Find(HealthFacts facts) =>
+        [
+            .. facts.Status.Hsms.Select(hsm =>
+                (hsm.IsServing ? OfProbe(hsm, facts) : OfState(hsm, facts.Status)) with
+                {
+                    IsIsolated = HasKmsAnother(hsm, facts.Status),
+                }
+            ),
+            .. OfMachinesProbes(facts),
+            .. facts.Status.Hsms.SelectMany(hsm => OfUnfinishedWork(hsm, facts)),
+            .. facts.Status.OtherHsms.Select(hsm => OfOther(hsm, facts.Status.Directory)),
+        ];
+
+    private static bool HasKmsAnother(HsmStatus hsm, DeploymentStatus status) =>
+        status.Hsms.Any(other => other != hsm && other.Cluster == status.Kms?.Cluster && other is { IsServing: true, HasFullLog: false });
+
+    // A machine can believe that it serves while clients fail there. This machine is such a client if its own probe works.
+    private static IEnumerable<Finding> OfMachinesProbes(HealthFacts facts) =>
+        from seen in facts.Status.Machines?.Observed ?? []
+        where
+            seen.State is { Serves: true }
+            && seen.Diagnose(mayRemove: false).All(finding => finding.Kind.IsShared)
+            && facts.Probes.Values.Any(probe => probe is { Failure: "" })
+        from hsm in facts.Status.Elsewhere
+        where seen.Machine.Hsms.Contains(hsm.Hsm) && FailureOf(hsm) is not (null or "")
+        let name = seen.Machine.Name
+        select new Finding(
+            FindingKind.HsmProbeFailed,
+            hsm.Hsm,
+            $"the machine {name}: a client could not use a key at its port {HsmAddress.Port}: {FailureOf(hsm)}",
+            $"Wait if it is overloaded. Otherwise, check the firewall. On {name}, run: strongroom status"
+        )
+        {
+            Machine = name,
+        };
+
+    private static string? FailureOf(HsmDescription hsm) => hsm.Cause is "" ? hsm.Probe?.Failure : hsm.Cause;
+
+    private static Finding OfProbe(HsmStatus hsm, HealthFacts facts)
+    {
+        if (hsm.HasFullLog)
+        {
+            return new(FindingKind.AuditLogFull, hsm.Hsm, $"{hsm.Hsm} uses no key, because its audit log is full or can't be written");
+        }
+
+        if (facts.Probes.TryGetValue(hsm.Hsm, out var probe) && probe is null)
+        {
+            return new(FindingKind.HsmNotProbed, hsm.Hsm, $"{hsm.Hsm} says that it serves at {hsm.Address}, but this machine could not try a key there");
+        }
+
+        return probe is { Failure: not "" }
+            ? new(
+                FindingKind.HsmProbeFailed,
+                hsm.Hsm,
+                $"{hsm.Hsm} is active, but a client could not use a key at {hsm.Address}: {probe.Failure}",
+                $"Wait if the machine is overloaded. Otherwise, check the firewall for port {HsmAddress.Port}, and the HSM's log:\n{OwnCommand.In(facts.Layout, "logs", "--hsm", hsm.Hsm)}"
+            )
+            : Finding.Passed($"{hsm.Hsm} serves at {hsm.Address}");
+    }
+
+    private static Finding OfState(HsmStatus hsm, DeploymentStatus status)
+    {
+        var kind = hsm.State switch
+        {
+            HsmRunState.Down => hsm.IsSilent ? FindingKind.HsmSilent : FindingKind.HsmDown,
+            HsmRunState.Starting => FindingKind.HsmStarting,
+            HsmRunState.Sealed => FindingKind.HsmSealed,
+            HsmRunState.Blank or HsmRunState.Uninitialized or HsmRunState.Initialized => FindingKind.HsmNotSetUp,
+            HsmRunState.Unaccepted => FindingKind.HsmUnaccepted,
+            HsmRunState.Active => FindingKind.HsmWithoutStore,
+            _ => FindingKind.HsmFailed,
+        };
+        var step = NextCommand.For(status.Directory, hsm) is { Length: > 0 } command ? command : kind.Step;
+        var isNew = kind == FindingKind.HsmNotSetUp;
+        return new(
+            kind,
+            hsm.Hsm,
+            Describe(hsm, status.BehindOf(hsm)),
+            hsm.IsSilent ? $"Wait if it has just started, or if the machine is overloaded. Otherwise, run:\n{step}" : step
+        )
+        {
+            Summary = $"{hsm.Hsm} {(kind == FindingKind.HsmSealed ? "waits to be unsealed" : "does not serve")}.",
+            NewCluster = isNew || kind == FindingKind.HsmStarting ? hsm.Cluster : null,
+
+            // A new HSM has no clients yet, so it must not take the machine's other HSMs out of service.
+            Stops = isNew && status.Hsms.Any(other => other.IsServing) ? Calls.None : kind.Stops,
+        };
+    }
+
+    private static string Describe(HsmStatus hsm, ulong? behind) =>
+        hsm switch
+        {
+            { IsSilent: true } => $"{hsm.Hsm} runs, but has not answered",
+            { Cause: "" } => $"{hsm.Hsm} is {hsm.State.ToText()}",
+            { State: HsmRunState.Active } => $"{hsm.Hsm} is active, but {hsm.Cause}{(behind > 0 ? $". It is {behind} commits behind" : "")}",
+            _ => $"{hsm.Hsm} is {hsm.State.ToText()}: {hsm.Cause}",
+        };
+
+    private static IEnumerable<Finding> OfUnfinishedWork(HsmStatus hsm, HealthFacts facts)
+    {
+        if (hsm.NextAddress is { } next)
+        {
+            yield return new(
+                FindingKind.HsmNeedsRestart,
+                hsm.Hsm,
+                $"{hsm.Hsm} serves at {hsm.Address}, but its hsm.json names {next}",
+                facts.CommandFor(hsm, "hsm restart")
+            );
+        }
+
+        if (hsm.Counters.ContainsKey(KmsKeyArrival.Missing))
+        {
+            yield return new(FindingKind.HsmLacksKmsKeys, hsm.Hsm, $"{hsm.Hsm} lacks the KMS's domain keys, so it can't replace the other HSMs");
+        }
+
+        if (facts.Status.BehindOf(hsm) == 0 && ClusterKeyStatus.AwaitedBy(hsm) is { Length: > 0 } awaited)
+        {
+            yield return new(
+                FindingKind.OldClusterKeysKept,
+                hsm.Cluster,
+                $"{hsm.Cluster}: the old cluster keys are kept until these HSMs serve or are removed: {awaited}"
+            );
+        }
+
+        foreach (var receiver in HsmMetrics.FailingReceivers(hsm.Counters))
+        {
+            yield return new(
+                FindingKind.ReceiverFailing,
+                receiver,
+                $"{hsm.Hsm} can't send its audit log to the receiver {receiver}, and keeps trying",
+                $"To see the cause, run:\n{OwnCommand.In(facts.Layout, "logs", "--hsm", hsm.Hsm)}"
+            );
+        }
+    }
+
+    private static Finding OfOther(HsmDescription hsm, string directory)
+    {
+        var cause = FailureOf(hsm);
+        var text = $"{hsm.Hsm}, on another machine ({hsm.Address}), does not serve";
+        return cause switch
+        {
+            null or "" => Finding.Passed($"{hsm.Hsm} serves on another machine at {hsm.Address}"),
+            _ when hsm.IsSealed => new(
+                FindingKind.OtherHsmSealed,
+                hsm.Hsm,
+                $"{text}: it is sealed",
+                $"There, run: {OwnCommand.Elsewhere(directory, "unseal")}"
+            ),
+            _ => new(FindingKind.OtherHsmFailing, hsm.Hsm, $"{text}: {cause}", $"There, run: {OwnCommand.Elsewhere(directory, "status")}"),
+        };
+    }
+}

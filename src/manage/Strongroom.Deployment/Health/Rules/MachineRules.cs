@@ -1,0 +1,130 @@
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Health.Status.OfMachines;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Machines.EtcdProcess;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Processes;
+
+namespace Strongroom.Deployment.Health.Rules;
+
+/// <summary>The rules for the store and for the cluster's machines as a whole. <see cref="ObservedMachine"/> has those for each machine.</summary>
+internal static class MachineRules
+{
+    public static IEnumerable<Finding> Find(DeploymentStatus status) =>
+        [.. OfStore(status), .. OfSeparateEtcd(status), .. status.Machines is { } all ? OfMachines(all, status) : OfClocks(status)];
+
+    private static IEnumerable<Finding> OfStore(DeploymentStatus status)
+    {
+        if (status.Unfinished is { } command)
+        {
+            yield return new(
+                FindingKind.CommandUnfinished,
+                command,
+                $"`strongroom {command}` has not finished",
+                $"Repeat it: {OwnCommand.Of(command, "--dir", status.Directory)}"
+            );
+        }
+
+        foreach (var fork in status.Forks)
+        {
+            var refusals = status
+                .Hsms.Where(hsm => hsm.Cluster == fork.Cluster && hsm.State == HsmRunState.Unaccepted)
+                .Select(hsm => $"{hsm.Hsm} is unaccepted: {hsm.Cause}");
+            yield return new(FindingKind.StoreForked, fork.Cluster, string.Join(".\n  ", [fork.Text, .. refusals]), string.Join('\n', fork.Steps));
+        }
+    }
+
+    private static IEnumerable<Finding> OfSeparateEtcd(DeploymentStatus status)
+    {
+        foreach (var member in status.Etcd)
+        {
+            var text =
+                $"{member.Name} is {member.State.ToText()}{(member.Cause is "" ? "" : $": {member.Cause}")}. Changes are refused if most members of etcd fail";
+            var step = member.IsOwn ? OwnCommand.Of("logs", "--dir", status.Directory, "--hsm", member.Name) : FindingKind.EtcdMemberDown.Step;
+            yield return member.State == EtcdState.Healthy
+                ? Finding.Passed($"{member.Name} of etcd answers at {member.Address}")
+                : new(FindingKind.EtcdMemberDown, member.Name, text, step);
+        }
+
+        var voters = Array.FindAll(status.Etcd, member => !member.IsOwn && !member.Name.EndsWith(Store.StoreMember.LearnerEnding, StringComparison.Ordinal));
+        if (voters.Length > 1 && voters.Count(member => member.State == EtcdState.Healthy) <= (voters.Length / 2) + 1)
+        {
+            yield return new(FindingKind.EtcdWithoutSpare, "etcd", "one more failure of a member stops etcd");
+        }
+    }
+
+    private static IEnumerable<Finding> OfClocks(DeploymentStatus status)
+    {
+        var clocks = MachineClocks.OfHsms(status.Elsewhere);
+        return from hsm in clocks.Offsets.Keys
+            let fault = clocks.FaultOf(hsm)
+            where hsm != MachineClocks.Own && fault is not null
+            select new Finding(FindingKind.ClockWrong, hsm, $"the machine of {hsm}: {fault}") { Machine = hsm };
+    }
+
+    private static IEnumerable<Finding> OfMachines(MachinesStatus all, DeploymentStatus status)
+    {
+        if (all is { IsRemoved: true, Machines: [var own] })
+        {
+            return [new(FindingKind.MachineRemoved, own.Name, $"the machine {own.Name}: {own.Trouble}", own.Remedy)];
+        }
+
+        return
+        [
+            .. OfMajority(all),
+            .. all.Machines.Where(row => row.Trouble is null).Select(row => Finding.Passed($"the machine {row.Name} serves at {row.Address}")),
+            .. from seen in all.Observed
+            from finding in seen.IsOwn ? OfOwn(seen, status) : seen.Diagnose(all.MayRemove)
+            select finding with
+            {
+                Text = $"the machine {seen.Machine.Name}: {finding.Text}",
+                Summary = $"The machine {seen.Machine.Name} does not work.",
+            },
+        ];
+    }
+
+    // The other rules know more about this machine than its public report says.
+    private static IEnumerable<Finding> OfOwn(ObservedMachine own, DeploymentStatus status)
+    {
+        var forMember =
+            own.IsMemberRunning && status.Processes?.GetValueOrDefault(MemberProgram.Name) is { State: ChildState.Running } member
+                ? HostRules.WaitOrKill(member.Pid)
+                : $"A member with lost, old or damaged data copies the store again within a minute, if most other members work. To see another cause, run:\n{OwnCommand.Of("logs", "--dir", status.Directory, "--hsm", MemberProgram.Name)}";
+        return from finding in (own with { State = own.State is null ? null : own.State with { Faults = [] } }).Diagnose(mayRemove: false)
+            where status.Reported.All(reported => reported.Kind != finding.Kind)
+            select finding with
+            {
+                Machine = null,
+                Remedy = finding.Kind == FindingKind.MemberSilent ? forMember : finding.Remedy,
+            };
+    }
+
+    // If only this machine's own member is missing for a majority, its finding has the step. A recovery would not help.
+    private static IEnumerable<Finding> OfMajority(MachinesStatus all)
+    {
+        if (all is { HasLeader: false, IsMajorityRunning: true })
+        {
+            yield return new(FindingKind.NoLeader, "etcd", FindingKind.NoLeader.Clause);
+        }
+        else if (!all.HasLeader && 2 * all.Observed.Count(seen => seen.IsMemberRunning || seen.IsOwn) <= all.Observed.Length)
+        {
+            var silent = all.Observed.Where(seen => !seen.IsMemberRunning).Select(seen => seen.Machine.Name);
+            yield return new(
+                FindingKind.NoMajority,
+                "etcd",
+                $"this machine does not reach a majority, because most members of etcd don't answer: {string.Join(", ", silent)}"
+            );
+        }
+        else if (all is { SpareMachines: 0, IsHealthy: true })
+        {
+            yield return new(FindingKind.NoSpareMachine, "machines", FindingKind.NoSpareMachine.Clause, all.Summary);
+        }
+
+        if (all.Alarm is { } alarm)
+        {
+            yield return new(FindingKind.StoreRefusesWrites, "etcd", $"{alarm}, and refuses writes");
+        }
+    }
+}

@@ -1,0 +1,128 @@
+using System.Net;
+using System.Security.Cryptography;
+using Strongroom.Aws.Records;
+using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Disk.Hsms;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Machines;
+using Strongroom.Store;
+
+namespace Strongroom.Deployment.Health.Rules;
+
+/// <summary>Checks the files that a part reads only when it starts. A part that does not serve names such a file itself.</summary>
+internal static class NeededFiles
+{
+    public static IEnumerable<Finding> Check(Layout layout, DeploymentStatus status) =>
+        status.IsDevelopment ? [] : [.. OfHsms(layout, status), .. OfServers(layout, status), .. OfMachineKey(layout), .. OfEndpointAddress(layout, status)];
+
+    private static Finding Lost(string file) => new(FindingKind.KeyFileMissing, file, $"{file} is missing or damaged, so the next start may fail");
+
+    private static IEnumerable<Finding> OfHsms(Layout layout, DeploymentStatus status)
+    {
+        foreach (var hsm in status.Hsms.Where(hsm => hsm.IsServing && new HsmClusterFiles(layout, hsm.Id).HasFolder))
+        {
+            foreach (var name in HsmMetrics.LostFiles(hsm.Counters))
+            {
+                yield return Lost(Path.Combine(layout.Hsm(hsm.Id), name));
+            }
+
+            if (HsmSettings.ReadAddress(layout, hsm.Id) is null)
+            {
+                yield return Lost(layout.HsmSettings(hsm.Id));
+            }
+        }
+    }
+
+    private static List<Finding> OfServers(Layout layout, DeploymentStatus status)
+    {
+        var (kms, endpoint, found) = (new KmsFiles(layout), new EndpointFiles(layout), new List<Finding>());
+        if (status.Kms is { IsServing: true, Cluster: var cluster })
+        {
+            Try(kms.Folder, () => kms.TryStart(cluster));
+        }
+
+        if (status.Endpoint is { IsServing: true })
+        {
+            Try(endpoint.Folder, () => new DeploymentRecords(endpoint.Folder).Read());
+            if (endpoint.Read() is { PlainHttp: false })
+            {
+                Try(endpoint.Key, () => new EndpointCertificateFiles(endpoint).LoadWithKey().Dispose());
+            }
+        }
+
+        return found;
+
+        // The first attempt can meet a write of the running server.
+        void Try(string path, Action open)
+        {
+            if (FindFault(open) is not null && FindFault(open) is { } cause)
+            {
+                found.Add(new(FindingKind.KeyFileMissing, path, $"the next start could not use {path}: {cause.TrimEnd('.')}"));
+            }
+        }
+    }
+
+    private static string? FindFault(Action open)
+    {
+        try
+        {
+            open();
+            return null;
+        }
+        catch (Exception unusable) when (FileChecks.IsUnreadable(unusable) || unusable is StoreException or CryptographicException or ArgumentException)
+        {
+            return unusable.Message;
+        }
+    }
+
+    // Without its key, this machine can't ask any member of etcd. They would all seem silent.
+    private static Finding[] OfMachineKey(Layout layout)
+    {
+        if (MachineList.Find(layout)?.Files is not { } files)
+        {
+            return [];
+        }
+
+        try
+        {
+            using var pair = files.LoadIdentity();
+            return [];
+        }
+        catch (Exception unusable) when (unusable is CryptographicException or ArgumentException or IOException)
+        {
+            return [new(FindingKind.MachineKeyDamaged, files.Key, $"{files.Key} is missing or damaged, or does not belong to its certificate")];
+        }
+    }
+
+    private static Finding[] OfEndpointAddress(Layout layout, DeploymentStatus status)
+    {
+        var files = new EndpointFiles(layout);
+        if (status.Endpoint is not { IsServing: true } || files.Read() is not { PlainHttp: false, AwaitsCertificate: false } endpoint)
+        {
+            return [];
+        }
+
+        try
+        {
+            using var certificate = new EndpointCertificateFiles(files).Load();
+            var isAny = endpoint.Listens.Address.Equals(IPAddress.Any) || endpoint.Listens.Address.Equals(IPAddress.IPv6Any);
+            return isAny || certificate.MatchesHostname(endpoint.Address)
+                ? []
+                :
+                [
+                    new(
+                        FindingKind.CertificateLacksAddress,
+                        "endpoint",
+                        $"{files.Certificate} lacks the address {endpoint.Address}, so clients refuse {endpoint.Url}"
+                    ),
+                ];
+        }
+        catch (Exception unread) when (unread is CryptographicException or IOException)
+        {
+            return []; // CertificateRules names the file.
+        }
+    }
+}

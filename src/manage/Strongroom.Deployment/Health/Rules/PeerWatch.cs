@@ -1,0 +1,103 @@
+using System.Security.Cryptography;
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Machines;
+
+namespace Strongroom.Deployment.Health.Rules;
+
+/// <summary>
+/// Asks the other machines what only they can see: whether this machine's clock is wrong, and whether its ports are closed. <c>ready</c> and the health
+/// URLs read the last answer, so they never wait for the network.
+/// </summary>
+public sealed class PeerWatch(Layout layout)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
+
+    // The loop replaces it.
+    private volatile Finding[] _findings = [];
+
+    public Finding[] Findings => _findings;
+
+    public Task RunAsync(CancellationToken stop) => Background.RepeatAsync(Interval, TimeProvider.System, LookAsync, stop);
+
+    /// <param name="answers">For each other machine, the ports of this one that it can't connect to. Empty if it has not answered.</param>
+    internal static IEnumerable<Finding> Diagnose(string? clockFault, (string Machine, int[] Closed)[] answers)
+    {
+        if (clockFault is not null)
+        {
+            yield return new(FindingKind.ClockWrong, "clock", $"this machine's clock is wrong: {clockFault}");
+        }
+
+        var closed = answers.SelectMany(one => one.Closed, (one, port) => (one.Machine, Port: port)).ToLookup(one => one.Port, one => one.Machine);
+        foreach (var same in closed.GroupBy(port => KindOf(port.Key, isClosedForAll: port.Count() == answers.Length)).Where(same => same.Key is not null))
+        {
+            var ports = string.Join(" and ", same.Select(port => port.Key));
+            yield return new(same.Key!, "firewall", $"this machine listens on port {ports}, but {string.Join(" and ", same.First())} can't connect there");
+        }
+    }
+
+    private static FindingKind? KindOf(int port, bool isClosedForAll)
+    {
+        if (port == HsmAddress.Port)
+        {
+            return isClosedForAll ? FindingKind.HsmPortClosed : FindingKind.HsmPortFiltered;
+        }
+
+        if (!isClosedForAll)
+        {
+            return null;
+        }
+
+        return MachinePort.AllPorts.Contains(port) ? FindingKind.MachinePortClosed : FindingKind.ClientPortClosed;
+    }
+
+    private static async Task<(string Machine, int[] Closed)[]> FindClosedPortsAsync(MachineList list, CancellationToken cancel)
+    {
+        var others = Array.FindAll(list.Known, machine => machine.Stage == MachineStage.Member && machine.Name != list.Member.Name);
+        var suspects = (await AskAsync()).SelectMany(one => one.Closed).ToHashSet();
+        await ExcuseClosedAsync(list.Member.Address, suspects);
+
+        // A firewall may admit only the load balancer to the ports for clients. All machines then close them to each other.
+        foreach (var other in others)
+        {
+            await ExcuseClosedAsync(other.Address, suspects.Except(MachinePort.AllPorts));
+        }
+
+        if (suspects.Count == 0)
+        {
+            return [];
+        }
+
+        // Lost packets or a restart must not take this machine out of service. So a port must be closed twice, and listen before and after the second time.
+        var answers = await AskAsync();
+        await ExcuseClosedAsync(list.Member.Address, suspects);
+        return [.. answers.Select(one => (one.Machine, Array.FindAll(one.Closed, suspects.Contains)))];
+
+        Task<(string Machine, int[] Closed)[]> AskAsync() =>
+            Task.WhenAll(others.Select(async other => (other.Name, await MachinePort.AskForClosedPortsAsync(other, list.Member.Name, cancel) ?? [])));
+
+        async Task ExcuseClosedAsync(string address, IEnumerable<int> ports) => suspects.ExceptWith(await MachinePort.FindClosedAsync(address, ports, cancel));
+    }
+
+    private async Task LookAsync(CancellationToken cancel)
+    {
+        try
+        {
+            if (MachineList.Find(layout) is not { } list)
+            {
+                _findings =
+                [
+                    .. Diagnose(MachineClocks.OfHsms(await new StatusReader(layout).ReadElsewhereAsync(cancel)).CertainFaultOf(MachineClocks.Own), []),
+                ];
+                return;
+            }
+
+            var (clocks, answers) = (MachineClocks.ReadAsync(list, cancel), await FindClosedPortsAsync(list, cancel));
+            _findings = [.. Diagnose((await clocks).CertainFaultOf(list.Member.Name), answers)];
+        }
+        catch (Exception unread) when (FileChecks.IsUnreadable(unread) || unread is CryptographicException)
+        {
+            _findings = []; // Another finding names the file.
+        }
+    }
+}

@@ -1,0 +1,66 @@
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Procedures.Reporting;
+
+namespace Strongroom.Deployment.Health.Rules;
+
+/// <summary>Finds HSMs and servers that run an older version than the installed programs, or than another part of the deployment.</summary>
+internal static class VersionRules
+{
+    /// <param name="installed">The version of the programs on this machine.</param>
+    public static IEnumerable<Finding> Find(DeploymentStatus status, string installed)
+    {
+        var (parts, here) = (PartsOf(status).ToArray(), Version.Parse(installed));
+        var newest = parts.Select(part => part.Version).Append(here).Max()!;
+        return from part in parts
+            where part.Version < newest
+            select new Finding(FindingKind.OlderProgram, part.Name, $"{part.Name} runs version {part.Version}, which is older than {newest}", Remedy(part));
+
+        string Remedy(Part part)
+        {
+            if (part.Restart is null)
+            {
+                return $"Install {newest} on its machine, and restart it there.";
+            }
+
+            return here < newest ? $"Install {newest} on this machine. Then run:\n{part.Restart}" : $"To use the installed version, run:\n{part.Restart}";
+        }
+    }
+
+    // Leaves out the parts that did not answer.
+    private static IEnumerable<Part> PartsOf(DeploymentStatus status)
+    {
+        if (Version.TryParse(status.ServersVersion, out var version))
+        {
+            yield return new("the process of the servers", version, OwnCommand.Of("up", "--dir", status.Directory));
+        }
+
+        foreach (var hsm in status.Hsms)
+        {
+            if (Version.TryParse(HsmMetrics.Version(hsm.Counters), out version))
+            {
+                yield return new(hsm.Hsm, version, OwnCommand.Of("hsm restart", "--dir", status.Directory, "--cluster", hsm.Cluster, "--hsm", hsm.Hsm));
+            }
+        }
+
+        foreach (var server in status.OtherServers)
+        {
+            if (Version.TryParse(server.Version, out version))
+            {
+                yield return new($"the KMS server {server.Server}", version, null);
+            }
+        }
+
+        foreach (var hsm in status.Elsewhere)
+        {
+            if (Version.TryParse(hsm.Version, out version))
+            {
+                yield return new($"{hsm.Hsm} ({hsm.Address})", version, null);
+            }
+        }
+    }
+
+    /// <param name="Restart">The command that starts it with the installed programs. Null if it runs on another machine.</param>
+    private sealed record Part(string Name, Version Version, string? Restart);
+}

@@ -1,0 +1,39 @@
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Machines;
+
+namespace Strongroom.Deployment.Health.Status.OfMachines;
+
+/// <summary>One row of the table of machines. A part that does not answer is "-".</summary>
+/// <param name="Store">leader, voter, learner, or "no majority".</param>
+/// <param name="Trouble">The fault; null if the machine works.</param>
+public sealed record MachineStatus(string Name, string Zone, string Address, string Store, string Hsm, string Apis, string? Version, string? Trouble)
+{
+    public const string Silent = "-",
+        Learner = "learner",
+        NoMajority = "no majority";
+
+    /// <inheritdoc cref="MachineState.Fork"/>
+    public ForkReport? Fork { get; init; }
+
+    /// <inheritdoc cref="MachineState.IsAccepting"/>
+    internal bool IsAccepting { get; init; }
+
+    /// <summary>The next step for the operator.</summary>
+    public string? Remedy { get; init; }
+
+    /// <summary>Whether it has no fault of its own. A fault of the whole deployment, such as a lost repository, does not count.</summary>
+    internal bool Works { get; init; }
+
+    internal static MachineStatus Of(ObservedMachine seen, bool mayRemove)
+    {
+        var (machine, state) = (seen.Machine, seen.State);
+        var first = new FindingList(seen.Diagnose(mayRemove)).AtLeast(Severity.Fault).FirstOrDefault();
+        return new(machine.Name, machine.Zone, machine.Address, seen.Store, state?.Hsm ?? Silent, state?.Apis ?? Silent, state?.Version, first?.Text)
+        {
+            Remedy = first?.Remedy,
+            Works = first is null or { Kind.IsShared: true },
+            Fork = state?.Fork,
+            IsAccepting = state?.IsAccepting == true,
+        };
+    }
+}

@@ -1,0 +1,129 @@
+using Strongroom.Deployment.Disk.Machines;
+using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Machines.EtcdMembership;
+using Strongroom.Deployment.Machines.EtcdProcess;
+using Strongroom.Store;
+using Strongroom.Store.Etcd.Administration;
+
+namespace Strongroom.Deployment.Health.Status.OfMachines;
+
+/// <summary>Asks all machines of a cluster for their state.</summary>
+public static class MachinesReader
+{
+    // A machine that works answers sooner, so its ports need no knock.
+    private static readonly TimeSpan KnockAfter = TimeSpan.FromSeconds(1);
+
+    /// <summary>Asks a second time if a running part has not answered, because a busy machine can miss one deadline.</summary>
+    public static async Task<MachinesStatus> ReadAsync(MachineList list, CancellationToken cancel)
+    {
+        using var etcd = MemberView.Connect(list.Files);
+        var first = await ReadOnceAsync(list, etcd, cancel);
+        return first.Observed.Any(IsLate) || first is { HasLeader: false, IsMajorityRunning: true } ? await ReadOnceAsync(list, etcd, cancel) : first;
+    }
+
+    /// <summary>Refuses a change of the machines that would fail on one of these. Each must restart its member, and store new keys.</summary>
+    internal static Task RequireDiskRoomAsync(IEnumerable<Machine> machines, CancellationToken cancel) =>
+        Task.WhenAll(
+            machines.Select(async machine =>
+            {
+                if (await MachinePort.FindStateAsync(machine, cancel) is { IsDiskFull: true })
+                {
+                    throw new RefusalException($"The disk of {machine.Name} is full.", "Free some space there, and repeat the command.");
+                }
+            })
+        );
+
+    private static bool IsLate(ObservedMachine seen) =>
+        seen
+            is { Ports: PortState.Open, State: null or { Hsm: MachineState.WithoutStore } or { Hsm: MachineState.Active, Apis: MachineState.Failing } }
+                or { IsMemberRunning: true, Store: MachineStatus.Silent };
+
+    private static async Task<MachinesStatus> ReadOnceAsync(MachineList list, EtcdAdministrator etcd, CancellationToken cancel)
+    {
+        var machines = list.Known;
+        var (clocks, members) = (MachineClocks.ReadAsync(list, cancel), MemberView.ReadAsync(etcd, machines, cancel));
+        var observed = await Task.WhenAll(
+            machines.Select(async machine =>
+                await ObserveAsync(machine, members, cancel) with
+                {
+                    IsOwn = machine.Name == list.Member.Name,
+                    ClockFault = (await clocks).FaultOf(machine.Name),
+                }
+            )
+        );
+        if (Array.Find(observed, seen => seen.IsOwn) is { } own && IsUnknown(own.Machine, observed))
+        {
+            return MachinesStatus.OfRemoved(own.Machine);
+        }
+
+        var view = await members;
+        return MachinesStatus.Of(
+            await Task.WhenAll(observed.Select(seen => AskThirdAsync(seen, observed, cancel))),
+            view.Spare,
+            await FindAlarmAsync(etcd, view, cancel)
+        );
+    }
+
+    private static async Task<ObservedMachine> ObserveAsync(Machine machine, Task<MemberView> members, CancellationToken cancel)
+    {
+        var state = MachinePort.FindStateAsync(machine, cancel);
+        await Task.WhenAny(state, Task.Delay(KnockAfter, cancel));
+        var ports =
+            state.IsCompletedSuccessfully && await state is not null ? null : await KnockAsync(MemberProgram.ClientPort, MachinePort.Port, HsmAddress.Port);
+        var seen = new ObservedMachine(machine, await state, StoreOf(machine, await members));
+        if (seen.Store != MachineStatus.Silent)
+        {
+            return seen;
+        }
+
+        ports ??= await KnockAsync(MemberProgram.ClientPort, MachinePort.Port);
+        return seen with { Ports = ports.Max(), IsMemberRunning = ports[0] == PortState.Open };
+
+        Task<PortState[]> KnockAsync(params int[] numbers) => Task.WhenAll(numbers.Select(port => MachinePort.KnockAsync(machine.Address, port, cancel)));
+    }
+
+    private static async Task<ObservedMachine> AskThirdAsync(ObservedMachine seen, ObservedMachine[] all, CancellationToken cancel)
+    {
+        if (seen.IsOwn || seen.Ports == PortState.Open || Array.Find(all, one => one is { IsOwn: false, State: not null }) is not { Machine: var third })
+        {
+            return seen;
+        }
+
+        var closed = await MachinePort.AskForClosedPortsAsync(third, seen.Machine.Name, cancel);
+        return closed?.Contains(MachinePort.Port) == false ? seen with { ReachedBy = third.Name } : seen;
+    }
+
+    private static string StoreOf(Machine machine, MemberView view) =>
+        view.Answers.GetValueOrDefault(machine.Name) switch
+        {
+            null => MachineStatus.Silent,
+            { Leader: 0 } => MachineStatus.NoMajority,
+            _ when view.Voter is null => MachineStatus.NoMajority,
+            { IsLearner: true } => MachineStatus.Learner,
+            { IsLeader: true } => "leader",
+            _ => "voter",
+        };
+
+    private static bool IsUnknown(Machine own, ObservedMachine[] all)
+    {
+        var lists = all.Where(seen => seen is { IsOwn: false, State.Trusts: [_, ..] }).Select(seen => seen.State!.Trusts).ToArray();
+        return lists is not [] && !lists.Any(trusted => trusted.Contains(MemberFiles.HashOf(own.Certificate)));
+    }
+
+    private static async Task<string?> FindAlarmAsync(EtcdAdministrator etcd, MemberView view, CancellationToken cancel)
+    {
+        try
+        {
+            if (view.Voter is null || await etcd.ListAlarmsAsync(view.Voter, cancel) is not [var first, ..])
+            {
+                return null;
+            }
+
+            return first.IsOfQuota ? "etcd has reached its quota of 8 GiB" : "etcd has found a damaged member";
+        }
+        catch (StoreAwayException)
+        {
+            return null; // The next look shows the member as lost.
+        }
+    }
+}

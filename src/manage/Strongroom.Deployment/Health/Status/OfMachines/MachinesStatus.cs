@@ -1,0 +1,72 @@
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Machines.EtcdMembership;
+
+namespace Strongroom.Deployment.Health.Status.OfMachines;
+
+/// <summary>The state of all machines of a cluster, as one of them sees it.</summary>
+/// <param name="SpareMachines">How many more machines can fail without stopping the service, whichever they are. Negative if it has stopped.</param>
+/// <param name="OffSiteBackup">When any of them made the newest backup that is whole in the store for backups.</param>
+/// <param name="Alarm">Why etcd refuses writes; null if it does not.</param>
+public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines, DateTimeOffset? OffSiteBackup, string? Alarm)
+{
+    /// <summary>Whether the other machines no longer count this one as a part of the cluster.</summary>
+    public bool IsRemoved { get; private init; }
+
+    public bool IsHealthy => SpareMachines >= 0 && Alarm is null && Machines.All(machine => machine.Trouble is null);
+
+    /// <summary>Says which losses the deployment can survive.</summary>
+    public string Summary =>
+        this switch
+        {
+            { IsRemoved: true } => "The cluster continues without this machine.",
+            { HasLeader: false, IsMajorityRunning: true } => FindingKind.NoLeader.Meaning,
+            { HasLeader: false } => "The service is stopped here: most members of etcd don't answer.",
+            { SpareMachines: < 0 } => "No machine has reported an HSM and servers that work.",
+            { SpareMachines: 1 } => "The service survives the loss of any one machine.",
+            { SpareMachines: > 1 } => $"The service survives the loss of any {SpareMachines} machines.",
+            { Machines.Length: >= 3 } => "One more failure stops the service.",
+            { Machines: [var voter, { Store: MachineStatus.Learner } learner] } => DescribeTwo(voter, learner),
+            { Machines: [{ Store: MachineStatus.Learner } learner, var voter] } => DescribeTwo(voter, learner),
+            _ =>
+                $"The loss of {(Machines is [_] ? "this" : "either")} machine stops the service. Add machines with `strongroom machine invite`, until there are three.",
+        };
+
+    internal ObservedMachine[] Observed { get; private init; } = [];
+
+    /// <summary>Whether a majority of etcd's voters has answered.</summary>
+    internal bool HasLeader { get; private init; } = true;
+
+    internal bool IsMajorityRunning => 2 * Observed.Count(seen => seen.IsMemberRunning) > Observed.Length;
+
+    /// <summary>Whether a step may suggest the removal of a lost machine.</summary>
+    internal bool MayRemove { get; private init; }
+
+    /// <summary>The HSMs that belong to these machines.</summary>
+    internal IEnumerable<string> Hsms => Observed.SelectMany(seen => seen.Machine.Hsms);
+
+    /// <param name="spareVoters">See <see cref="MemberView.Spare"/>.</param>
+    internal static MachinesStatus Of(ObservedMachine[] observed, int spareVoters, string? alarm)
+    {
+        var spare = observed is [] ? 0 : Math.Min(spareVoters, observed.Count(seen => seen.State is { Serves: true }) - 1);
+        string[] away = [.. observed.Where(seen => seen is { IsOwn: false, ReachedBy: null, Ports: not PortState.Open }).Select(seen => seen.Machine.Name)];
+        return new MachinesStatus([], spare, observed.Max(seen => seen.State?.OffSiteBackup), alarm)
+        {
+            Observed = Array.ConvertAll(observed, seen => seen with { Away = away }),
+            HasLeader = observed is [] || spareVoters >= 0,
+        }.Advising(mayRemove: spare >= 0);
+    }
+
+    internal static MachinesStatus OfRemoved(Machine own)
+    {
+        const string Silent = MachineStatus.Silent;
+        var row = new MachineStatus(own.Name, own.Zone, own.Address, Silent, Silent, Silent, null, "it was removed from the cluster");
+        return new([row with { Remedy = MachineList.HowToBeginAgain }], -1, null, null) { IsRemoved = true };
+    }
+
+    internal MachinesStatus Advising(bool mayRemove) =>
+        IsRemoved ? this : this with { MayRemove = mayRemove, Machines = Array.ConvertAll(Observed, seen => MachineStatus.Of(seen, mayRemove)) };
+
+    private static string DescribeTwo(MachineStatus voter, MachineStatus learner) =>
+        $"Two machines don't survive the loss of {voter.Name}. {learner.Name} would need `strongroom machine recover`, and may lack the last writes. Add a third with `strongroom machine invite`.";
+}

@@ -1,0 +1,187 @@
+using Strongroom.Client;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Deployment.Disk.Hsms;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Procedures;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Servers.Kms;
+using Strongroom.Deployment.Setup.Development;
+using Strongroom.Kms.Maintenance;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Hsms.ChangingRootOfTrust;
+
+/// <summary>Changes what unseals HSMs, while they serve. Each HSM replaces its root key, and then the cluster key.</summary>
+public sealed class RootOfTrustChange(Layout layout, IHsmCommands commands, IProgress<ProgressReport> progress, TimeProvider time)
+{
+    private readonly ClusterControl _clusters = new(layout) { Liveness = new(time) };
+
+    /// <param name="hsmId">Null: each HSM of the cluster on this machine.</param>
+    /// <param name="options">The options of <c>strongroom-hsm set-root-of-trust</c>.</param>
+    public async Task RunAsync(string? clusterId, string? hsmId, string[] options, CancellationToken cancel)
+    {
+        DevelopmentMode.Refuse(layout);
+        using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
+        var cluster = _clusters.Find(clusterId);
+        var wanted = hsmId is { } id ? HsmId.Parse(id).Value : null;
+        var hsms = _clusters.Hsms(cluster).Where(hsm => (wanted ?? hsm.Hsm) == hsm.Hsm).ToArray();
+        if (hsms.Length == 0)
+        {
+            throw new RefusalException(
+                $"{cluster.Cluster} has no HSM {(wanted is null ? "" : wanted + " ")}on this machine.",
+                OwnCommand.In(layout, "hsm list")
+            );
+        }
+
+        foreach (var hsm in hsms)
+        {
+            await RequireReadyAsync(hsm, cancel);
+        }
+
+        await WarnOfSeededKeysAsync(cluster, cancel);
+
+        // The change destroys root.key, which earlier backups need.
+        Array.ForEach([layout.Regions, layout.Backups], folder => new RootKeyCopies(layout).KeepUsedIn(folder, hsms));
+        var replacesClusterKey = false;
+        foreach (var hsm in hsms)
+        {
+            var before = RootOfTrustFiles.CountWrappingKeys(layout.Hsm(hsm.Id));
+            await ChangeAsync(hsm, options, cancel);
+            replacesClusterKey |= RootOfTrustFiles.CountWrappingKeys(layout.Hsm(hsm.Id)) > before;
+        }
+
+        if (_clusters.Hsms(cluster).Any(hsm => RootsOfTrust.HasPassphrase(hsm.RootOfTrust)))
+        {
+            progress.Line(
+                "If the service's credential contains an earlier passphrase, replace it (docs/start/installing.md). Otherwise the HSM stays sealed after its next start."
+            );
+        }
+
+        if (!replacesClusterKey)
+        {
+            progress.Done("the root key is replaced; the cluster key is not");
+            return;
+        }
+
+        await ReportRemainingAsync(cluster, hsms, cancel);
+        foreach (var hsm in hsms)
+        {
+            await RequireFinishedAsync(hsm, cancel);
+        }
+
+        progress.Done(
+            "the root key and the cluster key are replaced. The HSMs re-encrypt the records in the background; `strongroom status` shows the progress"
+        );
+    }
+
+    private async Task WarnOfSeededKeysAsync(DeployedCluster cluster, CancellationToken cancel)
+    {
+        if (new KmsFiles(layout).Read()?.Cluster != cluster.Cluster)
+        {
+            return;
+        }
+
+        var report = await MaintenanceSocket.AskAsync(layout.KmsSocket, new() { ChecksPolicies = true }, cancel);
+        if (report is null)
+        {
+            progress.Warning("The KMS does not answer, so it was not checked for seeded keys. Run `strongroom doctor` when it serves.");
+        }
+
+        foreach (var finding in KmsSeeding.FindSeededKeys(layout, report))
+        {
+            progress.Warning($"No root of trust protects seeded keys: {finding.Text}.");
+        }
+    }
+
+    private async Task RequireReadyAsync(HsmRecord hsm, CancellationToken cancel)
+    {
+        try
+        {
+            if ((HsmState)(await _clusters.DescribeHsmAsync(hsm, cancel)).State is not (HsmState.Sealed or HsmState.Failed))
+            {
+                return;
+            }
+        }
+        catch (HsmUnreachableException)
+        {
+            // The status has the cause.
+        }
+
+        var seen = (await new StatusReader(layout, time).ReadHsmsAsync(hsm.Hsm, cancel)).Hsms.Single();
+        if (seen.State is HsmRunState.Down or HsmRunState.Failed or HsmRunState.Sealed or HsmRunState.Starting)
+        {
+            throw new RefusalException($"Nothing was changed, because {hsm.Hsm} is {seen.State.ToText()}: {seen.Cause}", NextCommand.For(layout.Root, seen));
+        }
+    }
+
+    private async Task RequireFinishedAsync(HsmRecord hsm, CancellationToken cancel)
+    {
+        var seen = await _clusters.DescribeHsmAsync(hsm, cancel);
+        if (
+            (HsmState)seen.State is HsmState.Sealed or HsmState.Failed or HsmState.Unaccepted
+            || seen.Counters.Any(counter => counter.Name == RootsOfTrust.UnfinishedChange)
+        )
+        {
+            throw new RefusalException(
+                $"{hsm.Hsm} has its new root of trust, but the earlier secret opens the store until the cluster key is replaced. The HSM does that as soon as it can. To see why it waits, run:",
+                OwnCommand.In(layout, "doctor")
+            );
+        }
+    }
+
+    private async Task ReportRemainingAsync(DeployedCluster cluster, HsmRecord[] changed, CancellationToken cancel)
+    {
+        var all = (await _clusters.DescribeAsync(cluster, cancel)).Hsms.Select(hsm => hsm.Hsm);
+        if (all.Except(changed.Select(hsm => hsm.Hsm)).ToArray() is [_, ..] others)
+        {
+            progress.Warning(
+                $"This run has not changed {string.Join(", ", others)}. An HSM that still has the earlier secret also gets the new cluster key, so change it too."
+            );
+        }
+
+        progress.Line(
+            $"Earlier backups open only with the earlier passphrase, shares or root.key. This includes the automatic ones in {layout.Regions} and in the region's store."
+        );
+        progress.Line(
+            "If that secret has leaked, also replace the keys in those backups, the cluster's TLS key, the KMS's metadata key and the HSM's identity: docs/operate/roots-of-trust.md"
+        );
+        progress.Line("An automatic backup follows. Before you discard the earlier secret, check that a new backup arrives:");
+        progress.Command(OwnCommand.In(layout, "backup", "--cluster", cluster.Cluster, "--region", new RegionFiles(layout).RegionOf(cluster)));
+    }
+
+    private async Task ChangeAsync(HsmRecord hsm, string[] options, CancellationToken cancel)
+    {
+        progress.Note($"{hsm.Hsm} of {hsm.Cluster}");
+        string[] arguments = ["set-root-of-trust", "--state", layout.Hsm(hsm.Id), .. options];
+        var before = RootOfTrustFiles.VersionOf(layout.Hsm(hsm.Id));
+        var storedIn = hsm.RootOfTrust == RootsOfTrust.InFile ? new RegionFiles(layout).FindRegionsWith(hsm.Hsm) : [];
+        var isChanged = await commands.RunAsync(arguments, takesPassphrase: true, cancel);
+        RootsOfTrust.Follow(layout, hsm); // Also after a refusal, because an earlier run may have been interrupted here.
+        if (!isChanged)
+        {
+            throw new RefusalException(
+                RootOfTrustFiles.VersionOf(layout.Hsm(hsm.Id)) == before
+                    ? $"{hsm.Hsm} keeps its root of trust; the line above says why."
+                    : $"{hsm.Hsm} has its new root of trust, but the change was interrupted. Unseal it with the new secret from now on.",
+                $"Remove the cause, and repeat the command with --hsm {hsm.Hsm}."
+            );
+        }
+
+        if (hsm.RootOfTrust == RootsOfTrust.InFile)
+        {
+            progress.Warning(
+                RootOfTrustFiles.FindRootKeyCopy(layout, hsm.Hsm) is { } copy
+                    ? $"{copy} opens the earlier backups of {hsm.Hsm}, with all keys of their time. Move it to another medium."
+                    : $"root.key of {hsm.Hsm} is destroyed. You need a copy of it to open earlier backups."
+            );
+            foreach (var region in storedIn)
+            {
+                progress.Warning(
+                    $"The store of {region} keeps the earlier root.key beside each earlier backup, encrypted under region.key. So region.key opens these backups. When a new backup has passed its test, delete them with `aws cloudhsmv2 delete-backup`."
+                );
+            }
+        }
+    }
+}

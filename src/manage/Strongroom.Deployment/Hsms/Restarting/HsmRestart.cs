@@ -1,0 +1,232 @@
+using System.Net;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Procedures;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Processes.Supervision;
+
+namespace Strongroom.Deployment.Hsms.Restarting;
+
+/// <summary>Restarts one HSM. People do this for one HSM after another, so it leaves no HSM sealed, and stops no HSM that the cluster needs.</summary>
+/// <param name="showStatus">Receives the deployment's status after the restart.</param>
+public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<ProgressReport> progress, TimeProvider time, Action<DeploymentStatus> showStatus)
+{
+    // If the service has the passphrase, it unseals the HSM within a second.
+    private static readonly TimeSpan ServiceUnsealsWithin = TimeSpan.FromSeconds(4);
+
+    /// <returns>Whether the HSM runs again.</returns>
+    public async Task<bool> RunAsync(string? clusterId, string hsmId, CancellationToken cancel)
+    {
+        var clusters = new ClusterControl(layout);
+        var cluster = clusters.Find(clusterId);
+        var id = HsmId.Parse(hsmId);
+
+        // Only one restart runs at a time. Otherwise two commands could each find that the other's HSM serves, and then stop both.
+        using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
+        var hsm = clusters.Hsms(cluster).FirstOrDefault(known => known.Hsm == id.Value)
+            ?? throw new RefusalException($"{cluster.Cluster} has no HSM {id} on this machine.", OwnCommand.In(layout, "hsm list"));
+        await OwnService.RequireAsync(layout, time, cancel);
+        var seen = (await new StatusReader(layout, time).ReadHsmsAsync(hsm.Hsm, cancel)).Hsms.Single();
+        await RequireOthersAsync(cluster, hsm, seen, cancel);
+        if (await new SupervisorControl(layout, time).TakeOverAsync(cancel) is { } otherVersion)
+        {
+            throw otherVersion;
+        }
+
+        return await RestartAndUnsealAsync(cluster, hsm, seen.IsSilent, cancel);
+    }
+
+    /// <summary>Moves an HSM to another address of this machine, and updates the configuration of the clients here.</summary>
+    /// <returns>False if the HSM does not run again after its restart.</returns>
+    public async Task<bool> SetAddressAsync(string? clusterId, string? hsmId, IPAddress address, CancellationToken cancel)
+    {
+        using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
+        var clusters = new ClusterControl(layout);
+        var cluster = clusters.Find(clusterId);
+        var hsm = Find(clusters.Hsms(cluster), cluster, hsmId, OwnCommand.In(layout, "hsm list", "--cluster", cluster.Cluster));
+        HsmAddress.RequireReachable(cluster, address);
+        if (cluster.Member is { } machine && hsm.Address == machine.Address && hsm.Address != address.ToString())
+        {
+            throw new RefusalException(
+                $"{hsm.Hsm} serves at the address of the machine {machine.Name}, which can't change.",
+                "Remove the machine, and let it join again with the new address."
+            );
+        }
+
+        var addresses = new HsmAddresses(layout);
+        var status = await new StatusReader(layout, time).ReadHsmsAsync(cancel);
+        var seen = status.Hsms.Single(one => one.Hsm == hsm.Hsm);
+        var runs = status.SupervisorPid != 0 || seen.State != HsmRunState.Down;
+        if (runs && seen.Address != address.ToString())
+        {
+            await RequireOthersAsync(cluster, hsm, seen, cancel);
+        }
+
+        addresses.Set(hsm, address);
+        if (!runs)
+        {
+            addresses.Follow(new Dictionary<string, string> { [hsm.Hsm] = address.ToString() });
+            progress.Done($"{hsm.Hsm} will serve at {address}. Nothing runs in {layout.Root} now. To start it:");
+            progress.Command(OwnCommand.In(layout, "up"));
+            return true;
+        }
+
+        if (seen.State != HsmRunState.Down && seen.Address == address.ToString())
+        {
+            addresses.Follow(new Dictionary<string, string> { [hsm.Hsm] = address.ToString() });
+            progress.Done($"{hsm.Hsm} serves at {address} already");
+            return true;
+        }
+
+        var isBack = await RestartAndUnsealAsync(cluster, hsm, seen.IsSilent, cancel);
+        if (isBack && !IPAddress.IsLoopback(address))
+        {
+            var all = string.Join(' ', (await clusters.DescribeAsync(cluster, cancel)).Hsms.Select(one => one.Address));
+            progress.Line("The clients of this machine know the new address. On other machines, configure them:");
+            progress.Command($"configure-cli -a {all}");
+            progress.Command($"configure-pkcs11 -a {all}");
+        }
+
+        return isBack;
+    }
+
+    /// <summary>Restarts an HSM, unseals it if it has a passphrase, and shows the status.</summary>
+    private async Task<bool> RestartAndUnsealAsync(DeployedCluster cluster, HsmRecord hsm, bool isSilent, CancellationToken cancel)
+    {
+        var id = hsm.Id;
+        var began = time.GetTimestamp();
+        progress.Note($"Restarting {id}");
+        var status = await RestartAsync();
+        if (StateOf(status) == HsmRunState.Sealed)
+        {
+            progress.Note($"{id} of {cluster.Cluster} is sealed");
+
+            // The service may have unsealed the HSM while a person was typing.
+            if (
+                !await commands.RunAsync(["unseal", "--state", layout.Hsm(id)], takesPassphrase: true, cancel)
+                && StateOf(await new StatusReader(layout, time).ReadAsync(cancel)) == HsmRunState.Sealed
+            )
+            {
+                throw new RefusalException(
+                    $"{id} is sealed; the line above says why. Don't restart another HSM before this one serves.",
+                    OwnCommand.In(layout, "unseal")
+                );
+            }
+
+            status = await new Readiness(layout, time).StartAsync(cancel);
+        }
+
+        var isBack = StateOf(status) is not (HsmRunState.Down or HsmRunState.Failed or HsmRunState.Sealed or HsmRunState.Unaccepted);
+        if (isBack)
+        {
+            progress.Step(status.IsServing ? "every HSM serves" : $"{id} is restarted", time.GetElapsedTime(began));
+        }
+
+        showStatus(status);
+        return isBack;
+
+        HsmRunState StateOf(DeploymentStatus seen) => seen.Hsms.First(other => other.Hsm == id.Value).State;
+
+        async Task<DeploymentStatus> RestartAsync()
+        {
+            await new SupervisorControl(layout, time).RestartAsync(id.Value, isSilent, cancel);
+            var seen = await new Readiness(layout, time).StartAsync(cancel);
+            for (var poll = new PollTimer(ServiceUnsealsWithin, time); StateOf(seen) == HsmRunState.Sealed && !poll.IsOver; await poll.PauseAsync(cancel))
+            {
+                seen = await new StatusReader(layout, time).ReadAsync(cancel);
+            }
+
+            return seen;
+        }
+    }
+
+    /// <summary>
+    /// Refuses to restart an HSM that applications need. While the HSM restarts, another one has to serve. The only HSM of a cluster may
+    /// restart, unless it would stay sealed afterwards. No HSM restarts if its FIPS provider does not load, or its external key fails.
+    /// </summary>
+    private async Task RequireOthersAsync(DeployedCluster cluster, HsmRecord hsm, HsmStatus own, CancellationToken cancel)
+    {
+        if (await FipsTrial.FindObstacleAsync(layout, own, cancel) is { } obstacle)
+        {
+            throw new RefusalException($"{hsm.Hsm} is not restarted, because it would not start again: {obstacle}.", FipsTrial.HowToRepair(layout));
+        }
+
+        // A busy HSM that serves can be reported as down.
+        if (own.State is not (HsmRunState.Sealed or HsmRunState.Failed) && await ExternalKeyTrial.FindFaultAsync(layout, own, cancel) is { } fault)
+        {
+            throw new RefusalException($"{hsm.Hsm} is not restarted, because it might stay sealed: {fault}.", ExternalKeyTrial.HowToRepair(layout, own));
+        }
+
+        if (own.IsSilent && await MayRestartEvenIfServingAsync(cluster, hsm, cancel))
+        {
+            return;
+        }
+
+        bool IsOtherServing(HsmDescription other) => other.Hsm != hsm.Hsm && other.State == CloudHsmState.Active;
+
+        // Wait for silent HSMs only if their answers matter. The other answers grow old meanwhile.
+        if ((await new ClusterControl(layout).DescribeAsync(cluster, cancel)).Hsms.Any(IsOtherServing))
+        {
+            return;
+        }
+
+        var all = (await new ClusterControl(layout) { Liveness = new(time) }.DescribeAsync(cluster, cancel)).Hsms;
+        if (all.FirstOrDefault(one => one.Hsm == hsm.Hsm) is not { State: CloudHsmState.Active } || all.Any(IsOtherServing))
+        {
+            return;
+        }
+
+        if (all.Length > 1)
+        {
+            throw new RefusalException($"No other HSM of {cluster.Cluster} serves, so {hsm.Hsm} is not restarted.", OwnCommand.In(layout, "status"));
+        }
+
+        if (WouldStaySealed(hsm))
+        {
+            var secret = RootsOfTrust.HasPassphrase(hsm.RootOfTrust) ? "passphrase" : "shares";
+            throw new RefusalException(
+                $"{hsm.Hsm} needs its {secret} after the restart, and nobody can type it here, so it is not restarted.",
+                $"Run the command in a terminal, or give it the {secret} on standard input."
+            );
+        }
+    }
+
+    // It takes a minute to tell a hung HSM from a busy one. That is unnecessary if both could be restarted, so this method asks only the other HSMs.
+    private async Task<bool> MayRestartEvenIfServingAsync(DeployedCluster cluster, HsmRecord hsm, CancellationToken cancel)
+    {
+        var clusters = new ClusterControl(layout);
+        var othersHere = clusters.Hsms(cluster).Where(other => other.Hsm != hsm.Hsm).ToArray();
+        var answers = await Task.WhenAll(othersHere.Select(other => new StatusReader(layout, time).ReadHsmsAsync(other.Hsm, cancel)));
+        if (answers.SelectMany(status => status.Hsms).Any(other => other.State == HsmRunState.Active))
+        {
+            return true;
+        }
+
+        var elsewhere = await clusters.DescribeElsewhereAsync(cluster, cancel);
+        if (elsewhere.Any(other => other.State == CloudHsmState.Active))
+        {
+            return true;
+        }
+
+        var isOnlyHsm = othersHere.Length == 0 && elsewhere.Length == 0;
+        return isOnlyHsm && !WouldStaySealed(hsm);
+    }
+
+    private bool WouldStaySealed(HsmRecord hsm) => RootsOfTrust.NeedsPerson(hsm.RootOfTrust) && commands.Source == SecretSource.None;
+
+    private static HsmRecord Find(HsmRecord[] hsms, DeployedCluster cluster, string? id, string list)
+    {
+        if (id is not null)
+        {
+            return Array.Find(hsms, hsm => hsm.Hsm == HsmId.Parse(id).Value)
+                ?? throw new RefusalException($"{cluster.Cluster} has no HSM {id} on this machine.", list);
+        }
+
+        if (hsms.Length != 1)
+        {
+            throw new RefusalException($"{cluster.Cluster} has {hsms.Length} HSMs on this machine. Name one with --hsm.", list);
+        }
+
+        return hsms[0];
+    }
+}

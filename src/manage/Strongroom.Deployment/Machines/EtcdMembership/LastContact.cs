@@ -1,0 +1,48 @@
+using Strongroom.Client;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Kms.Maintenance;
+
+namespace Strongroom.Deployment.Machines.EtcdMembership;
+
+/// <summary>
+/// The newest commits that this machine saw while its member of etcd had a leader. A recovery compares them with its copy of the store. The file's date is
+/// the time of that contact.
+/// </summary>
+internal sealed class LastContact(Layout layout, MachineList list)
+{
+    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(3);
+
+    /// <summary>By this machine's clock. Null if it is not known.</summary>
+    public DateTimeOffset? Time => list.Notes.ContactTime;
+
+    public BackupPosition Position => list.Notes.ReadContact() ?? new(0, 0);
+
+    /// <summary>Whether a backup has commits that this machine has not seen. Clocks don't count, because one may be wrong.</summary>
+    public static bool IsNewer(BackupPosition backup, BackupPosition seen) =>
+        backup.Epoch > seen.Epoch || (backup.Epoch == seen.Epoch && (backup.Sequence > seen.Sequence || backup.KmsSequence > (seen.KmsSequence ?? 0)));
+
+    /// <summary>Records the current positions. If the HSM or the KMS does not serve, its earlier position stays.</summary>
+    public async Task NoteAsync(CancellationToken cancel)
+    {
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        deadline.CancelAfter(AnswerWithin);
+        var (clusters, noted) = (new ClusterControl(layout), Position);
+        var seen = noted;
+        try
+        {
+            seen = seen with { KmsSequence = (await MaintenanceSocket.AskAsync(layout.KmsSocket, new(), deadline.Token))?.Sequence ?? seen.KmsSequence };
+            if (clusters.Hsms(list.Cluster) is [var first, ..] && await clusters.DescribeHsmAsync(first, deadline.Token) is { Sequence: > 0 } hsm)
+            {
+                seen = seen with { Epoch = hsm.Epoch, Sequence = hsm.Sequence };
+            }
+        }
+        catch (Exception silent)
+            when (silent is HsmUnreachableException or HsmRefusedException or OperationCanceledException && !cancel.IsCancellationRequested)
+        {
+            // The next contact tries again.
+        }
+
+        list.Notes.WriteContact(seen, hasChanged: seen != noted);
+    }
+}

@@ -1,0 +1,300 @@
+using Microsoft.Extensions.Logging;
+using Strongroom.Deployment.Disk.Machines;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Machines.EtcdProcess;
+using Strongroom.Store;
+using Strongroom.Store.Etcd.Administration;
+
+namespace Strongroom.Deployment.Machines.EtcdMembership;
+
+/// <summary>
+/// Makes this machine's member of etcd follow the list of machines. Each machine changes only its own member, so a learner that promotes itself is alive.
+/// Machines restart and defragment in the order of their names.
+/// </summary>
+public sealed class MachineKeeper(Layout layout, ILogger log) : IDisposable
+{
+    private const long MinSavedBytes = 100 << 20;
+
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1),
+        ContactEvery = TimeSpan.FromSeconds(5),
+        CheckEvery = TimeSpan.FromSeconds(15),
+        MaxSilentJoin = TimeSpan.FromMinutes(3);
+
+    private static readonly TimeProvider Time = TimeProvider.System;
+
+    // Only the loop uses the following fields.
+    private (MachineList List, EtcdAdministrator Etcd)? _open;
+    private (string Certificate, long Since)? _silentJoin;
+    private long _checked,
+        _contacted;
+    private bool _isSettled,
+        _hasLeader;
+    private string? _failure;
+
+    private volatile bool _isBusy;
+
+    /// <inheritdoc cref="MachineState.IsBusy"/>
+    public bool IsBusy => _isBusy;
+
+    public async Task RunAsync(CancellationToken stop)
+    {
+        await Background.RepeatAsync(Interval, Time, TryKeepAsync, stop);
+
+        if (_open is null)
+        {
+            return;
+        }
+
+        // The member still runs, because the supervisor ends it after the servers.
+        var (list, etcd) = _open.Value;
+        if (Array.Find(list.Known, machine => machine.Name == list.Member.Name) is { } own)
+        {
+            await (await MemberView.ReadAsync(etcd, list.Known, CancellationToken.None)).HandOverAsync(etcd, own, CancellationToken.None);
+        }
+    }
+
+    public void Dispose() => _open?.Etcd.Dispose();
+
+    private static bool NeedsDefragmenting(MemberStatus status) =>
+        status.Bytes - status.UsedBytes >= Math.Max(MinSavedBytes, IsNearQuota(status) ? 0 : status.UsedBytes);
+
+    private static bool IsNearQuota(MemberStatus status) => status.Bytes > MemberProgram.QuotaBytes * 0.9;
+
+    private async Task TryKeepAsync(CancellationToken cancel)
+    {
+        try
+        {
+            await KeepAsync(cancel);
+            _failure = null;
+        }
+        catch (Exception failed) when (failed is RefusalException or StoreException or IOException or UnauthorizedAccessException)
+        {
+            if (_failure != failed.Message)
+            {
+                log.MemberNotKept(_failure = failed.Message);
+            }
+        }
+        finally
+        {
+            _isBusy = false;
+        }
+    }
+
+    private async Task KeepAsync(CancellationToken cancel)
+    {
+        if (MachineList.Find(layout) is not { } found)
+        {
+            return;
+        }
+
+        if (_open?.List.Member != found.Member)
+        {
+            Dispose();
+            _open = (found, MemberView.Connect(found.Files));
+        }
+
+        var (list, etcd) = _open!.Value;
+        await NoteContactAsync(list, etcd, cancel);
+        if (list.TryRead() is not { } machines)
+        {
+            return;
+        }
+
+        machines = await UpdateOwnRecordAsync(list, etcd, machines, cancel);
+        if (Array.Find(machines, machine => machine.Name == list.Member.Name) is not { Stage: MachineStage.Member } own)
+        {
+            return;
+        }
+
+        list.Keep(machines);
+        if (
+            _isSettled
+            && list.Files.IsTrustLoaded
+            && machines.All(machine => machine.Stage == MachineStage.Member)
+            && Time.GetElapsedTime(_checked) < CheckEvery
+        )
+        {
+            return;
+        }
+
+        // The members are read before the records. So a member without a record is not one that has just been added.
+        (_isSettled, _checked) = (false, Time.GetTimestamp());
+        var view = await MemberView.ReadAsync(etcd, machines, cancel);
+        if (list.TryRead() is { } now && now.SequenceEqual(machines))
+        {
+            _isSettled = await new Round(this, list, etcd, view, own, machines).RunAsync(cancel);
+        }
+    }
+
+    // Records the position once more after the leader is lost, to include the last commits. Records nothing during a recovery.
+    private async Task NoteContactAsync(MachineList list, EtcdAdministrator etcd, CancellationToken cancel)
+    {
+        if (Time.GetElapsedTime(_contacted) >= ContactEvery && list.Member is { Peers: not null, IsRecovering: false })
+        {
+            (_contacted, var hadLeader) = (Time.GetTimestamp(), _hasLeader);
+            _hasLeader = await etcd.FindStatusAsync(MemberProgram.ClientAddress(list.Member.Address), cancel) is { Leader: not 0 };
+            await (_hasLeader || hadLeader ? new LastContact(layout, list).NoteAsync(cancel) : Task.CompletedTask);
+        }
+    }
+
+    private async Task<Machine[]> UpdateOwnRecordAsync(MachineList list, EtcdAdministrator etcd, Machine[] machines, CancellationToken cancel)
+    {
+        var hsms = DeploymentFile.Read(layout).Hsms.Where(hsm => hsm.Cluster == list.Cluster.Cluster && layout.HasJoined(hsm.Id)).ToArray();
+        var server = new KmsFiles(layout).Read() is { } kms && kms.Cluster == list.Cluster.Cluster ? kms.Server : null;
+
+        // The machine that has created an etcd is its only member, and writes the first record.
+        if (machines is [] && hsms is [var first, ..] && await etcd.ListAsync(MemberProgram.ClientAddress(list.Member.Address), cancel) is [_])
+        {
+            var own = new Machine(list.Member.Name, first.Zone, list.Member.Address, list.Files.ReadCertificate(), list.Member.Store);
+            return list.Change(all => all is [] ? [Describe(own)] : all);
+        }
+
+        var known = Array.Find(machines, machine => machine.Name == list.Member.Name);
+        if (known is not { Stage: MachineStage.Member })
+        {
+            return machines;
+        }
+
+        var current = Describe(known);
+        var isUpToDate = current.Hsms.SequenceEqual(known.Hsms) && current.KmsServer == known.KmsServer && current.IsSecond == known.IsSecond;
+        return isUpToDate ? machines : list.Change(known, Describe);
+
+        Machine Describe(Machine machine) =>
+            machine with
+            {
+                Hsms = [.. hsms.Select(hsm => hsm.Hsm)],
+                KmsServer = server ?? machine.KmsServer,
+                IsSecond = machine.IsSecond && machines.Count(one => one.Stage == MachineStage.Member) < 3,
+            };
+    }
+
+    private void Begin(string step)
+    {
+        _isBusy = true;
+        log.MachineStep(step);
+    }
+
+    private OwnMember MemberOf(MachineList list) => new(layout, list, Time);
+
+    // Takes at most one step.
+    private sealed class Round(MachineKeeper keeper, MachineList list, EtcdAdministrator etcd, MemberView view, Machine own, Machine[] machines)
+    {
+        /// <returns>Whether nothing was left to do.</returns>
+        public async Task<bool> RunAsync(CancellationToken cancel)
+        {
+            if (list.Data.IsSuspended)
+            {
+                return false;
+            }
+
+            var isStartable = list.Member.Peers is not null && list.Files.CanStart(list.Member.Store);
+            if (!list.Files.IsTrustLoaded && isStartable)
+            {
+                await RestartInTurnAsync(cancel);
+                return false;
+            }
+
+            var voter = view.RequireVoter();
+            var mustVote = !own.IsSecond || machines.Count(machine => machine.Stage != MachineStage.Leaving) >= 3;
+            var status = view.Answers.GetValueOrDefault(own.Name);
+            if (view.Find(own) is not { } listed || !isStartable || (!mustVote && !listed.IsLearner && view.Voters == 2))
+            {
+                keeper.Begin("this machine's member of etcd starts again as a learner");
+                await keeper.MemberOf(list).JoinAsync(etcd, own, machines, cancel, keepsData: status is null);
+                return false;
+            }
+
+            if (listed.IsLearner && mustVote)
+            {
+                if (view.HasCaughtUp(own) && !await IsAnyRestartingAsync(machines, cancel))
+                {
+                    list.Files.NoteLearner(false);
+                    await etcd.PromoteAsync(voter, listed.Id, cancel);
+                    keeper.Begin("this machine's member of etcd votes from now on");
+                }
+
+                return false;
+            }
+
+            return status is null || ((!status.IsLeader || await LeadAsync(voter, cancel)) && await MakeRoomAsync(status, cancel));
+        }
+
+        private async Task RestartInTurnAsync(CancellationToken cancel)
+        {
+            if (!await IsAnyRestartingAsync(machines.TakeWhile(machine => machine.Name != own.Name), cancel))
+            {
+                keeper.Begin("the list of machines has changed, so this machine's member of etcd restarts");
+                await view.HandOverAsync(etcd, own, cancel);
+                await keeper.MemberOf(list).RestartAsync(etcd, cancel);
+            }
+        }
+
+        // A machine that is sealed or down can't restart its member, so nobody waits for it.
+        private async Task<bool> IsAnyRestartingAsync(IEnumerable<Machine> among, CancellationToken cancel)
+        {
+            var wanted = MemberFiles.HashOf(MachineList.CertificatesOf(machines));
+            var others = among.Where(machine => machine.Name != own.Name && machine.Stage == MachineStage.Member);
+            return (await Task.WhenAll(others.Select(other => MachinePort.FindStateAsync(other, cancel)))).Any(state =>
+                state is { IsBusy: true } || (state is { FollowsRecords: true } && state.Trust != wanted)
+            );
+        }
+
+        // The work that one machine does for all. A learner that never starts would block all later joins.
+        private async Task<bool> LeadAsync(string voter, CancellationToken cancel)
+        {
+            if (Array.Find(view.Listed, member => member.IsLearner && machines.All(machine => machine.PeerUrl != member.PeerUrl)) is { } left)
+            {
+                keeper.Begin($"the learner {left.PeerUrl} belongs to no machine, and is removed");
+                await etcd.RemoveAsync(voter, left.Id, cancel);
+                return false;
+            }
+
+            if (Array.Find(machines, machine => machine.Stage == MachineStage.Joining) is not { } joining)
+            {
+                keeper._silentJoin = null;
+            }
+            else if (keeper._silentJoin?.Certificate != joining.Certificate)
+            {
+                keeper._silentJoin = (joining.Certificate, Time.GetTimestamp());
+            }
+            else if (Time.GetElapsedTime(keeper._silentJoin.Value.Since) > MaxSilentJoin + view.CopyTime)
+            {
+                keeper.Begin($"{joining.Name} has not finished joining, so its join is undone");
+                list.Change(all => all.Where(machine => machine.Stage != MachineStage.Joining));
+                return false;
+            }
+
+            var hasRoom = view.Answers.Count == view.Listed.Length && !view.Answers.Values.Any(IsNearQuota);
+            foreach (var (member, _) in (await etcd.ListAlarmsAsync(voter, cancel)).Where(alarm => alarm.IsOfQuota && hasRoom))
+            {
+                keeper.Begin("all members of etcd are below the quota again, so writes are allowed");
+                await etcd.EndQuotaAlarmAsync(voter, member, cancel);
+            }
+
+            return true;
+        }
+
+        // A member that is being defragmented does not answer, so the others wait. A learner refuses it, and copies the leader's database instead.
+        private async Task<bool> MakeRoomAsync(MemberStatus status, CancellationToken cancel)
+        {
+            var next = view
+                .Answers.Where(one => NeedsDefragmenting(one.Value))
+                .OrderBy(one => one.Value.IsLearner)
+                .ThenBy(one => one.Key, StringComparer.Ordinal);
+            if (
+                view.Answers.Count < view.Listed.Length
+                || next.FirstOrDefault().Key != own.Name
+                || (status.IsLearner && !IsNearQuota(status))
+                || await IsAnyRestartingAsync(machines, cancel)
+            )
+            {
+                return true;
+            }
+
+            keeper.Begin($"this machine's member of etcd uses {status.UsedBytes >> 20} of {status.Bytes >> 20} MiB, so it is defragmented");
+            await view.HandOverAsync(etcd, own, cancel);
+            await (status.IsLearner ? keeper.MemberOf(list).JoinAsync(etcd, own, machines, cancel) : etcd.DefragmentAsync(own.EtcdAddress, cancel));
+            return true;
+        }
+    }
+}

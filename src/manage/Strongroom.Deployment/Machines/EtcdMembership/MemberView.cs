@@ -1,0 +1,89 @@
+using Strongroom.Deployment.Disk.Machines;
+using Strongroom.Store;
+using Strongroom.Store.Etcd.Administration;
+
+namespace Strongroom.Deployment.Machines.EtcdMembership;
+
+/// <summary>The members of etcd at one moment: etcd's own list, and the answer of each machine's member.</summary>
+/// <param name="Voter">HOST:PORT of a voter that reaches a majority. Null if there is none, and then the list is empty.</param>
+/// <param name="Answers">By the machines' names. Members that don't answer are missing.</param>
+internal sealed record MemberView(string? Voter, ListedMember[] Listed, IReadOnlyDictionary<string, MemberStatus> Answers)
+{
+    public int Voters => Listed.Count(member => !member.IsLearner);
+
+    /// <summary>How many more voters can fail before etcd stops. Negative if it has stopped.</summary>
+    public int Spare => Voter is null ? -1 : Answers.Values.Count(IsWorkingVoter) - (Voters / 2) - 1;
+
+    /// <summary>The time that a new member gets to copy the store, at 2 MiB a second.</summary>
+    public TimeSpan CopyTime => TimeSpan.FromSeconds(Answers.Values.Select(member => member.Bytes).DefaultIfEmpty().Max() >> 21);
+
+    public static EtcdAdministrator Connect(MemberFiles files) => new(files.Trusted, files.Certificate, files.Key);
+
+    public static async Task<MemberView> ReadAsync(EtcdAdministrator etcd, IReadOnlyCollection<Machine> machines, CancellationToken cancel)
+    {
+        var trusted = machines.Where(machine => machine.Stage != MachineStage.Leaving);
+        var asked = await Task.WhenAll(trusted.Select(async machine => (Machine: machine, Status: await etcd.FindStatusAsync(machine.EtcdAddress, cancel))));
+        var answers = asked.Where(one => one.Status is not null).ToDictionary(one => one.Machine.Name, one => one.Status!);
+        foreach (var (voter, _) in asked.Where(one => one.Status is { IsLearner: false, Leader: not 0 }).OrderByDescending(one => one.Status!.IsLeader))
+        {
+            try
+            {
+                return new(voter.EtcdAddress, await etcd.ListAsync(voter.EtcdAddress, cancel), answers);
+            }
+            catch (StoreAwayException)
+            {
+                // It has just been cut off.
+            }
+        }
+
+        return new(null, [], answers);
+    }
+
+    /// <exception cref="StoreAwayException">No voter reaches a majority.</exception>
+    public string RequireVoter() => Voter ?? throw new StoreAwayException("most members of etcd don't answer");
+
+    public ListedMember? Find(Machine machine) => Array.Find(Listed, member => member.PeerUrl == machine.PeerUrl);
+
+    public bool Votes(Machine machine) => Answers.GetValueOrDefault(machine.Name) is { } status && IsWorkingVoter(status);
+
+    /// <summary>Whether a machine's member has just answered, and is nearly as far as the leader.</summary>
+    public bool HasCaughtUp(Machine machine) =>
+        Answers.GetValueOrDefault(machine.Name) is { Leader: not 0 } own
+        && own.Id == Find(machine)?.Id
+        && Answers.Values.Any(other => other.IsLeader && other.Applied <= own.Applied + 1000);
+
+    /// <summary>Lets another voter lead if this machine's member does. Without that, writes would wait for an election when the member ends.</summary>
+    public async Task HandOverAsync(EtcdAdministrator etcd, Machine machine, CancellationToken cancel)
+    {
+        if (
+            Answers.GetValueOrDefault(machine.Name) is { IsLeader: true }
+            && Answers.Values.FirstOrDefault(other => IsWorkingVoter(other) && !other.IsLeader) is { } next
+        )
+        {
+            try
+            {
+                await etcd.MoveLeaderAsync(machine.EtcdAddress, next.Id, cancel);
+            }
+            catch (StoreAwayException)
+            {
+                // Then there is an election.
+            }
+        }
+    }
+
+    /// <summary>Removes a machine's member, if etcd lists it.</summary>
+    /// <param name="machines">All machines.</param>
+    public async Task RemoveAsync(EtcdAdministrator etcd, Machine machine, IEnumerable<Machine> machines, CancellationToken cancel)
+    {
+        RequireVoter();
+        if (Find(machine) is { } member)
+        {
+            await HandOverAsync(etcd, machine, cancel);
+            var other = machines.FirstOrDefault(one => one.Name != machine.Name && Votes(one))
+                ?? throw new StoreAwayException("no other voter of etcd answers");
+            await etcd.RemoveAsync(other.EtcdAddress, member.Id, cancel);
+        }
+    }
+
+    private bool IsWorkingVoter(MemberStatus status) => status.Leader != 0 && Listed.Any(member => member.Id == status.Id && !member.IsLearner);
+}

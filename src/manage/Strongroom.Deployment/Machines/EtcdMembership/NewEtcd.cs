@@ -1,0 +1,122 @@
+using System.Net;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Disk.Hsms;
+using Strongroom.Deployment.Machines.EtcdProcess;
+using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.Processes.Supervision;
+using Strongroom.Store;
+using Strongroom.Store.Etcd;
+using Strongroom.Store.Sqlite;
+
+namespace Strongroom.Deployment.Machines.EtcdMembership;
+
+/// <summary>
+/// Creates an etcd whose only member is on this machine, with a new identity. strongroom.json names the etcd only when it is complete. So each attempt
+/// starts from nothing, and leaves its sources unchanged. The caller must have the deployment's turn.
+/// </summary>
+public sealed class NewEtcd(Layout layout, TimeProvider time)
+{
+    /// <summary>Creates an empty etcd for a cluster without HSMs, unless it has one, and starts it.</summary>
+    /// <returns>The cluster's entry, and the location for its first HSM.</returns>
+    public async Task<(DeployedCluster Cluster, string Location)> CreateAsync(DeployedCluster cluster, string name, IPAddress address, CancellationToken cancel)
+    {
+        if (cluster.Member is null)
+        {
+            await CheckAsync(name, address, cancel);
+            HsmAddress.Check(address, DeploymentFile.Read(layout).Hsms.Select(hsm => hsm.Address).ToHashSet());
+            layout.Create();
+            cluster = DeploymentFile.Change(layout, cluster, known => known with { Member = new(name, address.ToString(), ResourceName.Draw()) });
+        }
+
+        if (cluster.Member!.Peers is null)
+        {
+            cluster = await FillAsync(cluster, _ => Task.CompletedTask, cancel);
+        }
+
+        await new SupervisorControl(layout, time).StartAsync(cancel);
+        return (cluster, new MachineList(layout, cluster).LocationWith([]));
+    }
+
+    internal async Task CheckAsync(string name, IPAddress address, CancellationToken cancel)
+    {
+        Machine.CheckName(name);
+        await EtcdVersion.RequireAsync(cancel);
+        if (MachineList.Find(layout) is { } other)
+        {
+            throw new RefusalException($"{layout.Root} already runs a member of etcd for {other.Cluster.Cluster}.", "Choose another --dir.");
+        }
+
+        foreach (var port in MachinePort.AllPorts.Except([HsmAddress.Port]))
+        {
+            if (HsmAddress.TryBind(address, port) is { } taken)
+            {
+                throw new RefusalException($"This machine can't serve on {address}, port {port}: {taken.Message}");
+            }
+        }
+    }
+
+    /// <summary>Stops the cluster's HSMs, the servers and the member, until <see cref="FillAsync"/> has finished. That also holds after a reboot.</summary>
+    /// <param name="member">Its transfer must name the command that continues.</param>
+    internal async Task<DeployedCluster> PauseAsync(DeployedCluster cluster, ManagedMember member, CancellationToken cancel)
+    {
+        cluster = DeploymentFile.Change(layout, cluster, known => known with { Member = member });
+        await new SupervisorControl(layout, time).DropAsync(
+            [.. new ClusterControl(layout).Hsms(cluster).Select(hsm => hsm.Hsm), ServersProgram.Name, MemberProgram.Name],
+            cancel
+        );
+        await new LeftProcesses(layout, time).StopAsync(name => name == MemberProgram.Name);
+        return cluster;
+    }
+
+    /// <param name="fill">Gets the location of the cluster's store in the new etcd, while that runs.</param>
+    internal async Task<DeployedCluster> FillAsync(DeployedCluster cluster, Func<string, Task> fill, CancellationToken cancel)
+    {
+        var list = new MachineList(layout, cluster);
+        var (own, next) = (
+            new OwnMember(layout, list, time),
+            list.Member with
+            {
+                Store = ResourceName.Draw(),
+                Peers = OwnMember.PeersOf(list.Member),
+                Transfer = null,
+            }
+        );
+        await new LeftProcesses(layout, time).StopAsync(name => name == MemberProgram.Name);
+        list.Files.DeleteData(except: list.Member.Store);
+        list.Files.CreateIdentity(next.Name, IPAddress.Parse(next.Address));
+        await own.RunAloneAsync(next, () => fill(list.LocationWith([])), cancel);
+        foreach (var hsm in new ClusterControl(layout).Hsms(cluster).Select(hsm => hsm.Id))
+        {
+            HsmSettings.WriteStore(layout, hsm, list.LocationWith([]));
+            new HsmClusterFiles(layout, hsm).ForgetEtcdMembers();
+        }
+
+        return DeploymentFile.Change(layout, cluster, known => known with { Member = next });
+    }
+
+    /// <summary>Copies a store into a new one, if it exists. Each location is the path of a SQLite database, or is in etcd.</summary>
+    internal static async Task CopyAsync(string from, string to, CancellationToken cancel)
+    {
+        try
+        {
+            if (await KindOf(from).ExistsAsync(from, cancel))
+            {
+                await KindOf(to).CreateAsync(to, cancel);
+                await using var source = await KindOf(from).OpenAsync(from, cancel);
+                await using var target = await KindOf(to).OpenAsync(to, cancel);
+                await StoreCopy.ReadAsync(source, page => StoreCopy.WriteAsync(target, AsyncEnumerable.Repeat(page, 1), cancel), cancel);
+            }
+        }
+        catch (StoreException failed)
+        {
+            throw new RefusalException(
+                $"The records were not copied: {failed.Message}",
+                "Correct that, and repeat the command. The HSMs stay stopped until then.",
+                failed
+            );
+        }
+    }
+
+    internal static IStoreKind KindOf(string location) => new EtcdStoreKind().Takes(location) ? new EtcdStoreKind() : new SqliteStoreKind();
+}

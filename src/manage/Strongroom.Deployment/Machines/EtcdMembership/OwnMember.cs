@@ -1,0 +1,99 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using Strongroom.Deployment.Disk.Processes;
+using Strongroom.Deployment.Machines.EtcdProcess;
+using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.Processes.Supervision;
+using Strongroom.Store;
+using Strongroom.Store.Etcd.Administration;
+
+namespace Strongroom.Deployment.Machines.EtcdMembership;
+
+/// <summary>Creates, starts and stops this machine's member of etcd. Each step can be repeated.</summary>
+internal sealed class OwnMember(Layout layout, MachineList list, TimeProvider time)
+{
+    private static readonly TimeSpan StartWithin = TimeSpan.FromSeconds(60);
+
+    private readonly SupervisorControl _supervisor = new(layout, time);
+
+    public static string PeersOf(ManagedMember member) => $"{member.Name}={MemberProgram.PeerUrl(member.Address)}";
+
+    /// <summary>Runs a sole member without the supervisor while <paramref name="use"/> runs. The member creates a new etcd if it has no data.</summary>
+    public Task RunAloneAsync(ManagedMember member, Func<Task> use, CancellationToken cancel) =>
+        RunAloneAsync(
+            MemberProgram.Of(list.Files, member with { Peers = PeersOf(member) }, isNew: true),
+            MemberProgram.ClientAddress(member.Address),
+            use,
+            cancel
+        );
+
+    /// <param name="address">HOST:PORT at which the program serves.</param>
+    public async Task RunAloneAsync(ChildProgram program, string address, Func<Task> use, CancellationToken cancel)
+    {
+        using var stop = new CancellationTokenSource();
+        var process = new SupervisedProcess(program, time, NullLogger.Instance);
+        var running = process.RunAsync(stop.Token);
+        try
+        {
+            using var etcd = MemberView.Connect(list.Files);
+            await AwaitLeaderAsync(etcd, address, program.LogFile, () => process.Report.Starts > 3, cancel);
+            await use();
+        }
+        finally
+        {
+            await stop.CancelAsync();
+            await running;
+        }
+    }
+
+    /// <summary>Makes this machine's member an empty learner, whatever it was before. The other members must trust this machine.</summary>
+    /// <param name="keepsData">Whether its data may differ from the majority's, and is therefore moved aside instead of deleted.</param>
+    /// <exception cref="StoreAwayException">etcd refuses that now, for example because it has another learner.</exception>
+    public async Task JoinAsync(EtcdAdministrator etcd, Machine own, Machine[] machines, CancellationToken cancel, bool keepsData = false)
+    {
+        await (await MemberView.ReadAsync(etcd, machines, cancel)).RemoveAsync(etcd, own, machines, cancel);
+        SetPeers(null);
+        await _supervisor.DropAsync([MemberProgram.Name], cancel);
+        if (keepsData)
+        {
+            list.Data.SetAside(time.GetUtcNow());
+        }
+
+        list.Files.DeleteData(except: null);
+        await etcd.AddLearnerAsync((await MemberView.ReadAsync(etcd, machines, cancel)).RequireVoter(), own.PeerUrl, cancel);
+        var view = await MemberView.ReadAsync(etcd, machines, cancel);
+        view.RequireVoter();
+        list.Files.NoteLoaded(list.Files.ReadTrusted());
+        list.Files.NoteLearner(true);
+        SetPeers(string.Join(',', view.Listed.Select(member => $"{(member.PeerUrl == own.PeerUrl ? own.Name : member.Name)}={member.PeerUrl}")));
+        await _supervisor.ReloadAsync(cancel);
+    }
+
+    /// <summary>Makes the member read the trusted certificates again. That also ends the connections of removed machines.</summary>
+    public async Task RestartAsync(EtcdAdministrator etcd, CancellationToken cancel)
+    {
+        var trusted = list.Files.ReadTrusted();
+        using (var process = MemberProgram.Of(list.Files, list.Member, isNew: false).Find())
+        {
+            process?.End();
+            await (process?.WaitAsync(time, cancel) ?? Task.CompletedTask);
+        }
+
+        // The next start reads the file, whenever that is.
+        list.Files.NoteLoaded(trusted);
+        await AwaitLeaderAsync(etcd, MemberProgram.ClientAddress(list.Member.Address), list.Files.Log, () => false, cancel);
+    }
+
+    private void SetPeers(string? peers) =>
+        DeploymentFile.Change(layout, list.Cluster, cluster => cluster with { Member = cluster.Member! with { Peers = peers } });
+
+    private async Task AwaitLeaderAsync(EtcdAdministrator etcd, string address, string log, Func<bool> isHopeless, CancellationToken cancel)
+    {
+        for (var poll = new PollTimer(StartWithin, time); await etcd.FindStatusAsync(address, cancel) is not { Leader: not 0 }; await poll.PauseAsync(cancel))
+        {
+            if (poll.IsOver || isHopeless())
+            {
+                throw new RefusalException($"This machine's member of etcd does not start. The end of {log}:\n{string.Join('\n', LogTail.Read(log, 3))}");
+            }
+        }
+    }
+}

@@ -1,0 +1,80 @@
+using Strongroom.Deployment.Disk.Machines;
+
+namespace Strongroom.Deployment.Machines.EtcdProcess;
+
+/// <summary>How HSMs connect to an etcd.</summary>
+/// <param name="Endpoints">HOST:PORT of each member.</param>
+/// <param name="Ca">A PEM file with the CA of the members.</param>
+/// <param name="Certificate">A PEM file with this machine's client certificate.</param>
+/// <param name="Key">A PEM file with the certificate's private key.</param>
+public sealed record EtcdAccess(IReadOnlyList<string> Endpoints, string Ca, string Certificate, string Key)
+{
+    /// <summary>The value of <c>store</c> in the HSMs' hsm.json. See docs/reference/configuration.md.</summary>
+    public string StoreOf(ClusterId cluster) =>
+        $"etcd://{string.Join(',', Endpoints)}/{cluster.Value}?ca={Escape(Ca)}&cert={Escape(Certificate)}&key={Escape(Key)}";
+
+    /// <summary>The reverse of <see cref="StoreOf"/>. Returns null if the location has another form.</summary>
+    internal static EtcdAccess? Parse(string location)
+    {
+        if (location.Split('?', 2) is not [var address, var query] || address.Split('/') is not [_, _, var members, _])
+        {
+            return null;
+        }
+
+        return (File("ca="), File("cert="), File("key=")) is ({ } ca, { } certificate, { } key) ? new(members.Split(','), ca, certificate, key) : null;
+
+        string? File(string name) =>
+            query.Split('&').FirstOrDefault(part => part.StartsWith(name, StringComparison.Ordinal)) is { } found
+                ? Uri.UnescapeDataString(found[name.Length..])
+                : null;
+    }
+
+    /// <summary>Replaces the paths of the three files in a location.</summary>
+    internal static string ReplaceFiles(string location, Func<string, string> replace) =>
+        location.Split('?', 2) is [var address, var query]
+            ? $"{address}?{string.Join('&', query.Split('&').Select(option => ReplaceFile(option, replace)))}"
+            : location;
+
+    /// <summary>Checks a list of members that are separated by commas.</summary>
+    public static string[] ParseEndpoints(string list) => [.. list.Split(',').Select(Member)];
+
+    /// <summary>Returns the etcd that a file of answers names, after the same checks as for the options.</summary>
+    internal static EtcdAccess Check(IReadOnlyList<string> endpoints, string ca, string certificate, string key)
+    {
+        if (EtcdCertificates.FindMissing(ca, certificate, key) is { } missing)
+        {
+            throw new RefusalException($"There is no file {missing}, which \"etcd\" names.", "docs/operate/etcd.md shows how to create certificates for etcd.");
+        }
+
+        return new(ParseEndpoints(string.Join(',', endpoints)), ca, certificate, key);
+    }
+
+    private static string Member(string endpoint)
+    {
+        const string Tls = "https://";
+        var member = (endpoint.StartsWith(Tls, StringComparison.Ordinal) ? endpoint[Tls.Length..] : endpoint).Trim().TrimEnd('/');
+        if (endpoint.StartsWith("http://", StringComparison.Ordinal))
+        {
+            throw new RefusalException(
+                $"{endpoint} has no TLS. The HSMs use etcd only over TLS with client certificates.",
+                "docs/operate/etcd.md shows how to set up etcd with TLS."
+            );
+        }
+
+        if (
+            Uri.TryCreate($"{Tls}{member}/", UriKind.Absolute, out var uri)
+            && uri.PathAndQuery == "/"
+            && member.EndsWith($":{uri.Port}", StringComparison.Ordinal)
+        )
+        {
+            return member;
+        }
+
+        throw new RefusalException($"'{endpoint}' is not the address of an etcd member.", "Write HOST:PORT, for example 10.0.0.1:2379.");
+    }
+
+    private static string ReplaceFile(string option, Func<string, string> replace) =>
+        option.Split('=', 2) is [("ca" or "cert" or "key") and var name, var file] ? $"{name}={Escape(replace(Uri.UnescapeDataString(file)))}" : option;
+
+    private static string Escape(string path) => path.Replace("%", "%25", StringComparison.Ordinal).Replace("&", "%26", StringComparison.Ordinal);
+}

@@ -1,0 +1,38 @@
+using System.Diagnostics;
+using Strongroom.Deployment.Disk.Processes;
+
+namespace Strongroom.Deployment.Machines.EtcdProcess;
+
+/// <summary>The installed etcd. Before 3.4.22 and 3.5.6, a crash can lose writes or make members inconsistent.</summary>
+public static class EtcdVersion
+{
+    public const string Remedy = "Install etcd 3.4.22, 3.5.6 or a later version of these.";
+
+    public static bool IsSafe(Version version) => version >= new Version(3, 5, 6) || (version >= new Version(3, 4, 22) && version < new Version(3, 5));
+
+    /// <returns>Null if etcd is not installed, or does not print a version.</returns>
+    public static async Task<Version?> FindAsync(CancellationToken cancel)
+    {
+        if (SystemPrograms.Find("etcd") is not { } program)
+        {
+            return null;
+        }
+
+        var (_, output, _) = await ChildProcess.CaptureAsync(new ProcessStartInfo(program, ["--version"]), input: default, cancel);
+        var first = output.Split('\n')[0];
+        return Version.TryParse(first.Split(' ')[^1].Split('-')[0], out var version) ? version : null;
+    }
+
+    /// <summary>Returns the version for a new member.</summary>
+    public static async Task<Version> RequireAsync(CancellationToken cancel)
+    {
+        OwnEtcd.RequireInstalled();
+        var version = await FindAsync(cancel);
+        if (version is not null && IsSafe(version))
+        {
+            return version;
+        }
+
+        throw new RefusalException($"The installed etcd has the version {version?.ToString() ?? "?"}, which can lose writes.", Remedy);
+    }
+}

@@ -1,0 +1,102 @@
+using System.Globalization;
+using System.Net;
+using Strongroom.Deployment.Disk.Machines;
+using Strongroom.Deployment.Processes;
+
+namespace Strongroom.Deployment.Machines.EtcdProcess;
+
+/// <summary>Describes the start of a <see cref="ManagedMember"/>.</summary>
+public static class MemberProgram
+{
+    public const string Name = "etcd";
+    public const int ClientPort = Ports.EtcdClient,
+        PeerPort = Ports.EtcdPeer;
+
+    /// <summary>The largest database that etcd's makers recommend.</summary>
+    public const long QuotaBytes = 8L << 30;
+
+    public static string ClientAddress(string address) => new IPEndPoint(IPAddress.Parse(address), ClientPort).ToString();
+
+    public static string PeerUrl(string address) => $"https://{new IPEndPoint(IPAddress.Parse(address), PeerPort)}";
+
+    /// <summary>The programs for the supervisor.</summary>
+    internal static IEnumerable<ChildProgram> Wanted(Layout layout, DeploymentRecord deployment) =>
+        from cluster in deployment.Clusters
+        where cluster.Member is { Peers: not null, Transfer: null }
+        let files = new MemberFiles(layout, cluster.Id)
+        let data = new MemberData(files, cluster.Member!.Store)
+        where !data.IsSuspended
+        select Of(files, cluster.Member!, isNew: false) with
+        {
+            Prepare = data.CopyAtStartAsync,
+        };
+
+    /// <summary>Programs that only serve to find and end the members whose data is in DIR.</summary>
+    internal static IEnumerable<ChildProgram> In(Layout layout) =>
+        from files in MemberFiles.In(layout)
+        from data in files.ListData()
+        select Of(files, data, []);
+
+    /// <param name="isNew">Whether this creates the etcd. The supervisor never does, because a sole member that has lost its data would start empty.</param>
+    internal static ChildProgram Of(MemberFiles files, ManagedMember member, bool isNew)
+    {
+        var (client, peer, data) = ($"https://{ClientAddress(member.Address)}", PeerUrl(member.Address), files.DataOf(member.Store));
+
+        string[] options =
+        [
+            $"name={member.Name}",
+            $"listen-client-urls={client}",
+            $"advertise-client-urls={client}",
+            $"listen-peer-urls={peer}",
+            $"initial-advertise-peer-urls={peer}",
+            $"initial-cluster={member.Peers}",
+            $"initial-cluster-token={member.Store}",
+            $"initial-cluster-state={(isNew ? "new" : "existing")}",
+            "pre-vote",
+            string.Create(CultureInfo.InvariantCulture, $"heartbeat-interval={member.ElectionTimeoutMs / 10}"),
+            string.Create(CultureInfo.InvariantCulture, $"election-timeout={member.ElectionTimeoutMs}"),
+            .. CommonOptions(files, files.Trusted),
+        ];
+        return Of(files, data, ["--data-dir", data, .. options.Select(option => $"--{option}")]) with
+        {
+            FindObstacle = () =>
+                isNew || files.CanStart(member.Store) ? null : $"has lost its data in {data}, and must not vote before it has copied the store again",
+        };
+    }
+
+    /// <summary>A sole member that only lets this machine read a restored snapshot. It runs beside the real member, on other ports.</summary>
+    internal static ChildProgram Reader(MemberFiles files, string data, IPEndPoint clients, IPEndPoint peers)
+    {
+        string[] options =
+        [
+            $"listen-client-urls=https://{clients}",
+            $"advertise-client-urls=https://{clients}",
+            $"listen-peer-urls=https://{peers}",
+            .. CommonOptions(files, files.Certificate),
+        ];
+        return Of(files, data, ["--data-dir", data, .. options.Select(option => $"--{option}")]) with { LogFile = Path.Combine(files.Folder, "reader.log") };
+    }
+
+    private static string[] CommonOptions(MemberFiles files, string trusted)
+    {
+        string[] tls = ["client-cert-auth", $"trusted-ca-file={trusted}", $"cert-file={files.Certificate}", $"key-file={files.Key}"];
+        return
+        [
+            "logger=zap",
+            "log-outputs=stderr",
+            "log-level=warn",
+            string.Create(CultureInfo.InvariantCulture, $"quota-backend-bytes={QuotaBytes}"),
+            .. tls,
+            .. tls.Select(option => $"peer-{option}"),
+        ];
+    }
+
+    // After SIGTERM, etcd would wait several seconds for its clients. It has written everything that it acknowledged, and the servers hand its leadership over.
+    private static ChildProgram Of(MemberFiles files, string data, string[] options) =>
+        new(Name, "etcd", options, OwnEtcd.Environment, files.Log)
+        {
+            StopsByKill = true,
+            StaysEndedAfterSuccess = true,
+            Identity = ["--data-dir", data],
+        };
+}

@@ -1,0 +1,207 @@
+using System.Security.Cryptography;
+using Strongroom.Deployment.Disk.Machines;
+using Strongroom.Deployment.Disk.Processes;
+using Strongroom.Deployment.Processes;
+
+namespace Strongroom.Deployment.Machines.EtcdProcess;
+
+/// <summary>
+/// An etcd with three members on this machine. <c>up</c> runs it for one cluster, together with the cluster's HSMs. All its files are in
+/// DIR/clusters/CLUSTER/etcd.
+/// </summary>
+public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<EtcdMember> members, TimeProvider? time = null)
+{
+    private static readonly string[] Names = ["etcd-a", "etcd-b", "etcd-c"];
+    private static readonly TimeSpan ReadyWithin = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(2);
+
+    internal static readonly Dictionary<string, string> Environment = new()
+    {
+        ["PATH"] = SystemPrograms.SearchPath,
+        ["HOME"] = "/nonexistent",
+        ["LANG"] = "C",
+    };
+
+    private readonly OwnEtcdFiles _files = new(layout, cluster);
+
+    private readonly TimeProvider _time = time ?? TimeProvider.System;
+
+    public IReadOnlyList<EtcdMember> Members => members;
+
+    /// <summary>The etcds that <c>up</c> runs for the clusters of a DIR.</summary>
+    public static IEnumerable<OwnEtcd> Of(Layout layout, DeploymentRecord deployment) =>
+        deployment.Clusters.Where(cluster => cluster.Etcd is not null).Select(cluster => new OwnEtcd(layout, cluster.Id, cluster.Etcd!));
+
+    /// <summary>How the HSMs of this machine connect to it.</summary>
+    public EtcdAccess Access => _files.AccessTo(members);
+
+    /// <summary>Throws if the program etcd is not installed.</summary>
+    /// <param name="path">The folders in which programs are searched, as in PATH.</param>
+    /// <exception cref="RefusalException">etcd is not installed.</exception>
+    public static void RequireInstalled(string path = SystemPrograms.SearchPath)
+    {
+        if (!ThisHost.HasProgram("etcd", path))
+        {
+            throw new RefusalException("etcd is not installed.", Problem.EtcdMissing);
+        }
+    }
+
+    /// <summary>Creates the certificates, and adds the cluster with the members to strongroom.json. The supervisor starts the members.</summary>
+    /// <returns>The cluster's new entry.</returns>
+    public static DeployedCluster Create(Layout layout, DeployedCluster cluster, TimeProvider? time = null)
+    {
+        RequireInstalled();
+        layout.Create();
+        var taken = DeploymentFile.Read(layout).Hsms.Select(hsm => hsm.Address).ToHashSet();
+        var members = new List<EtcdMember>();
+        foreach (var name in Names)
+        {
+            var address = HsmAddress.Choose(taken, Ports.EtcdClient, Ports.EtcdPeer).ToString();
+            taken.Add(address);
+            members.Add(new EtcdMember(name, address));
+        }
+
+        var files = new OwnEtcdFiles(layout, cluster.Id);
+        files.CreateFolder();
+        files.CreateCertificates(members, (time ?? TimeProvider.System).GetUtcNow());
+        var made = cluster with { Etcd = [.. members] };
+        DeploymentFile.Change(layout, deployment => deployment with { Clusters = [.. deployment.Clusters, made] });
+        return made;
+    }
+
+    /// <summary>
+    /// Replaces the CA and all certificates, because the CA's key was not kept. The members read the CA only when they start, so they are restarted.
+    /// The HSMs read the files again by themselves.
+    /// </summary>
+    /// <param name="restart">Restarts the member with this name.</param>
+    public async Task RenewAsync(Func<string, CancellationToken, Task> restart, CancellationToken cancel)
+    {
+        _files.CreateCertificates(members, _time.GetUtcNow());
+        foreach (var member in members)
+        {
+            await restart(member.Name, cancel);
+        }
+
+        await WaitAsync(cancel);
+    }
+
+    /// <summary>The programs of the members, for their supervisor.</summary>
+    internal IEnumerable<ChildProgram> Programs() => members.Select(member => Program(_files.Folder, member.Name, Options(member)));
+
+    /// <summary>
+    /// The programs of all members whose data is in DIR, even if strongroom.json no longer lists them. They are used to find and end running members.
+    /// </summary>
+    internal static IEnumerable<ChildProgram> ProgramsIn(Layout layout) =>
+        OwnEtcdFiles.FindMembers(layout, Names).Select(member => Program(member.Folder, member.Name, []));
+
+    // The members can be killed, because etcd has written to disk everything that it acknowledged. After SIGTERM, the last member would wait several seconds
+    // for another member to take over.
+    private static ChildProgram Program(string folder, string name, string[] options) =>
+        new(name, "etcd", options, Environment, Path.Combine(folder, $"{name}.log"))
+        {
+            StopsByKill = true,
+            Identity = ["--data-dir", Path.Combine(folder, name)],
+        };
+
+    /// <summary>The path of a member's log.</summary>
+    public string LogFile(EtcdMember member) => _files.LogOf(member.Name);
+
+    /// <summary>Waits until a majority of the members has elected a leader.</summary>
+    /// <exception cref="RefusalException">There is no leader after a minute. The message contains the end of a member's log.</exception>
+    public async Task WaitAsync(CancellationToken cancel)
+    {
+        for (
+            var poll = new PollTimer(ReadyWithin, _time);
+            !(await Task.WhenAll(members.Select(member => IsHealthyAsync(member, cancel)))).Any(healthy => healthy);
+
+        )
+        {
+            if (poll.IsOver)
+            {
+                throw new RefusalException(
+                    $"etcd was not ready within {ReadyWithin.TotalSeconds:0} s. The end of {LogFile(members[0])}:\n{string.Join('\n', LogTail.Read(LogFile(members[0]), 5))}"
+                );
+            }
+
+            await poll.PauseAsync(cancel);
+        }
+    }
+
+    /// <summary>Whether a member answers and is connected to a majority of the members.</summary>
+    public async Task<bool> IsHealthyAsync(EtcdMember member, CancellationToken cancel)
+    {
+        try
+        {
+            using var deadline = new AnswerDeadline(AnswerWithin, cancel);
+            using var http = new HttpClient(Handler());
+            var health = await http.GetStringAsync(new Uri($"https://{member.Address}:{Ports.EtcdClient}/health"), deadline.Token);
+            return health.Contains("\"true\"", StringComparison.Ordinal);
+        }
+        catch (Exception away)
+            when (away is HttpRequestException or IOException or CryptographicException
+                || (away is OperationCanceledException && !cancel.IsCancellationRequested)
+            )
+        {
+            return false;
+        }
+    }
+
+    private SocketsHttpHandler Handler()
+    {
+        var access = Access;
+        var handler = PrivateCa.Handler(access.Ca);
+        handler.SslOptions.ClientCertificates = [EtcdCertificates.LoadClient(access)];
+        return handler;
+    }
+
+    private string[] Options(EtcdMember member)
+    {
+        var (client, peer) = ($"https://{member.Address}:{Ports.EtcdClient}", PeerUrl(member));
+        var (ca, certificate, key) = (_files.Authority, _files.CertificateOf(member.Name), _files.KeyOf(member.Name));
+        return
+        [
+            "--name",
+            member.Name,
+            "--data-dir",
+            _files.DataOf(member.Name),
+            "--logger",
+            "zap",
+            "--log-outputs",
+            "stderr",
+            "--log-level",
+            "warn",
+            "--listen-client-urls",
+            client,
+            "--advertise-client-urls",
+            client,
+            "--listen-peer-urls",
+            peer,
+            "--initial-advertise-peer-urls",
+            peer,
+            "--initial-cluster",
+            string.Join(',', members.Select(other => $"{other.Name}={PeerUrl(other)}")),
+            "--initial-cluster-token",
+            cluster.Value,
+            "--client-cert-auth",
+            "--trusted-ca-file",
+            ca,
+            "--cert-file",
+            certificate,
+            "--key-file",
+            key,
+            "--peer-client-cert-auth",
+            "--peer-trusted-ca-file",
+            ca,
+            "--peer-cert-file",
+            certificate,
+            "--peer-key-file",
+            key,
+            "--heartbeat-interval",
+            "50",
+            "--election-timeout",
+            "500", // all members are on one machine: a lost leader is replaced within a second
+        ];
+    }
+
+    private static string PeerUrl(EtcdMember member) => $"https://{member.Address}:{Ports.EtcdPeer}";
+}

@@ -1,0 +1,216 @@
+using System.Net;
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Records;
+using Strongroom.Deployment.Disk.Clients;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Servers.XksServing;
+
+namespace Strongroom.Deployment.Servers.Endpoint.Certifying;
+
+/// <summary>Creates a deployment's endpoint for AWS's APIs. The endpoint serves after the supervisor has reloaded.</summary>
+public sealed class EndpointSetup(Layout layout, TimeProvider time)
+{
+    private const string Everything = """{"Version":"2012-10-17","Statement":[{"Effect":"Allow","Action":"*","Resource":"*"}]}""";
+    private readonly EndpointFiles _files = new(layout);
+
+    private EndpointAuthority Authority => new(_files);
+
+    /// <summary>Whether quickstart has created a customer's CA here. This CA then signs the endpoint's certificate.</summary>
+    public bool HasAuthority => _files.HasCustomerAuthority;
+
+    /// <summary>Creates the endpoint, or returns the existing one. Continues an interrupted run.</summary>
+    /// <param name="address">The endpoint's address; null for an unused loopback address.</param>
+    /// <param name="region">The region's name, in the form that AWS uses.</param>
+    /// <param name="plainHttp">Whether to serve without TLS. This is possible only on a loopback address.</param>
+    /// <param name="names">Other names and addresses for the certificate, in the form of <see cref="EndpointRecord.Names"/>.</param>
+    public EndpointRecord Run(
+        IPAddress? address = null,
+        int port = EndpointRecord.DefaultPort,
+        string region = EndpointRecord.DefaultRegion,
+        bool plainHttp = false,
+        string? names = null
+    )
+    {
+        return _files.Read() ?? Make(address, port, region, plainHttp, names);
+    }
+
+    /// <summary>Issues a new certificate for the endpoint, signed by the CA that the servers of its KMS share.</summary>
+    /// <param name="names">Other names and addresses, in the form of <see cref="EndpointRecord.Names"/>. The other machines add them too. Null keeps the current ones.</param>
+    /// <exception cref="RefusalException">There is no endpoint.</exception>
+    public EndpointRecord Certify(string? names)
+    {
+        Require();
+        Share(Setting.EndpointNames, names);
+        Authority.Prepare(time.GetUtcNow());
+        return Change(record => Issue(names is null ? record : record with { Names = names, IsOfDrill = false }));
+    }
+
+    /// <summary>Sets the web pages that may call the endpoint. They replace those that were allowed before.</summary>
+    /// <param name="origins">Results of <see cref="Aws.Serving.WebOrigins.Parse"/>.</param>
+    /// <exception cref="RefusalException">There is no endpoint.</exception>
+    public EndpointRecord AllowOrigins(IReadOnlyList<string> origins)
+    {
+        Require();
+        Share(Setting.EndpointOrigins, string.Join(',', origins.Distinct()));
+        return Change(WithOrigins);
+    }
+
+    /// <summary>Gives the endpoint another address, and a certificate for it.</summary>
+    internal EndpointRecord Move(IPAddress address) => Change(record => Issue(record with { Address = address.ToString() }));
+
+    /// <summary>Marks the endpoint of a server that joins others. Its clients need a certificate from the CA of those.</summary>
+    public void AwaitCertificate() => Change(record => record with { AwaitsCertificate = true });
+
+    /// <summary>Brings the endpoint's certificate, its origins and DIR/env up to date with the deployment's records. This changes no record.</summary>
+    public void Follow()
+    {
+        if (!_files.Exist || Authority.Text is null)
+        {
+            return;
+        }
+
+        Change(record =>
+        {
+            var local = _files.Records.Local;
+            var shared = Setting.Read(_files.Records.Read(), Setting.EndpointNames)?.Split(',', StringSplitOptions.RemoveEmptyEntries) ?? [];
+            var named = shared.Except(record.AllNames).Any() ? record with { Names = string.Join(',', record.AllNames.Union(shared)) } : record;
+
+            // After `--new-ca` on another machine, this endpoint keeps its certificate until its clients have the new CA.
+            var isDue = record.AwaitsCertificate
+                ? local.Revision > 0 || (local.Home != RecordHome.File && Setting.Read(local.Committed, Setting.CommonIdentities) is not null)
+                : named != record && Authority.IsInUse;
+            if (isDue)
+            {
+                record = Authority.HasInstalled(record.Address) ? record with { AwaitsCertificate = false } : Issue(named with { AwaitsCertificate = false });
+            }
+
+            Authority.AddRsa(record, time.GetUtcNow());
+            return WithOrigins(record);
+        });
+    }
+
+    /// <summary>
+    /// Takes over the endpoint of another deployment, whose files are already in place. If its address is free on this machine, the endpoint keeps it, so that
+    /// clients can continue without a change. Otherwise it gets another address. This creates no user.
+    /// </summary>
+    /// <param name="address">The new address, if clients on other machines can't use the old one; null for a loopback address.</param>
+    /// <param name="isTrial">A trial must not answer production's clients, so it keeps only a loopback address.</param>
+    /// <param name="isWhereItWas">Whether the endpoint has kept its address.</param>
+    internal EndpointRecord Adopt(IPAddress? address, bool isTrial, out bool isWhereItWas)
+    {
+        var record = _files.Read();
+        if (record is { PlainHttp: true } && address is not null && !IPAddress.IsLoopback(address))
+        {
+            address = null;
+        }
+
+        isWhereItWas =
+            record is not null
+            && HsmAddress.TryBind(record.Listens.Address, record.Port) is null
+            && (record.Listens.Address.Equals(address) || (IPAddress.IsLoopback(record.Listens.Address) ? address is null : !isTrial));
+        var moved = record
+            ?? new(
+                EndpointRecord.CurrentFormat,
+                AddressFor(EndpointRecord.DefaultPort),
+                EndpointRecord.DefaultPort,
+                EndpointRecord.DefaultRegion,
+                PlainHttp: false
+            );
+        if (record is not null && !isWhereItWas)
+        {
+            moved = record with { Address = AddressFor(record.Port) };
+            new XksSetup(layout, time).Move(record.Listens.Address, moved.Listens.Address);
+        }
+
+        // If the backup has no copy of the records, the right certificate must wait for the KMS.
+        _files.CreateFolder();
+        var hasAuthority = Authority.Text is not null;
+        moved = moved with { AwaitsCertificate = moved.AwaitsCertificate || !hasAuthority, IsOfDrill = isTrial };
+        using var turn = _files.TakeTurn();
+        _files.Write(record is null || (hasAuthority && !isWhereItWas) ? Issue(moved) : moved);
+        EndpointEnvironment.Write(layout);
+        return moved;
+
+        string AddressFor(int port) => (address ?? ChooseAddress(port)).ToString();
+    }
+
+    private IPAddress ChooseAddress(int port) =>
+        HsmAddress.Choose(DeploymentFile.Read(layout).Hsms.Select(hsm => hsm.Address).ToHashSet(), port, EndpointRecord.MetricsPort);
+
+    private EndpointRecord Make(IPAddress? address, int port, string region, bool plainHttp, string? names)
+    {
+        address ??= ChooseAddress(port);
+        if (plainHttp && !IPAddress.IsLoopback(address))
+        {
+            throw new RefusalException(
+                $"{address} is not a loopback address: without TLS, others on the network could read what clients send.",
+                Problem.AddressUnusable
+            );
+        }
+
+        layout.Create();
+        var now = time.GetUtcNow();
+        if (_files.Records.Read().Identities() is not { } known || !ReferenceEquals(WithAdministrator(known, now), known))
+        {
+            _files.Identities.Change(record => WithAdministrator(record, now));
+        }
+
+        Authority.Prepare(now);
+        if (_files.Records.Local.Home != RecordHome.SharedKms)
+        {
+            Share(Setting.EndpointNames, names);
+        }
+
+        using var turn = _files.TakeTurn();
+        var record = WithOrigins(Issue(new EndpointRecord(EndpointRecord.CurrentFormat, address.ToString(), port, region, plainHttp) { Names = names }));
+        _files.Write(record);
+        EndpointEnvironment.Write(layout);
+        return record;
+    }
+
+    private EndpointRecord Require() => _files.Read() ?? throw new RefusalException($"{layout.Root} has no endpoint for AWS's clients.");
+
+    private void Share(string setting, string? value)
+    {
+        if (value is not null)
+        {
+            _files.Records.Change(all => Setting.Write(all, setting, value));
+        }
+    }
+
+    private EndpointRecord Change(Func<EndpointRecord, EndpointRecord> change)
+    {
+        using var turn = _files.TakeTurn();
+        var before = Require();
+        var after = change(before);
+        if (after != before)
+        {
+            _files.Write(after);
+        }
+
+        EndpointEnvironment.Write(layout);
+        return after;
+    }
+
+    private EndpointRecord Issue(EndpointRecord record)
+    {
+        Authority.Issue(record.Listens.Address, record.AllNames, time.GetUtcNow());
+        return record;
+    }
+
+    private EndpointRecord WithOrigins(EndpointRecord record) =>
+        Setting.Read(_files.Records.Read(), Setting.EndpointOrigins) is { } origins ? record with { Origins = origins is "" ? null : origins } : record;
+
+    private static IdentityRecord WithAdministrator(IdentityRecord record, DateTimeOffset now)
+    {
+        var account = record.Accounts[0];
+        if (record.Users.Any(user => user.Account == account && user.Name == EndpointFiles.Administrator))
+        {
+            return record;
+        }
+
+        record = record.WithUser(account, EndpointFiles.Administrator, now);
+        record = record.WithPolicy(record.Find(account, EndpointFiles.Administrator), new UserPolicy("everything", Everything));
+        return record.WithKey(record.Find(account, EndpointFiles.Administrator), UniqueId.AccessKey(now));
+    }
+}

@@ -1,0 +1,117 @@
+using Strongroom.Client;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Processes.Supervision;
+using Strongroom.Deployment.Servers.Endpoint.Certifying;
+
+namespace Strongroom.Deployment.Servers.Kms.Enrolling;
+
+/// <summary>Enrols this deployment's KMS server in a cluster.</summary>
+/// <param name="login">Logs in as an admin of the cluster. It is called after the checks that need no password.</param>
+/// <param name="approve">Runs the enrolment of the named server, with the approvals that the cluster's quorum requires.</param>
+public sealed class KmsEnrolment(
+    Layout layout,
+    Func<Task<HsmClient>> login,
+    Func<HsmClient, string, Func<Task>, Task> approve,
+    IProgress<ProgressReport> progress,
+    TimeProvider time
+)
+{
+    private static readonly TimeSpan JoinWithin = TimeSpan.FromSeconds(30);
+
+    /// <summary>Creates the KMS. If it exists and its server was withdrawn, enrols the server with a new identity.</summary>
+    public async Task RunAsync(string? clusterId, CancellationToken cancel)
+    {
+        var files = new KmsFiles(layout);
+        if (files.Read() is { } there)
+        {
+            await ReplaceIdentityAsync(clusterId, there, cancel);
+
+            // The turn has ended by now. The server needs it for a scheduled rotation that is due.
+            await KmsReturn.AwaitAsync(layout, approve: null, progress, time, cancel);
+            return;
+        }
+
+        if (!new EndpointFiles(layout).Exist)
+        {
+            throw EndpointFiles.Missing(layout);
+        }
+
+        var cluster = new ClusterControl(layout).Find(clusterId);
+        await using var admin = await login();
+        var name = await files.ServerNameAsync(cluster, admin, cancel);
+        if (new ClusterStore(layout, cluster).IsEtcd)
+        {
+            new EndpointSetup(layout, time).AwaitCertificate();
+        }
+
+        await approve(admin, name, () => files.CreateAsync(cluster, admin, cancel));
+        var made = files.Read()!;
+        await new SupervisorControl(layout, time).StartAsync(cancel);
+        progress.Done($"the KMS makes its keys in {made.Cluster}, whose admins know it as {made.Server}");
+        if (made.IsShared)
+        {
+            await AwaitOthersAsync(cancel);
+        }
+
+        progress.Line("Next:");
+        progress.Command($". {ShellWord.Quote(layout.EnvironmentFile)}");
+        progress.Command("aws kms create-key");
+    }
+
+    private async Task ReplaceIdentityAsync(string? clusterId, KmsRecord kms, CancellationToken cancel)
+    {
+        var files = new KmsFiles(layout);
+        var cluster = new ClusterControl(layout).Find(clusterId ?? kms.Cluster);
+        var exists = $"{layout.Root} already has a KMS; its keys are made in {kms.Cluster}.";
+        if (cluster.Cluster != kms.Cluster)
+        {
+            throw new RefusalException(exists);
+        }
+
+        await using var admin = await login();
+        using var turn = files.TakeTurn();
+        var enrolled = await admin.ListKmsServersAsync(cancel);
+        if (files.IsAmong(enrolled))
+        {
+            throw new RefusalException($"{exists} To give its server a new identity, run:", OwnCommand.In(layout, "kms rotate-key"));
+        }
+
+        if (enrolled.Count == 0 && (await admin.ListTokenEpochsAsync(cancel)).Count == 0)
+        {
+            throw new RefusalException(
+                $"The store of {kms.Cluster} is from before this KMS was created. It lacks the secret that opens the KMS's records.",
+                $"Put a newer store back, or restore a newer backup. To give up all KMS keys instead, move {files.Folder} away and repeat this command."
+            );
+        }
+
+        var name = await files.ServerNameAsync(cluster, admin, cancel);
+        await approve(admin, name, () => files.ReplaceIdentityAsync(cluster, admin, cancel));
+        progress.Line($"The admins of {kms.Cluster} now know this server as {name}.");
+        if (enrolled.Where(server => server.Name != name).Select(server => server.Name).ToArray() is { Length: > 0 } others)
+        {
+            progress.Line($"Also enrolled: {string.Join(", ", others)}. If one of these is an earlier identity of this server, withdraw it.");
+        }
+    }
+
+    // Waits until this server has received the accounts and the CA of the other servers, because DIR/env and the endpoint's certificate change then.
+    private async Task AwaitOthersAsync(CancellationToken cancel)
+    {
+        for (var poll = new PollTimer(JoinWithin, time); new EndpointFiles(layout).Read() is { AwaitsCertificate: true }; )
+        {
+            if (poll.IsOver)
+            {
+                progress.Warning("The KMS does not serve yet. Before you use it, wait until `strongroom status` shows that it does.");
+                return;
+            }
+
+            await poll.PauseAsync(cancel);
+        }
+
+        new EndpointSetup(layout, time).Follow();
+        await new SupervisorControl(layout, time).StartAsync(cancel);
+        progress.Line("Accounts, users, services and the endpoints' CA and names are those of all servers of this KMS.");
+    }
+}

@@ -1,0 +1,45 @@
+using Strongroom.Client;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Upgrades;
+
+namespace Strongroom.Deployment.Servers.Kms.Enrolling;
+
+/// <summary>Tells a KMS server about its machine, from DIR and from the HSMs that run there.</summary>
+internal sealed class KmsMachine(Layout layout, DeployedCluster cluster)
+{
+    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(2);
+
+    private readonly ClusterControl _clusters = new(layout);
+    private readonly EarlierReleases _earlier = new(layout);
+
+    public string Cluster => cluster.Cluster;
+
+    public bool HasOtherMachines => KnownCluster.ElsewhereOf(layout, _clusters.Hsms(cluster)) is not [];
+
+    public async Task<string[]?> ListServersAsync(CancellationToken cancel)
+    {
+        foreach (var hsm in _clusters.Hsms(cluster))
+        {
+            using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+            deadline.CancelAfter(AnswerWithin);
+            try
+            {
+                var counters = (await _clusters.DescribeHsmAsync(hsm, deadline.Token)).Counters;
+                if (counters.Select(counter => LaggingKmsServers.ServerOf(counter.Name)).OfType<string>().ToArray() is [_, ..] servers)
+                {
+                    return servers;
+                }
+            }
+            catch (Exception silent)
+                when (silent is HsmUnreachableException or HsmRefusedException or OperationCanceledException && !cancel.IsCancellationRequested)
+            {
+                // Another HSM of this machine may answer.
+            }
+        }
+
+        return null;
+    }
+
+    public Task<string?> BackUpAsync(CancellationToken cancel) => _earlier.BackUpBeforeImportAsync(cluster, cancel);
+}

@@ -1,0 +1,177 @@
+using System.Net;
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.RegularExpressions;
+using Strongroom.Aws.Records;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Processes.Supervision;
+using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Setup.Development;
+using Strongroom.Kms.Maintenance;
+
+namespace Strongroom.Deployment.Servers.VaultServing;
+
+/// <summary>Sets up the servers for Vault's clients, and manages their tokens and secrets.</summary>
+public sealed partial class VaultSetup(Layout layout, TimeProvider time)
+{
+    private const int MaxTokens = 1000;
+
+    private readonly EndpointFiles _endpoint = new(layout);
+
+    private DeploymentRecords Records => _endpoint.Records;
+
+    /// <summary>Returns this machine's address for clients, and the deployment's tokens and secrets in the order of their creation.</summary>
+    public (IPEndPoint Listens, VaultToken[] Tokens, VaultSecret[] Secrets) Read()
+    {
+        var all = Records.ReadNewest();
+        return (
+            _endpoint.AddressOf(ServiceSettings.Vault) ?? throw NotServed(),
+            [.. all.All(VaultToken.Kind).OrderBy(token => token.Created)],
+            [.. all.All(VaultSecret.Kind).OrderBy(secret => secret.Created)]
+        );
+    }
+
+    /// <summary>Starts the server on the address of each endpoint, and returns this machine's with the port. Existing tokens and secrets are kept.</summary>
+    public async Task<string> ServeAsync(int port, CancellationToken cancel)
+    {
+        var endpoint = _endpoint.Read() ?? throw EndpointFiles.Missing(layout);
+        if (endpoint.PlainHttp)
+        {
+            throw new RefusalException(
+                DevelopmentMode.IsOn(layout)
+                    ? "Development mode does not serve Vault's clients. Use a deployment of `strongroom quickstart`."
+                    : "The endpoint has no certificate (--plain-http), and tokens must not be sent without one."
+            );
+        }
+
+        if (port is < 1 or > ushort.MaxValue || port == endpoint.Port)
+        {
+            throw new RefusalException($"A port is a number from 1 to {ushort.MaxValue}, and {endpoint.Port} is the endpoint's.");
+        }
+
+        var listens = new IPEndPoint(IPAddress.Parse(endpoint.Address), port);
+        ListenAddress.RequireFree(listens, _endpoint.AddressOf(ServiceSettings.Vault)?.ToString());
+        Records.Change(all => all.With(ServiceSettings.Kind, new ServiceSettings(ServiceSettings.Vault, Records.Machine, port) { Region = endpoint.Region }));
+        await new SupervisorControl(layout, time).StartAsync(cancel);
+        return listens.ToString();
+    }
+
+    /// <summary>Returns a new token with the permissions of an IAM user. Only its hash is stored.</summary>
+    public string CreateToken(string userId, string name)
+    {
+        var token = "hvs." + RandomNumberGenerator.GetString("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789", 43);
+        var hash = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(token)));
+        Change(all =>
+        {
+            if (all.All(VaultToken.Kind).Any(other => other.Name == name))
+            {
+                throw new RefusalException($"There is a token {name} already.");
+            }
+
+            if (all.All(VaultToken.Kind).Count() >= MaxTokens)
+            {
+                throw new RefusalException($"There are {MaxTokens} tokens, which is the maximum.");
+            }
+
+            return all.With(VaultToken.Kind, new VaultToken(hash, userId, name, time.GetUtcNow(), Records.Machine));
+        });
+        return token;
+    }
+
+    /// <summary>Deletes all tokens with this name. In release 0.1, each machine could have one.</summary>
+    public void DeleteToken(string name) =>
+        Change(all =>
+            all.All(VaultToken.Kind).Any(token => token.Name == name)
+                ? all.Without(VaultToken.Kind, token => token.Name == name)
+                : throw new RefusalException($"There is no token {name}.")
+        );
+
+    /// <summary>Like <see cref="AddSecret"/>, but refuses a key that the running KMS lacks. A database would notice that only at its first start.</summary>
+    public async Task AddCheckedSecretAsync(string mount, string id, string kmsKey, CancellationToken cancel)
+    {
+        RequirePath(mount, id);
+
+        // A key that another machine has just created arrives within a second.
+        for (
+            var poll = new PollTimer(TimeSpan.FromSeconds(1), time);
+            await MaintenanceSocket.AskAsync(layout.KmsSocket, new() { FindKey = kmsKey }, cancel) is { IsKeyMissing: true };
+            await poll.PauseAsync(cancel)
+        )
+        {
+            if (poll.IsOver)
+            {
+                throw new RefusalException($"The KMS has no key {kmsKey}.", "Create the key and its alias first: aws kms create-key");
+            }
+        }
+
+        AddSecret(mount, id, kmsKey);
+    }
+
+    /// <summary>Adds a secret. Its data key is generated when a program reads it for the first time.</summary>
+    public void AddSecret(string mount, string id, string kmsKey)
+    {
+        if (mount == VaultSecret.RetiredMount)
+        {
+            throw new RefusalException($"The mount {mount} is for secrets that no data needs, so their KMS keys can be deleted.", "Choose another --mount.");
+        }
+
+        Change(all => Add(all, new VaultSecret(mount, id, kmsKey, null, time.GetUtcNow(), Records.Machine)));
+    }
+
+    /// <summary>Gives a secret another path. Its data key stays the same.</summary>
+    /// <param name="machine">Chooses among several secrets at the path. Null: the only one, or else this machine's.</param>
+    public void RenameSecret(string mount, string id, string? machine, string newMount, string newId) =>
+        Change(all =>
+        {
+            var found = VaultSecret.At(all, $"{mount}/{id}");
+            var secret = (found is [var only] && machine is null ? only : Array.Find(found, one => one.Machine == (machine ?? Records.Machine)))
+                ?? throw new RefusalException(
+                    found is []
+                        ? $"There is no secret {mount}/{id}."
+                        : $"Add --machine with one of these: {string.Join(", ", found.Select(one => one.Machine))}."
+                );
+            var others = all.Without(VaultSecret.Kind, one => one.Path == secret.Path && (one.Ciphertext is null || one.Ciphertext == secret.Ciphertext));
+            var separated = secret.Separated ?? (VaultSecret.AreDifferent(found) ? time.GetUtcNow() : null);
+            var moved = secret with { Mount = newMount, Id = newId, FirstPath = secret.FirstPath ?? secret.Path, Separated = separated };
+
+            // Other machines may have had the same data key. Their tokens must keep it too.
+            return found
+                .Where(one => one.Ciphertext == secret.Ciphertext)
+                .Aggregate(Add(others, moved), (next, one) => next.With(VaultSecret.Kind, moved with { Machine = one.Machine }));
+        });
+
+    private static void RequirePath(string mount, string id)
+    {
+        if (!PathPart().IsMatch(mount) || !PathPart().IsMatch(id) || mount is "transit" or "sys" or "auth")
+        {
+            throw new RefusalException("Mount and id have letters, digits, - and _; transit, sys and auth are Vault's own mounts.");
+        }
+    }
+
+    private static RecordSet Add(RecordSet all, VaultSecret secret)
+    {
+        RequirePath(secret.Mount, secret.Id);
+        if (VaultSecret.At(all, secret.Path) is [{ Ciphertext: not null }, ..])
+        {
+            throw new RefusalException($"The secret {secret.Path} already exists. It is not replaced, because data that is encrypted under it would be lost.");
+        }
+
+        return all.Without(VaultSecret.Kind, other => other.Path == secret.Path).With(VaultSecret.Kind, secret);
+    }
+
+    private RecordSet Change(Func<RecordSet, RecordSet> change)
+    {
+        if (!_endpoint.Exist)
+        {
+            throw NotServed();
+        }
+
+        return Records.Change(all => all.All(ServiceSettings.Kind).Any(one => one.Service == ServiceSettings.Vault) ? change(all) : throw NotServed());
+    }
+
+    private RefusalException NotServed() => new($"{layout.Root} does not serve Vault's clients yet.", OwnCommand.In(layout, "vault serve"));
+
+    [GeneratedRegex(@"\A[A-Za-z0-9_-]{1,64}\z")]
+    private static partial Regex PathPart();
+}

@@ -1,0 +1,96 @@
+using System.Net;
+using System.Text;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.Processes.Supervision;
+using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Wire;
+using Strongroom.Xks;
+
+namespace Strongroom.Deployment.Servers.XksServing;
+
+/// <summary>Sets up the proxy through which AWS KMS uses the keys of a cluster.</summary>
+public sealed class XksSetup(Layout layout, TimeProvider time)
+{
+    public static XksFile FileOf(Layout layout) => new(FolderOf(layout));
+
+    internal static string FolderOf(Layout layout) => Path.Combine(layout.Root, "xks");
+
+    /// <summary>Checks and stores the settings, and starts the proxy. Existing key stores are kept.</summary>
+    /// <param name="askPassword">Returns the password of the crypto user. It is called after all other checks.</param>
+    public async Task<XksRecord> ServeAsync(XksProxyOptions wanted, Func<byte[]> askPassword, CancellationToken cancel)
+    {
+        var clusters = new ClusterControl(layout);
+        var cluster = clusters.Find(wanted.Cluster);
+        if (!IPEndPoint.TryParse(wanted.Listen, out var listens) || listens.Port == 0)
+        {
+            throw new RefusalException($"'{wanted.Listen}' is not an IP address and port, e.g. 0.0.0.0:443.");
+        }
+
+        var (certificate, key) = (Path.GetFullPath(wanted.Certificate), Path.GetFullPath(wanted.Key));
+        var (authority, _) = ClientsOf(FileOf(layout).Read(), wanted.ClientAuthority, wanted.ClientName);
+        ServerInputs.CheckProxyCertificates(certificate, key, authority);
+        ListenAddress.RequireFree(listens, FileOf(layout).Read()?.Listens);
+        var user = wanted.User;
+        var password = askPassword();
+        await using (var client = await clusters.ConnectAsync(cluster, cancel))
+        {
+            await client.LoginAsync(UserType.User, user, password, cancel);
+        }
+
+        ServiceUnit.Lend(layout, wanted.ClientAuthority is { Length: > 0 } ? [certificate, key, authority!] : [certificate, key]);
+        var served = Change(old =>
+        {
+            var clients = ClientsOf(old, wanted.ClientAuthority, wanted.ClientName);
+            return new XksRecord(XksRecord.CurrentFormat, cluster.Cluster, listens.ToString(), certificate, key, user, Encoding.UTF8.GetString(password))
+            {
+                ClientAuthority = clients.Authority,
+                ClientName = clients.Name,
+                Said = time.GetUtcNow(),
+            };
+        });
+        await new SupervisorControl(layout, time).StartAsync(cancel);
+        return served;
+    }
+
+    /// <summary>Lets a proxy that listens on the endpoint's address follow a restored endpoint to its new one.</summary>
+    internal void Move(IPAddress from, IPAddress to)
+    {
+        var listens = FileOf(layout).Read() is { } proxy ? IPEndPoint.Parse(proxy.Listens) : null;
+        if (listens is not null && listens.Address.Equals(from))
+        {
+            Change(old => old! with { Listens = new IPEndPoint(to, listens.Port).ToString() });
+        }
+    }
+
+    /// <summary>
+    /// Returns which clients may send requests: the authority that must have signed their certificates, and the name in these certificates. If an option is not
+    /// given, the old value stays. Otherwise a command that only sets a new password would open the proxy to everybody. An empty text removes the value.
+    /// </summary>
+    internal static (string? Authority, string? Name) ClientsOf(XksRecord? old, string? authority, string? name)
+    {
+        var (kept, called) = (
+            authority switch
+            {
+                null => old?.ClientAuthority,
+                "" => null,
+                _ => Path.GetFullPath(authority),
+            },
+            name ?? (authority is "" ? null : old?.ClientName)
+        );
+        if (kept is null && called is { Length: > 0 })
+        {
+            throw new RefusalException("--client-name needs --client-authority: without an authority, no client certificate is asked for.");
+        }
+
+        return (kept, called is "" ? null : called);
+    }
+
+    private XksRecord Change(Func<XksRecord?, XksRecord> change)
+    {
+        // In release 0.1, this file also has the key stores. They must be records before it is replaced.
+        new EndpointFiles(layout).Records.Update(local => local);
+        return FileOf(layout).Change(change);
+    }
+}

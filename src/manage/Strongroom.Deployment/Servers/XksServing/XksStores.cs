@@ -1,0 +1,118 @@
+using System.Security.Cryptography;
+using System.Text.RegularExpressions;
+using Strongroom.Aws.Records;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Xks;
+
+namespace Strongroom.Deployment.Servers.XksServing;
+
+/// <summary>The key stores of the XKS proxy, and their credentials. A key store is identified by its URI path.</summary>
+public sealed partial class XksStores(Layout layout, TimeProvider time)
+{
+    private const string PathEnd = "/kms/xks/v1";
+    private DeploymentRecords Records => new EndpointFiles(layout).Records;
+
+    public static string PathOf(string prefix) =>
+        prefix switch
+        {
+            "" => PathEnd,
+            _ when PrefixPattern().IsMatch(prefix) => $"/{prefix}{PathEnd}",
+            _ => throw new RefusalException($"'{prefix}' is not a valid prefix: it can have at most 100 letters, digits, - and _."),
+        };
+
+    /// <summary>Returns the settings of this machine's proxy, and the key stores of all machines.</summary>
+    public (XksRecord Proxy, XksStore[] Stores) Read() =>
+        (RequireProxy(), [.. Records.ReadNewest().All(XksStore.Kind).OrderBy(store => store.Path, StringComparer.Ordinal)]);
+
+    /// <summary>Adds a key store, or changes the keys and callers of an existing one. An empty list keeps the old values.</summary>
+    public XksStore Add(string path, string[] keys, string[] principals)
+    {
+        RequireProxy();
+        var changed = Records.Change(all =>
+            (At(all, path) is [_, ..] old ? old : [new XksStore(path, [], [], [], Records.Machine)]).Aggregate(all, (next, store) =>
+                next.With(XksStore.Kind, With(store, keys, principals))
+            )
+        );
+        return At(changed, path)[0];
+    }
+
+    public void Remove(string path) => Change(path, (all, _) => all.Without(XksStore.Kind, store => store.Path == path));
+
+    public XksCredential AddCredential(string path)
+    {
+        var added = NewCredential();
+        Change(path, (all, stores) =>
+        {
+            var store = Array.Find(stores, one => one.Machine == Records.Machine) ?? stores[0];
+            return all.With(XksStore.Kind, store with { Credentials = [.. store.Credentials, added] });
+        });
+        return added;
+    }
+
+    public XksStore RemoveCredential(string path, string id)
+    {
+        XksStore? changed = null;
+        Change(path, (all, stores) =>
+        {
+            var owners = Array.FindAll(stores, store => store.Credentials.Any(credential => credential.AccessKeyId == id));
+            if (owners is [])
+            {
+                throw new RefusalException($"{path} has no credential {id}.");
+            }
+
+            return owners.Aggregate(all, (next, store) =>
+                next.With(XksStore.Kind, changed = store with { Credentials = [.. store.Credentials.Where(one => one.AccessKeyId != id)] })
+            );
+        });
+        return changed!;
+    }
+
+    /// <summary>
+    /// Returns a key store with other keys or callers. A key store without credentials gets a new one.
+    /// </summary>
+    internal XksStore With(XksStore store, string[] keys, string[] principals)
+    {
+        if (keys.FirstOrDefault(key => !LabelPattern().IsMatch(key)) is { } foreign)
+        {
+            throw new RefusalException(
+                $"AWS can't ask for a key with the label '{foreign}': it takes 1 to 128 letters, digits, -, _ and dots.",
+                "cloudhsm-cli key set-attribute gives the key another label."
+            );
+        }
+
+        var changed = store with
+        {
+            Keys = keys.Length > 0 ? keys : store.Keys,
+            Principals = principals.Length > 0 ? principals : store.Principals,
+            Credentials = store.Credentials.Length > 0 ? store.Credentials : [NewCredential()],
+        };
+        return changed.Keys.Length > 0 ? changed : throw new RefusalException("A key store needs a key: --key LABEL.");
+    }
+
+    // There are several only if machines of release 0.1 each had a key store at this path.
+    private static XksStore[] At(RecordSet all, string path) => [.. all.All(XksStore.Kind).Where(store => store.Path == path)];
+
+    private void Change(string path, Func<RecordSet, XksStore[], RecordSet> change)
+    {
+        RequireProxy();
+        Records.Change(all => At(all, path) is [_, ..] stores ? change(all, stores) : throw new RefusalException($"There is no key store at {path}."));
+    }
+
+    private XksRecord RequireProxy() => XksSetup.FileOf(layout).Read() ?? throw NotServed();
+
+    private XksCredential NewCredential() =>
+        new(
+            RandomNumberGenerator.GetString("ABCDEFGHIJKLMNOPQRSTUVWXYZ234567", 24),
+            RandomNumberGenerator.GetString("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789", 43),
+            time.GetUtcNow()
+        );
+
+    private RefusalException NotServed() => new($"{layout.Root} serves no external key stores yet.", OwnCommand.In(layout, "xks serve --help"));
+
+    [GeneratedRegex(@"\A[a-zA-Z0-9_.-]{1,128}\z")]
+    private static partial Regex LabelPattern();
+
+    [GeneratedRegex(@"\A[a-zA-Z0-9_-]{1,100}\z")]
+    private static partial Regex PrefixPattern();
+}

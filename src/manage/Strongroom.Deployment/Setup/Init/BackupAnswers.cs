@@ -1,0 +1,41 @@
+using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Disk.Setup;
+
+namespace Strongroom.Deployment.Setup.Init;
+
+/// <summary>Turns the answers of <c>strongroom init</c> into the settings of the backup repository.</summary>
+internal static class BackupAnswers
+{
+    /// <param name="present">The region's settings so far. Null if it has none.</param>
+    /// <returns>Null if the answers name no repository.</returns>
+    public static RegionRecord? Read(InitAnswers answers, string region, RegionRecord? present, string folder)
+    {
+        var endpoint = answers.S3Endpoint == "amazon" ? null : answers.S3Endpoint;
+        if (answers.Backups == InitAnswers.None)
+        {
+            return (answers.S3Ca ?? answers.S3Credentials ?? endpoint) is null
+                ? null
+                : throw new RefusalException(
+                    "The answer \"backups\" is 'none', so \"s3_ca\", \"s3_credentials\" and \"s3_endpoint\" would have no effect.",
+                    "Remove these answers, or name a bucket: s3://BUCKET/PREFIX."
+                );
+        }
+
+        var record = RegionRecord
+            .Parse(region, answers.Backups!, endpoint, answers.S3Region, answers.S3Credentials, folder)
+            .WithS3Options(answers.S3Ca, null, null);
+        if (present is null || (present.Bucket?.Name ?? present.Store) != (record.Bucket?.Name ?? record.Store))
+        {
+            return record;
+        }
+
+        // `init` does not ask for the options that only `backup region store` has, so a repeated run must keep them.
+        return record with
+        {
+            S3Authorities = record.S3Authorities ?? (present.S3Endpoint == endpoint ? present.S3Authorities : null),
+            S3Encryption = present.S3Encryption,
+            S3KmsKey = present.S3KmsKey,
+            IsMarked = present.IsMarked,
+        };
+    }
+}

@@ -1,0 +1,174 @@
+using System.Security.Cryptography;
+using Strongroom.Client;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Clusters.Approvals;
+using Strongroom.Deployment.Clusters.Users;
+using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Disk.Setup;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Setup.Init;
+
+/// <summary>
+/// The admins of a cluster that is being set up, with their passwords, their keys and the changes that they approve
+/// together. Each password is asked for only once.
+/// </summary>
+/// <param name="cluster">An initialised cluster.</param>
+/// <param name="answers">Contains the names of the admins.</param>
+internal sealed class ClusterAdmins(
+    ClusterControl clusters,
+    DeployedCluster cluster,
+    InitAnswers answers,
+    SecretPrompt readSecret,
+    IProgress<ProgressReport> progress
+) : IDisposable
+{
+    // By the admin's name. Each array contains the forms in which the password may be stored.
+    private readonly Dictionary<string, byte[][]> _passwords = [];
+    private readonly Dictionary<string, ApprovalKey> _keys = [];
+
+    public string KeyFileOf(string admin) => new AdminKeysFolder(answers.AdminKeys!).KeyFileOf(admin);
+
+    /// <summary>Returns the password of an admin.</summary>
+    /// <param name="isNew">Whether the admin does not exist in the cluster yet.</param>
+    public byte[] Password(string admin, bool isNew) => Passwords(admin, isNew)[0];
+
+    public Task<HsmClient> LoginAsync(string admin, CancellationToken cancel) =>
+        UserLogin.LoginAsync(
+            clusters,
+            cluster,
+            Role.Admin,
+            admin,
+            Passwords(admin, isNew: false),
+            challenge => Task.FromResult<ReadOnlyMemory<byte>>(Key(admin).Sign(challenge.ToArray())),
+            cancel
+        );
+
+    /// <summary>Returns the names and passwords of as many admins as must approve a new HSM.</summary>
+    public async Task<WireAdminWord[]> CredentialsAsync(HsmClient client, CancellationToken cancel)
+    {
+        var needed = (int)Math.Max(1, (await client.GetQuorumSettingsAsync(cancel)).Cluster);
+        return [.. answers.Admins!.Take(needed).Select(admin => new WireAdminWord(admin, Password(admin, isNew: false), null))];
+    }
+
+    /// <summary>Makes a change. If the cluster already requires approvals for it, the admins approve it first.</summary>
+    /// <param name="client">The login that makes the change.</param>
+    /// <param name="service">The quorum service that the change belongs to.</param>
+    /// <param name="change">What the admins approve. Null: any one change of the service.</param>
+    public async Task ChangeAsync(HsmClient client, QuorumService service, ApprovedChange? change, Func<Task> operation, CancellationToken cancel)
+    {
+        var needed = await CountRequiredAsync(client, service, cancel);
+        if (needed > 1)
+        {
+            var data = change is null
+                ? await client.GenerateQuorumTokenAsync(service, key: null, cancel)
+                : await client.GenerateQuorumTokenAsync(change.Operation, change.Target, change.Role, cancel);
+            var token = SHA256.HashData(data.Span);
+            await client.ApproveQuorumTokenAsync(
+                data,
+                [.. answers.Admins!.Take(needed).Select(admin => new WireApproval(admin, (ulong)Role.Admin, Key(admin).Sign(token)))],
+                cancel
+            );
+        }
+
+        await operation();
+    }
+
+    /// <summary>Registers a key for each admin who has not registered one. Creates the key if its file does not exist.</summary>
+    /// <param name="client">The client that has created the admins. Another one could reach an HSM that does not list them yet.</param>
+    public async Task RegisterKeysAsync(HsmClient client, CancellationToken cancel)
+    {
+        foreach (var user in await client.ListUsersAsync(cancel))
+        {
+            if (user.Role != (ulong)Role.Admin || user.Approves || !answers.Admins!.Contains(user.Name))
+            {
+                continue;
+            }
+
+            if (!new AdminKeysFolder(answers.AdminKeys!).HasKey(user.Name))
+            {
+                ApprovalKeyFile.Create(KeyFileOf(user.Name), Password(user.Name, isNew: false));
+            }
+
+            await using var admin = await LoginAsync(user.Name, cancel);
+            var challenge = await admin.BeginQuorumRegistrationAsync(cancel);
+            var key = Key(user.Name);
+            await admin.RegisterQuorumKeyAsync(key.PublicKey, challenge, key.Sign(SHA256.HashData(challenge.Span)), cancel);
+            progress.Done($"{user.Name} signs approvals with {KeyFileOf(user.Name)}");
+        }
+    }
+
+    /// <summary>Requires that several admins approve changes of users, changes of the cluster, and changes of this requirement itself.</summary>
+    public async Task RequireApprovalsAsync(HsmClient client, CancellationToken cancel)
+    {
+        // The number for changes of the requirement itself is set first, because it limits the other numbers.
+        foreach (var service in (QuorumService[])[QuorumService.Quorum, QuorumService.User, QuorumService.Cluster])
+        {
+            if (await CountRequiredAsync(client, service, cancel) != answers.Approvals)
+            {
+                await ChangeAsync(
+                    client,
+                    QuorumService.Quorum,
+                    change: null,
+                    () => client.SetQuorumValueAsync(service, (ulong)answers.Approvals, cancel),
+                    cancel
+                );
+            }
+        }
+    }
+
+    public void Dispose()
+    {
+        foreach (var form in _passwords.Values.SelectMany(forms => forms))
+        {
+            CryptographicOperations.ZeroMemory(form);
+        }
+
+        foreach (var key in _keys.Values)
+        {
+            key.Dispose();
+        }
+    }
+
+    private ApprovalKey Key(string admin)
+    {
+        if (!_keys.TryGetValue(admin, out var key))
+        {
+            // If a key was created here, its passphrase is the admin's password. ApprovalKeyFile clears the arrays that it gets, so it gets copies.
+            key = ApprovalKeyFile.Open(
+                KeyFileOf(admin),
+                () => [.. Passwords(admin, isNew: false).Select(form => form.ToArray())],
+                () => readSecret(null, $"Passphrase of {KeyFileOf(admin)}", isNew: false)
+            );
+            _keys.Add(admin, key);
+        }
+
+        return key;
+    }
+
+    private byte[][] Passwords(string admin, bool isNew)
+    {
+        if (!_passwords.TryGetValue(admin, out var forms))
+        {
+            var file = answers.PasswordFiles.GetValueOrDefault(admin);
+            forms = isNew
+                ? [readSecret(file, $"New password of the admin {admin}, 8 to 32 characters", isNew: true)[0]]
+                : readSecret(file, $"Password of the admin {admin}", isNew: false);
+            _passwords.Add(admin, forms);
+        }
+
+        return forms;
+    }
+
+    private static async Task<int> CountRequiredAsync(HsmClient client, QuorumService service, CancellationToken cancel)
+    {
+        var settings = await client.GetQuorumSettingsAsync(cancel);
+        return service switch
+        {
+            QuorumService.User => (int)settings.User,
+            QuorumService.Quorum => (int)settings.Quorum,
+            _ => (int)settings.Cluster,
+        };
+    }
+}

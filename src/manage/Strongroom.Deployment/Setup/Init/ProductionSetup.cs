@@ -1,0 +1,322 @@
+using System.Net;
+using System.Security.Cryptography;
+using Strongroom.Client;
+using Strongroom.Deployment.Backups.Creation;
+using Strongroom.Deployment.Clients;
+using Strongroom.Deployment.Clients.Bundles;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Clusters.Approvals;
+using Strongroom.Deployment.Clusters.Settings;
+using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Disk.Hsms;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Disk.Setup;
+using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Hsms.Adding;
+using Strongroom.Deployment.Machines.EtcdMembership;
+using Strongroom.Deployment.Procedures;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Processes.Supervision;
+using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Servers.Endpoint.Certifying;
+using Strongroom.Deployment.Servers.Endpoint.Changing;
+using Strongroom.Wire;
+using static Strongroom.Deployment.Procedures.ProcedureStep;
+
+namespace Strongroom.Deployment.Setup.Init;
+
+/// <summary>The choices of <c>strongroom init</c> for <see cref="ClusterSetup"/>, and the steps that only production needs.</summary>
+public sealed class ProductionSetup(
+    Layout layout,
+    IHsmCommands commands,
+    IProgress<ProgressReport> progress,
+    TimeProvider time,
+    InitAnswers answers,
+    SecretPrompt readSecret
+) : CustomerChoices(layout)
+{
+    private readonly ClusterControl _clusters = new(layout);
+    private byte[]? _rootsPassphrase;
+    private string? _store;
+    private ClusterAdmins? _admins;
+
+    public override string Command => "init";
+
+    // DIR/init.json has the answers.
+    public override string[] OptionsToContinue => [];
+
+    public override int HsmCount => answers.Hsms!.Length;
+
+    public override bool WantsKms => answers.Kms != InitAnswers.None;
+
+    public override IEnumerable<(string Name, Role Role)> Users =>
+        [
+            .. answers.Admins!.Except([InitAnswers.FirstAdmin]).Select(name => (name, Role.Admin)),
+            .. answers.Applications!.Select(name => (name, Role.CryptoUser)),
+        ];
+
+    public override ProcedureStep[] FirstSteps =>
+        [
+            Check("check the answers", CheckAnswers),
+            Ensure("create the identity CAs", CreateRoots).Unless(() => Roots.Exist || DeploymentFile.Read(Layout).Hsms is not []),
+            Ensure("try the backup repository", StoreBackupsAsync),
+        ];
+
+    public override ProcedureStep[] LastSteps =>
+        [
+            Ensure("start the servers", cancel => new SupervisorControl(Layout, time).StartAsync(cancel)),
+            Change("register the admins' keys, and require approvals", RequireApprovalsAsync).Unless(AreApprovalsRequiredAsync),
+            Ensure("write the files for clients", WriteClientFilesAsync),
+            // The first backup can't copy the KMS's records while the KMS creates them.
+            Ensure("wait for the servers", cancel => new Readiness(Layout, time).StartAsync(cancel)),
+            // The applications' credentials would need approvals after this.
+            Ensure("turn the chosen protections on", ProtectAsync),
+        ];
+
+    private ClusterAdmins Admins => _admins ??= new(_clusters, Cluster, answers, readSecret, progress);
+
+    private CeremonyRoots Roots => new(answers.Ceremony!);
+
+    private string Again => OwnCommand.In(Layout, Command);
+
+    /// <summary>Returns the path of the key file that is needed to open the backups in a region's store. It is next to the folder of the roots.</summary>
+    public static string BackupKeyFile(InitAnswers answers) => Path.Combine(Path.GetDirectoryName(answers.Ceremony!) ?? "/", "backups.key");
+
+    /// <summary>Runs the set-up, and then clears all secrets.</summary>
+    public async Task RunAsync(CancellationToken cancel)
+    {
+        await using (this)
+        {
+            await new ClusterSetup(Layout, this, new(Layout, commands, progress, time), progress, time).RunAsync(cancel);
+        }
+    }
+
+    /// <summary>Backs up the finished cluster. An automatic backup may have run in the middle of the setup, and the next one is due a day later.</summary>
+    public Task BackUpAsync(CancellationToken cancel) => new ManualBackups(Layout).StoreAsync(DeploymentFile.Read(Layout).Clusters[0], progress, time, cancel);
+
+    public override async Task<DeployedCluster> PrepareClusterAsync(CancellationToken cancel)
+    {
+        var cluster = DeploymentFile.Read(Layout).Clusters.FirstOrDefault() ?? ClusterControl.New(answers.Mode!, time);
+        _store = answers.Etcd?.StoreOf(cluster.Id);
+        if (answers.Machine is { } machine && _clusters.Hsms(cluster) is [])
+        {
+            (cluster, _store) = await new NewEtcd(Layout, time).CreateAsync(cluster, machine, Address(answers.Hsms![0])!, cancel);
+        }
+
+        return cluster;
+    }
+
+    public override NewHsm ChooseHsm(DeployedCluster cluster, int index)
+    {
+        var hsm = new NewHsm(answers.RootOfTrust, "a", answers.Ceremony!, Address(answers.Hsms![Math.Min(index, HsmCount - 1)]));
+        if (index > 0)
+        {
+            return hsm; // It takes the rest from the first one.
+        }
+
+        (string Name, string? Value)[] ofRoot =
+        [
+            ("--share-set", answers.ShareSet),
+            ("--tpm", answers.Tpm),
+            ("--external-key", answers.ExternalKey),
+            ("--external-key-env", answers.ExternalKeyEnv),
+        ];
+        var options = ofRoot
+            .Where(option => option.Value is not (null or InitAnswers.None))
+            .SelectMany(option => new[] { option.Name, option.Value! })
+            .ToList();
+
+        // The saved answers stay as they are when the module is updated.
+        if (answers.FipsModule is not (null or InitAnswers.None) && _clusters.Hsms(cluster).All(made => FipsFiles.Of(Layout, made.Id) is null))
+        {
+            options.AddRange(new FipsFiles(answers.FipsModule, answers.FipsConfig!).Options);
+        }
+
+        return hsm with
+        {
+            Store = _store,
+            Options = options,
+        };
+    }
+
+    public override Task<HsmRunState> StartAsync(HsmProvisioner provisioner, HsmRecord hsm, CancellationToken cancel) =>
+        provisioner.StartAsync(hsm, Again, cancel);
+
+    public override byte[] ReadRootsPassphrase()
+    {
+        if (_rootsPassphrase is null)
+        {
+            _rootsPassphrase = Roots.AreEncrypted
+                ? Roots.Choose(readSecret(answers.CeremonyPassphraseFile, "Passphrase of the roots and the CA", isNew: false))
+                : [];
+            Roots.Check(_rootsPassphrase);
+        }
+
+        return _rootsPassphrase;
+    }
+
+    public override Task<(string Certificate, string Authority)> SignAsync(GetCertificatesReply certificates, CancellationToken cancel) =>
+        Task.FromResult(answers.Ca == InitAnswers.Elsewhere ? SignedElsewhere(certificates.ClusterCsr) : SignHere(certificates.ClusterCsr));
+
+    public override byte[] ChoosePassword(string user, Role role) =>
+        role == Role.Admin ? Admins.Password(user, isNew: true) : new Applications(Layout).Password(user);
+
+    public override void CreateEndpoint()
+    {
+        if (WantsKms && new KmsFiles(Layout).Read() is null)
+        {
+            new EndpointSetup(Layout, time).Run(Address(answers.Kms!), names: answers.Name);
+        }
+    }
+
+    public override async Task ApproveAsync(QuorumService service, ApprovedChange change, Func<Task> act, CancellationToken cancel) =>
+        await Admins.ChangeAsync(await AsAdminAsync(cancel), service, change, act, cancel);
+
+    public override async Task<WireAdminWord[]> PermitJoiningAsync(CancellationToken cancel) =>
+        await Admins.CredentialsAsync(await AsAdminAsync(cancel), cancel);
+
+    public override string DescribeUser(string user, Role role) =>
+        base.DescribeUser(user, role) + (role == Role.Admin ? "" : $"; {new Applications(Layout).EnvironmentOf(user)} has its PIN");
+
+    public override async ValueTask DisposeAsync()
+    {
+        await base.DisposeAsync();
+        _admins?.Dispose();
+        CryptographicOperations.ZeroMemory(_rootsPassphrase);
+    }
+
+    protected override Task<HsmClient> LoginAsync(CancellationToken cancel) => Admins.LoginAsync(InitAnswers.FirstAdmin, cancel);
+
+    private static IPAddress? Address(string answer) => answer == InitAnswers.Local ? null : IPAddress.Parse(answer);
+
+    private void CheckAnswers()
+    {
+        if (answers.Machine is not null && (answers.Hsms!.Contains(InitAnswers.Local) || answers.Kms == InitAnswers.Local))
+        {
+            throw new RefusalException(
+                $"Other machines can't reach an address that is '{InitAnswers.Local}'.",
+                "Give this machine's IP address in the answers \"hsms\" and \"kms\"."
+            );
+        }
+
+        answers.RequireValidName();
+        if (answers.FipsModule is null or InitAnswers.None ? answers.FipsConfig is not null : answers.Mode != "FIPS")
+        {
+            throw new RefusalException("The answers \"fips_module\" and \"fips_config\" need each other, and the mode FIPS.");
+        }
+    }
+
+    private void CreateRoots()
+    {
+        _rootsPassphrase = readSecret(answers.CeremonyPassphraseFile, "New passphrase of the roots and the CA", isNew: true)[0];
+        Roots.Create(answers.Organisation!, _rootsPassphrase, time.GetUtcNow());
+        progress.Done($"made two identity CAs in {answers.Ceremony}");
+    }
+
+    private async Task StoreBackupsAsync(CancellationToken cancel)
+    {
+        var region = new EndpointFiles(Layout).Read()?.Region ?? EndpointRecord.DefaultRegion;
+        var present = new RegionFiles(Layout).Read(region);
+        if (BackupAnswers.Read(answers, region, present, Layout.Root) is { } record && record != present)
+        {
+            await new RegionStoreChange(Layout).RunAsync(region, record, BackupKeyFile(answers), cancel);
+            progress.Done($"daily backups will go to {record.Store}");
+        }
+    }
+
+    private (string Certificate, string Authority) SignHere(string request)
+    {
+        var authority = new CustomerAuthority(answers.Ca!);
+        var now = time.GetUtcNow();
+        if (!authority.Exists)
+        {
+            authority.CreateMissing(now, $"{answers.Organisation} HSM CA", ReadRootsPassphrase());
+            progress.Done($"made your CA in {answers.Ca}; its key has the passphrase of the identity CAs");
+        }
+
+        return (authority.SignCluster(request, ReadRootsPassphrase(), now), authority.ReadCertificate());
+    }
+
+    private (string Certificate, string Authority) SignedElsewhere(string request)
+    {
+        var folder = new CustomerFolder(Layout);
+        if (folder.ReadSignedCertificate() is { } signed)
+        {
+            return signed;
+        }
+
+        folder.WriteRequest(request);
+        throw new RefusalException(
+            $"The cluster waits for a certificate of your CA. Have the CA sign {folder.RequestFile}.",
+            $"Copy the certificate to {folder.SignedFile}, and the CA's own certificate to {folder.AuthorityFile}. Then go on:\n{Again}"
+        );
+    }
+
+    // A run that has logged in may have created an admin who still needs a key.
+    private async Task<bool> AreApprovalsRequiredAsync(CancellationToken cancel)
+    {
+        await using var anyone = await _clusters.ConnectAsync(Cluster, cancel);
+        var quorum = await anyone.GetQuorumSettingsAsync(cancel);
+        return !IsLoggedIn && new[] { quorum.Quorum, quorum.User, quorum.Cluster }.All(number => number == (ulong)answers.Approvals);
+    }
+
+    private async Task RequireApprovalsAsync(CancellationToken cancel)
+    {
+        var admin = await AsAdminAsync(cancel);
+        await Admins.RegisterKeysAsync(admin, cancel);
+        await Admins.RequireApprovalsAsync(admin, cancel);
+        progress.Done($"{answers.Approvals} of {answers.Admins!.Length} admins approve what changes users or the cluster");
+    }
+
+    private async Task WriteClientFilesAsync(CancellationToken cancel)
+    {
+        await ClientFiles.WriteMissingAsync(Layout, Cluster, cancel);
+        ClientFiles.FollowHsms(Layout, Cluster);
+        foreach (var application in WantsKms ? answers.Applications! : [])
+        {
+            new ApplicationAccess(Layout, progress, time).CreateMissing(application);
+        }
+
+        await EndpointStart.WaitAsync(Layout, progress, time, cancel);
+        await WriteBundlesAsync(cancel);
+    }
+
+    // Admins find the cluster through the file beside their keys.
+    private async Task WriteBundlesAsync(CancellationToken cancel)
+    {
+        var bundle = await Bundle.OfAsync(Layout, DeploymentFile.Read(Layout).Clusters[0], cancel);
+        if (answers.AdminKeys is not null)
+        {
+            new AdminKeysFolder(answers.AdminKeys).WriteMissing(bundle);
+        }
+
+        foreach (var application in answers.Applications!)
+        {
+            new Applications(Layout).WriteBundle(application, bundle);
+        }
+    }
+
+    private async Task ProtectAsync(CancellationToken cancel)
+    {
+        (string Name, bool? IsWanted)[] offers = [("wrap-with-trusted", answers.WrapWithTrusted), ("approve-rights", answers.ApproveRights)];
+        await using var anyone = await _clusters.ConnectAsync(Cluster, cancel);
+        var present = (await anyone.CallAsync<GetClusterHealthRequest, GetClusterHealthReply>(new(), cancel)).Settings;
+        if (answers.FipsModule is not (null or InitAnswers.None) && present.Contains(new("require-fips-provider", "off")))
+        {
+            throw new RefusalException(
+                $"The answers name a FIPS module, but {Cluster.Cluster} does not require one.",
+                "When all its HSMs have one, an admin runs: cloudhsm-cli cluster setting set --require-fips-provider on"
+            );
+        }
+
+        WireSetting[] missing = [.. offers.Where(offer => offer.IsWanted == true).Select(offer => new WireSetting(offer.Name, "on")).Except(present)];
+        if (missing is not [])
+        {
+            var admin = await AsAdminAsync(cancel);
+            await Admins.ChangeAsync(admin, QuorumService.Cluster, change: null, () => admin.ChangeSettingsAsync(missing, cancel), cancel);
+            Array.ForEach(missing, setting => progress.Done($"the setting {setting.Name} is on"));
+        }
+    }
+}
