@@ -226,6 +226,8 @@ HSMS = Chain(
             f"hsm add --zone b --address 10.0.0.31 {ROOTS} {ADMINS}",
             shows("hsm list", r"(?i)active.*10.0.0.31|10.0.0.31.*active"),
             "--address 10.0.0.99",
+            # The request names the new HSM's identity, so that HSM must exist.
+            keeps="a/strongroom/hsms/ a/strongroom/strongroom.json",
             saves={"HSM": r"(hsm-[a-z2-7]{11,})"},
             before="ip address add 10.0.0.31/24 dev eth0; ip address add 10.0.0.32/24 dev eth0",
         ),

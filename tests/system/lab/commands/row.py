@@ -36,7 +36,7 @@ class Row:
     # Whether a second run adds records too, such as another key.
     makes_another: bool = False
 
-    # The file or folder in which it keeps a new private key while it waits for the admins.
+    # The files or folders in which it keeps a new private key while it waits for the admins, separated by spaces.
     keeps: str = ""
 
     # A migration exits with 2 if the source keeps a part.

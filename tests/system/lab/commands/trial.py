@@ -41,7 +41,8 @@ class Trial:
         for name, line in self._forbidden_lines():
             with self._findings.rule(f"{row.command} {name}"):
                 before = self._read_state()
-                self._assert_refused(self._attempt(line), before)
+                result = self._attempt(line)
+                self._assert_refused(result, before, row.keeps if REQUEST.search(result.text) else "")
         with self._findings.rule(f"{row.command} has no effect when it is refused"):
             assert not any(self._ask().values())
 
@@ -102,7 +103,7 @@ class Trial:
 
     def _assert_refused(self, result: Result, before: dict[str, str], kept: str = "") -> None:
         assert result.code in (1, 2) and result.text and not CRASH.search(result.text), f"exit code {result.code}: {result.text}"
-        changed = [name for name in traces.changes(before, self._read_state()) if not (kept and name.startswith(kept)) and not name.endswith(FAILED_LOGINS)]
+        changed = [name for name in traces.changes(before, self._read_state()) if not name.startswith(tuple(kept.split())) and not name.endswith(FAILED_LOGINS)]
 
         # Some seconds after a rotation, the KMS encrypts all its keys again. No command changes several keys.
         if len(keys := [name for name in changed if "-kms/records/keys/" in name and name in before]) > 1:
