@@ -10,7 +10,7 @@ using System.Text.Json.Serialization.Metadata;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment.Disk.Servers;
-using Strongroom.Deployment.Machines.EtcdProcess;
+using Strongroom.Deployment.Machines.Etcd.Configuration;
 using Strongroom.Deployment.Servers.Endpoint;
 
 namespace Strongroom.Deployment.Machines;

@@ -10,7 +10,7 @@ using Strongroom.Deployment.Disk.Processes;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Health.Rules;
-using Strongroom.Deployment.Machines.EtcdMembership;
+using Strongroom.Deployment.Machines.Etcd;
 using Strongroom.Deployment.Machines.Forks;
 using Strongroom.Deployment.Machines.Port;
 using Strongroom.Deployment.Processes;
@@ -45,7 +45,7 @@ internal sealed class ControlService(Layout layout, ControlAnswers answers, ILog
     /// <param name="runServers">Must end after <paramref name="stop"/> is cancelled.</param>
     public async Task RunAsync(AskServers askServers, Func<Task> runServers, CancellationToken stop)
     {
-        using var member = new MachineKeeper(layout, loggers.CreateLogger("machines"));
+        using var member = new EtcdMemberKeeper(layout, loggers.CreateLogger("machines"));
         var machines = new MachineServer(layout, member, cancel => askServers(SupervisorVerb.Report, cancel), _health.Diagnose, loggers, time);
         using var forks = new ForkService(layout, loggers.CreateLogger("forks"));
         answers.Add(ControlRequests.ListKmsHeads, (_, cancel) => forks.ListKmsHeadsAsync(cancel));

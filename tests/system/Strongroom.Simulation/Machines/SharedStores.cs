@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Strongroom.Deployment.Machines.EtcdProcess;
+using Strongroom.Deployment.Machines.Etcd.Configuration;
 using Strongroom.Store;
 using Strongroom.Store.Sqlite;
 

@@ -9,7 +9,7 @@ using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Hsms.Adding;
-using Strongroom.Deployment.Machines.EtcdMembership;
+using Strongroom.Deployment.Machines.Etcd;
 using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes.Supervision;
@@ -56,10 +56,12 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
                 Change("load the backup", LoadAsync).Unless(WasLoaded),
                 Ensure("forget the secrets", ForgetSecrets),
                 Change("put the KMS into use", InstallKmsAsync).Unless(() => _wasAccepted),
-                // This also raises the epoch above that of all stored backups, so that the next restore prefers the new ones.
-                Change("put the repository and the settings into use", InstallSettingsAsync).Unless(() => _wasAccepted),
+                // If the repository answers, this also raises the epoch above that of its backups, so that the next restore prefers the new ones.
+                Change("put the repository and the audit settings into use", InstallRepositoryAsync).Unless(() => _wasAccepted),
                 // The choice is doubtful if the repository has a later upload that claims to be older. A person must compare the two first.
-                Change("let the admins accept the cluster", AcceptAsync).Unless(() => !Accepts || _options.IsDoubtful).WithoutTurn(),
+                Change("let the admins accept the cluster, and apply its shared settings", AcceptAsync)
+                    .Unless(() => !Accepts || _options.IsDoubtful)
+                    .WithoutTurn(),
             ]
         )
         {
@@ -166,7 +168,7 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
 
     private async Task InstallKmsAsync(CancellationToken cancel)
     {
-        _parts = new(layout, Cluster, progress, time) { IsTrial = _options.WithoutRegionStore };
+        _parts = new(layout, Cluster, progress, time) { IsTrial = IsTrial };
         new SharedSettings(layout).PrepareRestore(Cluster.Cluster, IsTrial);
         _clusters.KeepTrust(Cluster, (await _clusters.GetCertificatesAsync(Cluster, cancel)).TrustAnchor);
         progress.Done($"{Cluster.Cluster} is restored into {Hsm.Hsm}, which will serve on {Hsm.Address}");
@@ -187,7 +189,7 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
         }
     }
 
-    private async Task InstallSettingsAsync(CancellationToken cancel)
+    private async Task InstallRepositoryAsync(CancellationToken cancel)
     {
         await _parts!.InstallStoresAsync(takesStores: !IsTrial, cancel, _options.Source);
         if (!Accepts)

@@ -8,6 +8,7 @@ using Strongroom.Deployment.Clusters.Users;
 using Strongroom.Deployment.Disk.Clients;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Machines.Clocks;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;

@@ -3,6 +3,7 @@ using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Machines.Clocks;
 
 namespace Strongroom.Deployment.Clients.Credentials;
 

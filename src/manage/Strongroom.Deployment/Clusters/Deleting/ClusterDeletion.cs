@@ -3,7 +3,7 @@ using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Machines.EtcdProcess;
+using Strongroom.Deployment.Machines.Etcd.Configuration;
 using Strongroom.Deployment.Processes.Supervision;
 
 namespace Strongroom.Deployment.Clusters.Deleting;

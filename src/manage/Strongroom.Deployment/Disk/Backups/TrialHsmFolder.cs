@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Backups.Restore;
+using Strongroom.Deployment.Backups.TestRestore;
 
 namespace Strongroom.Deployment.Disk.Backups;
 

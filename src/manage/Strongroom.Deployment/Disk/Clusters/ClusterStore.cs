@@ -1,6 +1,6 @@
 using System.Text.Json;
 using Strongroom.Deployment.Disk.Machines;
-using Strongroom.Deployment.Machines.EtcdProcess;
+using Strongroom.Deployment.Machines.Etcd.Configuration;
 
 namespace Strongroom.Deployment.Disk.Clusters;
 

@@ -1,5 +1,5 @@
 using System.Net;
-using Strongroom.Deployment.Machines.EtcdProcess;
+using Strongroom.Deployment.Machines.Etcd.Configuration;
 
 namespace Strongroom.Deployment.Disk.Machines;
 

@@ -3,7 +3,7 @@ using Strongroom.Aws.Records;
 using Strongroom.Deployment.Disk.Clients;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Servers;
-using Strongroom.Deployment.Machines.EtcdProcess;
+using Strongroom.Deployment.Machines.Etcd.Configuration;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Servers.XksServing;
 using Strongroom.Deployment.Upgrades;

@@ -7,7 +7,7 @@ using Strongroom.Deployment.Backups.TestRestore;
 using Strongroom.Deployment.Clients.Credentials;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Health.Status;
-using Strongroom.Deployment.Machines.EtcdProcess;
+using Strongroom.Deployment.Machines.Etcd.Configuration;
 using Strongroom.Deployment.Machines.Forks;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes.Sandbox;

@@ -3,7 +3,8 @@ using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Health.Status.OfMachines;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines;
-using Strongroom.Deployment.Machines.EtcdProcess;
+using Strongroom.Deployment.Machines.Clocks;
+using Strongroom.Deployment.Machines.Etcd.Configuration;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes;
 

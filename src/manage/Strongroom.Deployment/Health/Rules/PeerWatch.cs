@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Machines.Clocks;
 
 namespace Strongroom.Deployment.Health.Rules;
 

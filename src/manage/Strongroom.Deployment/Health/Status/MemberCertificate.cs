@@ -4,7 +4,7 @@ using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Machines;
-using Strongroom.Deployment.Machines.EtcdProcess;
+using Strongroom.Deployment.Machines.Etcd.Configuration;
 
 namespace Strongroom.Deployment.Health.Status;
 

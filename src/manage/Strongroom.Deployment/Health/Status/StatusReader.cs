@@ -9,7 +9,7 @@ using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Status.OfMachines;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines;
-using Strongroom.Deployment.Machines.EtcdProcess;
+using Strongroom.Deployment.Machines.Etcd.Configuration;
 using Strongroom.Deployment.Machines.Forks;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Servers.Endpoint;

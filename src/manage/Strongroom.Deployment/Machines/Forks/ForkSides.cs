@@ -1,5 +1,5 @@
 using Strongroom.Deployment.Disk.Machines;
-using Strongroom.Deployment.Machines.EtcdProcess;
+using Strongroom.Deployment.Machines.Etcd.Configuration;
 using Strongroom.Store.Heads;
 
 namespace Strongroom.Deployment.Machines.Forks;

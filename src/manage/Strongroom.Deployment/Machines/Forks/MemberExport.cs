@@ -4,8 +4,8 @@ using System.Net.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Disk.Processes;
-using Strongroom.Deployment.Machines.EtcdMembership;
-using Strongroom.Deployment.Machines.EtcdProcess;
+using Strongroom.Deployment.Machines.Etcd;
+using Strongroom.Deployment.Machines.Etcd.Configuration;
 using Strongroom.Deployment.Processes.Supervision;
 
 namespace Strongroom.Deployment.Machines.Forks;

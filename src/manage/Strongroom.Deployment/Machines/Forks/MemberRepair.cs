@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
-using Strongroom.Deployment.Machines.EtcdMembership;
-using Strongroom.Deployment.Machines.EtcdProcess;
+using Strongroom.Deployment.Machines.Etcd;
+using Strongroom.Deployment.Machines.Etcd.Configuration;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Processes.Supervision;
 using Strongroom.Store.Etcd.Administration;
@@ -9,7 +9,7 @@ namespace Strongroom.Deployment.Machines.Forks;
 
 /// <summary>
 /// Repairs this machine's member of etcd if its database is old or damaged. The member is suspended first, so that the HSM and the KMS read the majority's
-/// store. Only if that contains their anchors is the data moved aside. <see cref="MachineKeeper"/> then lets the member copy the store again.
+/// store. Only if that contains their anchors is the data moved aside. <see cref="EtcdMemberKeeper"/> then lets the member copy the store again.
 /// </summary>
 internal sealed class MemberRepair(Layout layout, MachineList list, TimeProvider time, ILogger log) : IDisposable
 {

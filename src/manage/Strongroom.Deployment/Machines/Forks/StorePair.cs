@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Disk.Clusters;
-using Strongroom.Deployment.Machines.EtcdMembership;
+using Strongroom.Deployment.Machines.Etcd;
 using Strongroom.Store;
 using Strongroom.Store.Heads;
 using Strongroom.Store.Sealing;

@@ -3,7 +3,8 @@ using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Machines.EtcdProcess;
+using Strongroom.Deployment.Machines.Clocks;
+using Strongroom.Deployment.Machines.Etcd.Configuration;
 using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Deployment.Machines.Joining;

@@ -1,5 +1,5 @@
 using Strongroom.Deployment.Hsms.Adding;
-using Strongroom.Deployment.Machines.EtcdMembership;
+using Strongroom.Deployment.Machines.Etcd;
 
 namespace Strongroom.Deployment.Machines.Joining;
 

@@ -1,5 +1,5 @@
 using Strongroom.Deployment.Clusters.Approvals;
-using Strongroom.Deployment.Machines.EtcdMembership;
+using Strongroom.Deployment.Machines.Etcd;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Store;
 

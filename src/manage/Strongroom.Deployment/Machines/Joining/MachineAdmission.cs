@@ -5,7 +5,7 @@ using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Health.Status.OfMachines;
 using Strongroom.Deployment.Hsms.Adding;
-using Strongroom.Deployment.Machines.EtcdMembership;
+using Strongroom.Deployment.Machines.Etcd;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Machines.Joining;

@@ -59,13 +59,13 @@ public sealed class MachineJoin(
                 Ensure("start and unseal the HSM", StartHsmAsync),
                 // This machine repeats its request until the admins have approved it and all machines work. The inviter then lists the machine, and the members of
                 // etcd restart in turn to trust it. This machine starts its own member, which copies the store as a learner. Only then does the inviter admit the
-                // HSM and the KMS server. A join that makes no progress for two minutes is undone.
+                // HSM and the KMS server. Between the approvals and the admission, a join that stalls is undone.
                 Change("get admitted by the admins", RequestAdmissionAsync).Unless(() => HasClusterKeys() || HasUsedAdmission()),
                 Change("give the cluster's keys to the HSM", cancel => _applicant.JoinAsync(Hsms[0], _files.ReadAdmission()!, cancel)).Unless(HasClusterKeys),
                 Ensure("write the files for clients", cancel => ClientFiles.WriteMissingAsync(layout, Machines.Cluster, cancel)),
                 Change("create the endpoint and the KMS server", CreateServers)
                     .Unless(() => _files.ReadOffer().Endpoint is null || new KmsFiles(layout).Read() is not null),
-                // In the background, MachineKeeper promotes the learner to a voter, and the KMS server fetches the users and the endpoint's CA.
+                // In the background, EtcdMemberKeeper promotes the learner to a voter, and the KMS server fetches the users and the endpoint's CA.
                 Ensure("wait until this machine serves", AwaitServiceAsync).Reporting(() => $"{name} has joined {token.Cluster}. It serves at {Address}"),
                 Ensure("copy the settings of the backup repository", () => new SharedSettings(layout).InheritStores()),
             ]

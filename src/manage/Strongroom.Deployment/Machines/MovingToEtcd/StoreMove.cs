@@ -7,7 +7,7 @@ using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Hsms.Adding;
-using Strongroom.Deployment.Machines.EtcdMembership;
+using Strongroom.Deployment.Machines.Etcd;
 using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Servers.Endpoint.Certifying;

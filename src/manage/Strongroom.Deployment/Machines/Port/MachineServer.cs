@@ -16,8 +16,8 @@ using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Hsms.Removing;
-using Strongroom.Deployment.Machines.EtcdMembership;
-using Strongroom.Deployment.Machines.EtcdProcess;
+using Strongroom.Deployment.Machines.Etcd;
+using Strongroom.Deployment.Machines.Etcd.Configuration;
 using Strongroom.Deployment.Machines.Joining;
 using Strongroom.Deployment.Machines.Removing;
 using Strongroom.Deployment.Processes;
@@ -33,7 +33,7 @@ namespace Strongroom.Deployment.Machines.Port;
 /// <param name="diagnose">Returns the findings of this machine.</param>
 public sealed class MachineServer(
     Layout layout,
-    MachineKeeper keeper,
+    EtcdMemberKeeper keeper,
     Func<CancellationToken, Task<ChildReport[]?>> servers,
     Func<DeploymentStatus, FindingList> diagnose,
     ILoggerFactory loggers,

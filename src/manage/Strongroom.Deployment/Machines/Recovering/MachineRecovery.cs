@@ -8,7 +8,7 @@ using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Hsms.Adding;
-using Strongroom.Deployment.Machines.EtcdMembership;
+using Strongroom.Deployment.Machines.Etcd;
 using Strongroom.Deployment.Machines.Forks;
 using Strongroom.Deployment.Machines.Removing;
 using Strongroom.Deployment.Procedures;

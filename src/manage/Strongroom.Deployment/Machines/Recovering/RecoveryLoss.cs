@@ -1,6 +1,6 @@
 using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Disk.Backups;
-using Strongroom.Deployment.Machines.EtcdMembership;
+using Strongroom.Deployment.Machines.Etcd;
 using Strongroom.Deployment.Machines.Forks;
 using Strongroom.Deployment.Procedures.Reporting;
 

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Deployment.Disk.Hsms;
-using Strongroom.Deployment.Machines.EtcdProcess;
+using Strongroom.Deployment.Machines.Etcd.Configuration;
 
 namespace Strongroom.Deployment.Processes.Supervision;
 

@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using Strongroom.Deployment.Disk.Processes;
-using Strongroom.Deployment.Machines.EtcdProcess;
+using Strongroom.Deployment.Machines.Etcd.Configuration;
 using Strongroom.Deployment.Setup.Development;
 
 namespace Strongroom.Deployment.Processes.Supervision;

@@ -47,7 +47,7 @@ public sealed class ClusterAnswers(Layout layout, TimeProvider time)
         _machine = _machine?.Cluster == cluster.Cluster ? _machine : new KmsMachine(layout, cluster);
         var (store, members) = kms.IsShared ? new ClusterStore(layout, cluster).FollowedKmsLocation : default;
         return new(
-            store is null ? null : Machines.EtcdProcess.EtcdAccess.ReplaceFiles(store, lent.Lend),
+            store is null ? null : Machines.Etcd.Configuration.EtcdAccess.ReplaceFiles(store, lent.Lend),
             members is null ? null : lent.Lend(members),
             KmsSeeding.IsForTests(layout, kms),
             _clusters.Hsms(cluster).Select(hsm => hsm.Zone).Distinct().ToArray() is [var zone] ? zone : null

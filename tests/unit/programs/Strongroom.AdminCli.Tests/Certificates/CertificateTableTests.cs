@@ -11,7 +11,7 @@ using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Health.Rules;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Machines.EtcdProcess;
+using Strongroom.Deployment.Machines.Etcd.Configuration;
 using Strongroom.Deployment.Servers.XksServing;
 using Strongroom.ServiceHost.Monitoring;
 using Strongroom.WebConsole;

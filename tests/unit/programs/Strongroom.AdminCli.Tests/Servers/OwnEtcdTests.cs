@@ -1,7 +1,7 @@
 using System.CommandLine;
 using Strongroom.AdminCli.Terminal;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Machines.EtcdProcess;
+using Strongroom.Deployment.Machines.Etcd.Configuration;
 
 namespace Strongroom.AdminCli.Tests.Servers;
 

@@ -1,7 +1,8 @@
 using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Machines;
-using Strongroom.Deployment.Machines.EtcdMembership;
-using Strongroom.Deployment.Machines.EtcdProcess;
+using Strongroom.Deployment.Machines.Clocks;
+using Strongroom.Deployment.Machines.Etcd;
+using Strongroom.Deployment.Machines.Etcd.Configuration;
 using Strongroom.Store;
 using Strongroom.Store.Etcd.Administration;
 

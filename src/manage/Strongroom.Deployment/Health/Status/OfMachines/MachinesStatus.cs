@@ -1,6 +1,6 @@
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Machines;
-using Strongroom.Deployment.Machines.EtcdMembership;
+using Strongroom.Deployment.Machines.Etcd;
 
 namespace Strongroom.Deployment.Health.Status.OfMachines;
 

@@ -1,5 +1,6 @@
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Machines.Clocks;
 
 namespace Strongroom.Deployment.Health.Status.OfMachines;
 

@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Machines.EtcdProcess;
+using Strongroom.Deployment.Machines.Etcd.Configuration;
 
 namespace Strongroom.Manage.Tests.Deployment.Etcd;
 

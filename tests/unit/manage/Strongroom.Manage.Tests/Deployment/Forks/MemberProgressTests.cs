@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Machines.EtcdMembership;
+using Strongroom.Deployment.Machines.Etcd;
 using Strongroom.Deployment.Machines.Forks;
 using Strongroom.Store.Etcd.Administration;
 

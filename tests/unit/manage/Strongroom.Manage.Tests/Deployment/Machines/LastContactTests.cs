@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Machines.EtcdMembership;
+using Strongroom.Deployment.Machines.Etcd;
 
 namespace Strongroom.Manage.Tests.Deployment.Machines;
 

@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Machines.Clocks;
 
 namespace Strongroom.Manage.Tests.Deployment.Machines;
 

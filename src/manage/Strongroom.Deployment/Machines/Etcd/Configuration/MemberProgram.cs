@@ -3,7 +3,7 @@ using System.Net;
 using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Processes;
 
-namespace Strongroom.Deployment.Machines.EtcdProcess;
+namespace Strongroom.Deployment.Machines.Etcd.Configuration;
 
 /// <summary>Describes the start of a <see cref="ManagedMember"/>.</summary>
 public static class MemberProgram

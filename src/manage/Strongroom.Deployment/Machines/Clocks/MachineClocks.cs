@@ -1,6 +1,6 @@
 using Strongroom.Deployment.Hsms;
 
-namespace Strongroom.Deployment.Machines;
+namespace Strongroom.Deployment.Machines.Clocks;
 
 /// <summary>The clocks of the machines that answer. No single one is trusted, because any of them can be wrong.</summary>
 /// <param name="Offsets">How far each clock is ahead of this machine's, by the machines' names.</param>

@@ -3,7 +3,7 @@ using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Disk.Processes;
 using Strongroom.Deployment.Processes;
 
-namespace Strongroom.Deployment.Machines.EtcdProcess;
+namespace Strongroom.Deployment.Machines.Etcd.Configuration;
 
 /// <summary>
 /// An etcd with three members on this machine. <c>up</c> runs it for one cluster, together with the cluster's HSMs. All its files are in

@@ -2,14 +2,14 @@ using System.Net;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Hsms;
-using Strongroom.Deployment.Machines.EtcdProcess;
+using Strongroom.Deployment.Machines.Etcd.Configuration;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Processes.Supervision;
 using Strongroom.Store;
 using Strongroom.Store.Etcd;
 using Strongroom.Store.Sqlite;
 
-namespace Strongroom.Deployment.Machines.EtcdMembership;
+namespace Strongroom.Deployment.Machines.Etcd;
 
 /// <summary>
 /// Creates an etcd whose only member is on this machine, with a new identity. strongroom.json names the etcd only when it is complete. So each attempt

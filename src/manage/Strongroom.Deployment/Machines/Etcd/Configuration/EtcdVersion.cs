@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Strongroom.Deployment.Disk.Processes;
 
-namespace Strongroom.Deployment.Machines.EtcdProcess;
+namespace Strongroom.Deployment.Machines.Etcd.Configuration;
 
 /// <summary>The installed etcd. Before 3.4.22 and 3.5.6, a crash can lose writes or make members inconsistent.</summary>
 public static class EtcdVersion

@@ -1,17 +1,17 @@
 using Microsoft.Extensions.Logging;
 using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Disk.Servers;
-using Strongroom.Deployment.Machines.EtcdProcess;
+using Strongroom.Deployment.Machines.Etcd.Configuration;
 using Strongroom.Store;
 using Strongroom.Store.Etcd.Administration;
 
-namespace Strongroom.Deployment.Machines.EtcdMembership;
+namespace Strongroom.Deployment.Machines.Etcd;
 
 /// <summary>
 /// Makes this machine's member of etcd follow the list of machines. Each machine changes only its own member, so a learner that promotes itself is alive.
 /// Machines restart and defragment in the order of their names.
 /// </summary>
-public sealed class MachineKeeper(Layout layout, ILogger log) : IDisposable
+public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
 {
     private const long MinSavedBytes = 100 << 20;
 
@@ -177,7 +177,7 @@ public sealed class MachineKeeper(Layout layout, ILogger log) : IDisposable
     private OwnMember MemberOf(MachineList list) => new(layout, list, Time);
 
     // Takes at most one step.
-    private sealed class Round(MachineKeeper keeper, MachineList list, EtcdAdministrator etcd, MemberView view, Machine own, Machine[] machines)
+    private sealed class Round(EtcdMemberKeeper keeper, MachineList list, EtcdAdministrator etcd, MemberView view, Machine own, Machine[] machines)
     {
         /// <returns>Whether nothing was left to do.</returns>
         public async Task<bool> RunAsync(CancellationToken cancel)

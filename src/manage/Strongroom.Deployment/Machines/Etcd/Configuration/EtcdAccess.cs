@@ -1,6 +1,6 @@
 using Strongroom.Deployment.Disk.Machines;
 
-namespace Strongroom.Deployment.Machines.EtcdProcess;
+namespace Strongroom.Deployment.Machines.Etcd.Configuration;
 
 /// <summary>How HSMs connect to an etcd.</summary>
 /// <param name="Endpoints">HOST:PORT of each member.</param>

@@ -1,12 +1,12 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Deployment.Disk.Processes;
-using Strongroom.Deployment.Machines.EtcdProcess;
+using Strongroom.Deployment.Machines.Etcd.Configuration;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Processes.Supervision;
 using Strongroom.Store;
 using Strongroom.Store.Etcd.Administration;
 
-namespace Strongroom.Deployment.Machines.EtcdMembership;
+namespace Strongroom.Deployment.Machines.Etcd;
 
 /// <summary>Creates, starts and stops this machine's member of etcd. Each step can be repeated.</summary>
 internal sealed class OwnMember(Layout layout, MachineList list, TimeProvider time)

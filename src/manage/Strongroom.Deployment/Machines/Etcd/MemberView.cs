@@ -2,7 +2,7 @@ using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Store;
 using Strongroom.Store.Etcd.Administration;
 
-namespace Strongroom.Deployment.Machines.EtcdMembership;
+namespace Strongroom.Deployment.Machines.Etcd;
 
 /// <summary>The members of etcd at one moment: etcd's own list, and the answer of each machine's member.</summary>
 /// <param name="Voter">HOST:PORT of a voter that reaches a majority. Null if there is none, and then the list is empty.</param>

@@ -3,7 +3,7 @@ using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Kms.Maintenance;
 
-namespace Strongroom.Deployment.Machines.EtcdMembership;
+namespace Strongroom.Deployment.Machines.Etcd;
 
 /// <summary>
 /// The newest commits that this machine saw while its member of etcd had a leader. A recovery compares them with its copy of the store. The file's date is

@@ -5,7 +5,7 @@ using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Procedures.Reporting;
 
-namespace Strongroom.Deployment.Backups.Restore;
+namespace Strongroom.Deployment.Backups.TestRestore;
 
 /// <summary>The backup with which a restore would begin, read from where it would be after the loss of this machine.</summary>
 /// <param name="region">The region whose repository has it. Null if the backups stay in DIR.</param>
