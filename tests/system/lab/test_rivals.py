@@ -56,3 +56,10 @@ def test_each_request_gets_its_own_number(scene: Scene) -> None:
     numbers = [number for refusal in at_once(open_request, enumerate("aaabbc")) for number in re.findall(r"request (\d+) \(code", refusal)]
 
     assert len(set(numbers)) == 6, numbers
+
+
+def test_abandoned_token_file_does_not_block_the_next(scene: Scene) -> None:
+    """Each HSM has its own tokens, so one of four attempts meets an earlier one."""
+    for command in (f"user create --name k --password-file {VAULT}/new.password", "app create k --out k.bundle", "cluster rotate-key", "kms rotate-key"):
+        for _ in range(4):
+            scene.lab["a"].assert_refuses(f"strongroom {command} {ALICE} --approval token", "the input ended")

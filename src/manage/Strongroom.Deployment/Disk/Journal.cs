@@ -31,7 +31,7 @@ public sealed class Journal(Layout layout)
         }
         catch (JsonException damaged)
         {
-            throw new RefusalException($"{_file} can't be read: {damaged.Message}. Delete it, and repeat the command that was interrupted.", inner: damaged);
+            throw new RefusalException($"{_file} can't be read: {damaged.Message}.", "Delete it, and repeat the command that was interrupted.", damaged);
         }
     }
 

@@ -46,6 +46,9 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
 
     private PendingRequests Requests => new(parsed.Layout(), Cluster);
 
+    /// <inheritdoc cref="AdminCredentialsInput.Again"/>
+    public static string[] Again(ParseResult parsed) => AdminCredentialsInput.Again(parsed);
+
     /// <summary>Returns the admins' credentials. Only the first call asks for them.</summary>
     /// <param name="purpose">The end of the prompt, such as "to accept this".</param>
     public WireAdminWord[] AskAdmins(string purpose)

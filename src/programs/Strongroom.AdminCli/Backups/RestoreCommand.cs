@@ -202,6 +202,8 @@ internal static class RestoreCommand
             .. RootOfTrustOptions.Pair(Zone, parsed.GetResult(Zone) is { Implicit: false } ? parsed.GetValue(Zone) : null),
             .. NewHsmOptions.Given(parsed),
             .. RootsOption.Again(parsed),
+            .. CommandApprovals.Again(parsed),
+            .. parsed.GetValue(StoreCommand.WaiveFipsProvider) ? [StoreCommand.WaiveFipsProvider.Name] : Array.Empty<string>(),
         ];
 
     private static void RequireOnlyEndpointOptions(ParseResult parsed)

@@ -105,6 +105,7 @@ internal static class MachineCommand
         await new MachineRecovery(parsed.Layout(), parsed.GetValue(Off) ?? [], new TerminalHsmCommands(), Ask, Screen.Progress, TimeProvider.System)
         {
             IgnoresNewerBackup = parsed.GetValue(IgnoreBackup),
+            AdminOptions = CommandApprovals.Again(parsed),
         }.RunAsync(cancel);
         return 0;
 

@@ -30,6 +30,9 @@ internal static class AdminCredentialsInput
 
     public static string[] NamesOf(ParseResult parsed) => parsed.GetValue(As)!;
 
+    /// <summary>The options for a repeated command. A password file is left out, because it may be a mistyped password.</summary>
+    public static string[] Again(ParseResult parsed) => AreGiven(parsed) ? [.. NamesOf(parsed).SelectMany(name => new[] { As.Name, name })] : [];
+
     /// <summary>Whether the command line names an admin or a password file.</summary>
     public static bool AreGiven(ParseResult parsed) => parsed.GetResult(As) is { Implicit: false } || (parsed.GetValue(AsPasswordFile) ?? []).Length > 0;
 

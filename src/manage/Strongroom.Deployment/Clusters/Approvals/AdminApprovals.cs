@@ -24,7 +24,18 @@ public sealed class AdminApprovals(HsmClient client, QuorumService service)
     public async Task RequestAsync(string file, ApprovedChange change, CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(change);
-        var approvalData = await GenerateAsync(change, cancel);
+        ReadOnlyMemory<byte> approvalData;
+        try
+        {
+            approvalData = await GenerateAsync(change, cancel);
+        }
+        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.ActionProhibited)
+        {
+            // An admin can have only one token for a service, and an interrupted command leaves its own. No other login can use that one.
+            await client.DeleteQuorumTokensAsync(all: false, cancel);
+            approvalData = await GenerateAsync(change, cancel);
+        }
+
         await QuorumTokenFile.WriteAsync(
             file,
             QuorumTokenFile.New(service == QuorumService.User ? "user-management" : "cluster-management", approvalData),

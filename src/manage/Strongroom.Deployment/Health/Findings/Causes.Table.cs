@@ -25,7 +25,11 @@ internal static class Causes
     [
         ([AddressChanged, MachineRemoved], Scope.Machine, [NotRunning, NoMajority, HsmSealed, HsmSilent, HsmFailed, HsmPortClosed, .. OfProcesses]),
         ([AddressChanged], Scope.Deployment, [MachineUnreachable]),
-        ([CommandUnfinished], Scope.Machine, [ProcedureUnfinished, HsmUnaccepted, NoMajority, .. OfProcesses]),
+        (
+            [CommandUnfinished],
+            Scope.Machine,
+            [ProcedureUnfinished, MachineKeyDamaged, OtherHsmFailing, OtherHsmSealed, HsmUnaccepted, NoMajority, .. OfProcesses]
+        ),
         ([NotRunning, NoSupervisor], Scope.Machine, [HsmDown, ServersDown, EtcdMemberDown]),
         ([NotRunning], Scope.Machine, [OtherHsmFailing, NoMajority, .. OfProcesses]),
         ([DiskFull, FolderReadOnly], Scope.Machine, [DiskNearlyFull, AuditLogFull, AuditLogSkipping, BackupsNotStored, CheckFailed, .. OfProcesses]),

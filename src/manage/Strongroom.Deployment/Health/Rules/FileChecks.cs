@@ -70,7 +70,7 @@ internal static class FileChecks
                     FindingKind.CheckFailed,
                     "files",
                     $"a check could not run: {failed.Message}",
-                    "Put back a good copy of the file, or correct its permissions."
+                    (failed as RefusalException)?.Remedy ?? "Put back a good copy of the file, or correct its permissions."
                 ),
             ];
         }

@@ -2,7 +2,6 @@ using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Health.Status.OfMachines;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Machines.Clocks;
 using Strongroom.Deployment.Machines.Etcd.Configuration;
 using Strongroom.Deployment.Procedures.Reporting;
@@ -24,7 +23,7 @@ internal static class MachineRules
                 FindingKind.CommandUnfinished,
                 command,
                 $"`strongroom {command}` has not finished",
-                $"Repeat it: {OwnCommand.Of(command, "--dir", status.Directory)}"
+                $"Repeat it: {NextCommand.ToContinue(status.Directory, command)}"
             );
         }
 

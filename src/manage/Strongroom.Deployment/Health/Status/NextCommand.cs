@@ -20,19 +20,15 @@ public static class NextCommand
                 entry.Command,
                 entry.Options
             ),
-            HsmRunState.Unaccepted when FindProcedure(directory, hsm) is { Backup: { AcceptedId: null } } restore => In(
-                directory,
-                restore.Command,
-                restore.Options
-            ),
+            HsmRunState.Unaccepted when FindProcedure(directory, hsm) is { Backup: not null } restore => In(directory, restore.Command, restore.Options),
             HsmRunState.Blank when hsm.JoinsFromElsewhere => In(directory, "host enroll", "--cluster", hsm.Cluster),
             HsmRunState.Blank when hsm.JoinsHere => In(directory, "hsm add", ["--cluster", hsm.Cluster, .. Ceremony(hsm), "--as", "admin"]),
 
             HsmRunState.Blank => In(directory, "cluster create", ["--cluster", hsm.Cluster, .. Ceremony(hsm)]),
             HsmRunState.Uninitialized => In(directory, "cluster csr", "--cluster", hsm.Cluster, "--out", "cluster.csr"),
             HsmRunState.Initialized => In(directory, "cluster activate", "--cluster", hsm.Cluster),
-            HsmRunState.Unaccepted when FindMember(directory, hsm)?.Unfinished is { } command => In(directory, command),
-            HsmRunState.Down when FindMember(directory, hsm)?.Transfer is { } command => In(directory, command),
+            HsmRunState.Unaccepted when FindMember(directory, hsm)?.Unfinished is { } command => ToContinue(directory, command),
+            HsmRunState.Down when FindMember(directory, hsm)?.Transfer is { } command => ToContinue(directory, command),
             HsmRunState.Unaccepted when MayHaveNewerCopy(directory, hsm) => In(directory, "status"),
             HsmRunState.Unaccepted => In(directory, "store accept", "--cluster", hsm.Cluster),
             HsmRunState.Down when hsm.IsSilent => In(directory, "hsm restart", "--cluster", hsm.Cluster, "--hsm", hsm.Hsm),
@@ -53,17 +49,25 @@ public static class NextCommand
     internal static bool MayHaveNewerCopy(string directory, HsmStatus hsm) =>
         new ForkFiles(new Layout(directory).Hsm(hsm.Id)).Missing.Any(seen => !seen.IsOwn || FindMember(directory, hsm) is not null);
 
-    private static JournalEntry? FindProcedure(string directory, HsmStatus hsm)
+    /// <summary>Returns an unfinished command with the options that the journal has for it.</summary>
+    internal static string ToContinue(string directory, string command) =>
+        In(directory, command, Array.Find(ListUnfinished(directory), entry => entry.Command == command)?.Options ?? []);
+
+    // A set-up belongs to the deployment's first cluster.
+    private static JournalEntry? FindProcedure(string directory, HsmStatus hsm) =>
+        Array.Find(ListUnfinished(directory), entry =>
+            entry.Cluster == hsm.Cluster || (entry.Cluster == "" && DeploymentFile.Read(new(directory)).Clusters.FirstOrDefault()?.Cluster == hsm.Cluster)
+        );
+
+    private static JournalEntry[] ListUnfinished(string directory)
     {
         try
         {
-            var layout = new Layout(directory);
-            var isFirst = DeploymentFile.Read(layout).Clusters.FirstOrDefault()?.Cluster == hsm.Cluster;
-            return Array.Find(new Journal(layout).Read(), entry => !entry.IsPaused && (entry.Cluster == hsm.Cluster || (entry.Cluster == "" && isFirst)));
+            return Array.FindAll(new Journal(new Layout(directory)).Read(), entry => !entry.IsPaused);
         }
         catch (Exception unread) when (unread is RefusalException or IOException or UnauthorizedAccessException)
         {
-            return null; // Another finding names the file.
+            return []; // Another finding names the file.
         }
     }
 

@@ -45,6 +45,9 @@ public sealed class MachineRecovery(
     /// <summary>Whether to continue although a backup is newer than this machine's copy of the store.</summary>
     public bool IgnoresNewerBackup { get; init; }
 
+    /// <summary>The options that name the admins, for the command that continues.</summary>
+    public string[] AdminOptions { get; init; } = [];
+
     internal Procedure Procedure =>
         new(
             Command,
@@ -64,7 +67,7 @@ public sealed class MachineRecovery(
         )
         {
             Cluster = Machines.Cluster.Cluster,
-            OptionsToContinue = [.. lost.SelectMany(name => new[] { "--off", name })],
+            OptionsToContinue = [.. lost.SelectMany(name => new[] { "--off", name }), .. AdminOptions],
         };
 
     private MachineList Machines => MachineList.Find(layout) is { Member.Transfer: Command } begun ? begun : MachineList.Require(layout);
