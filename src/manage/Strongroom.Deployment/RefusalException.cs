@@ -12,7 +12,7 @@ public sealed class RefusalException(string message, string? remedy = null, Exce
 
     public Problem Problem { get; init; }
 
-    /// <summary>What the values of <see cref="Deployment.Problem"/> call the subject. Otherwise empty.</summary>
+    /// <summary>The subject, if the <see cref="Deployment.Problem"/> has one. Otherwise empty.</summary>
     public string Subject { get; } = "";
 
     /// <summary>The next step. Null if the client chooses it, or if there is no advice.</summary>

@@ -75,8 +75,16 @@ internal sealed class HsmProcess : IAsyncDisposable
     {
         string[] words = program.Length == 0 ? [Executable] : program;
         var process = StartProgram(words[0], [.. words[1..], "run", "--state", state, "--exit-with-parent"]);
-        await process.WaitForAsync(state, _ => true);
-        return process;
+        try
+        {
+            await process.WaitForAsync(state, _ => true);
+            return process;
+        }
+        catch (HsmUnreachableException)
+        {
+            TestContext.Current.TestOutputHelper?.WriteLine($"the HSM has exited with {await process.ExitAsync()}: {process.Log}");
+            throw;
+        }
     }
 
     /// <summary>

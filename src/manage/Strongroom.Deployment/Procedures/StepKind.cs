@@ -1,6 +1,6 @@
 namespace Strongroom.Deployment.Procedures;
 
-/// <summary>What a step leaves behind if the procedure ends after it.</summary>
+/// <summary>Says what a step leaves behind if the procedure ends after it.</summary>
 public enum StepKind
 {
     /// <summary>Nothing. It checks a condition, a password or the approvals. No check may follow a <see cref="Change"/>.</summary>

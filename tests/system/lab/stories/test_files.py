@@ -5,9 +5,10 @@ from pathlib import Path
 import pytest
 
 from checks.outputs import read_findings
+from machines.lab import Lab
 from machines.waiting import within
 from probe.probe import assert_kept
-from snapshots import Scene
+from snapshots import Scene, Snapshots
 
 # A file below DIR, and the finding while it is away.
 LOSSES = {
@@ -92,3 +93,25 @@ def test_firewalls_are_named(scene: Scene) -> None:
     c.drop(f"ip saddr {a.address}")
     for machine in (a, c):
         assert "machine remove" not in machine.wait_until_refuses("strongroom status", "link-cut")
+
+
+def test_firewall_that_admits_only_clients_is_no_finding(scene: Scene) -> None:
+    lab = scene.lab
+    for name in lab.members:
+        lab[name].drop(f"iif eth0 ip saddr != {lab.client.address} tcp dport {{ 2226, 5696, 8200, 9224 }}")
+
+    assert not within(45, lambda: "port-closed" in lab["c"].attempt("sleep 2; strongroom status").text)
+
+
+def test_only_machine_loses_folders(lab: Lab, snapshots: Snapshots) -> None:
+    snapshots.start(lab, snapshots.single)
+    a = lab["a"]
+    a.run("strongroom store move", lab.shares)
+
+    a.run("rm -r strongroom/client")
+    lab.restart("a")
+    lab.wait_until_healthy()
+
+    a.run("rm -r strongroom/clusters/*/machine/data-*/member/wal")
+    a.assert_refuses("strongroom status", "has lost etcd's log")
+    a.run("strongroom backup")

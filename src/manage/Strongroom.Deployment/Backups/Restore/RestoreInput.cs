@@ -4,7 +4,7 @@ using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Backups.Restore;
 
-/// <summary>What an operator gives to <see cref="ClusterRestore"/>.</summary>
+/// <summary>The operator's input for <see cref="ClusterRestore"/>.</summary>
 /// <param name="Path">The absolute path of <paramref name="Backup"/>.</param>
 public sealed record RestoreInput(string Path, BackupFile Backup, NewHsm Hsm, RestoreOptions Options)
 {

@@ -22,6 +22,12 @@ internal static class ApplicationEnvironment
             return;
         }
 
+        // A lost folder for clients must not keep the HSMs from starting.
+        if (!Directory.Exists(layout.Client))
+        {
+            layout.Create();
+        }
+
         var text = string.Join(
             '\n',
             [

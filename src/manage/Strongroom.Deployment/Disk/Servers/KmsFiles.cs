@@ -6,6 +6,7 @@ using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Kms;
 using Strongroom.Kms.Records;
+using Strongroom.Store;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Disk.Servers;
@@ -193,6 +194,13 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
         try
         {
             ServerAnchor.Check(Anchor, key, cluster);
+        }
+        catch (StoreDamagedException unopened) when (File.Exists(Anchor) && !File.Exists(FirstIdentityFile))
+        {
+            throw new RefusalException(
+                $"{unopened.Message.TrimEnd('.')}. If this server's identity was ever replaced, {FirstIdentityFile} is missing instead",
+                inner: unopened
+            );
         }
         finally
         {

@@ -8,6 +8,7 @@ using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Store;
 
 namespace Strongroom.Deployment.Health.Rules;
@@ -16,7 +17,16 @@ namespace Strongroom.Deployment.Health.Rules;
 internal static class NeededFiles
 {
     public static IEnumerable<Finding> Check(Layout layout, DeploymentStatus status) =>
-        status.IsDevelopment ? [] : [.. OfHsms(layout, status), .. OfServers(layout, status), .. OfMachineKey(layout), .. OfEndpointAddress(layout, status)];
+        status.IsDevelopment
+            ? []
+            :
+            [
+                .. OfHsms(layout, status),
+                .. OfServers(layout, status),
+                .. OfMachineKey(layout),
+                .. OfOnlyMember(layout, status),
+                .. OfEndpointAddress(layout, status),
+            ];
 
     private static Finding Lost(string file) => new(FindingKind.KeyFileMissing, file, $"{file} is missing or damaged, so the next start may fail");
 
@@ -78,6 +88,30 @@ internal static class NeededFiles
         }
     }
 
+    // With three machines, a member that has lost its log copies the store from the others.
+    private static Finding[] OfOnlyMember(Layout layout, DeploymentStatus status)
+    {
+        if (
+            MachineList.Find(layout) is not { Known.Length: < 3, Member: { Peers: not null, Transfer: null } member } list
+            || !status.IsServing
+            || list.Files.CanStart(member.Store)
+        )
+        {
+            return [];
+        }
+
+        var folder = list.Files.DataOf(member.Store);
+        return
+        [
+            new(
+                FindingKind.KeyFileMissing,
+                folder,
+                $"{folder} has lost etcd's log, so the next start will fail",
+                $"Don't restart this machine. Make a backup now, and restore it into another --dir:\n{OwnCommand.In(layout, "backup")}"
+            ),
+        ];
+    }
+
     // Without its key, this machine can't ask any member of etcd. They would all seem silent.
     private static Finding[] OfMachineKey(Layout layout)
     {
@@ -93,7 +127,7 @@ internal static class NeededFiles
         }
         catch (Exception unusable) when (unusable is CryptographicException or ArgumentException or IOException)
         {
-            return [new(FindingKind.MachineKeyDamaged, files.Key, $"{files.Key} is missing or damaged, or does not belong to its certificate")];
+            return [new(FindingKind.MachineKeyDamaged, files.Key, $"{files.Key} or {files.Certificate} is missing or damaged")];
         }
     }
 

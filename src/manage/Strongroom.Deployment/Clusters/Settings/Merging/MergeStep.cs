@@ -1,6 +1,6 @@
 namespace Strongroom.Deployment.Clusters.Settings.Merging;
 
-/// <summary>What a machine does with its copy of a shared value.</summary>
+/// <summary>The next step for a machine's copy of a shared value.</summary>
 internal enum MergeStep
 {
     /// <summary>Nothing needs to be done.</summary>
