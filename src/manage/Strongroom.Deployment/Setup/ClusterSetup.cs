@@ -38,7 +38,7 @@ public sealed class ClusterSetup(Layout layout, SetupChoices choices, HsmProvisi
         {
             OptionsToContinue = choices.OptionsToContinue,
 
-            // The other callers have the turn already, or are alone in their folder.
+            // The other callers have the turn already, or share their folder with no other command.
             TakesTurn = choices.OptionsToContinue is not null,
         };
 

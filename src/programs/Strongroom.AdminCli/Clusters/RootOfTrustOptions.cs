@@ -50,7 +50,7 @@ internal static class RootOfTrustOptions
         string[] accepted = names.Length > 0 ? names : [.. RootsOfTrust.All];
         return new Option<string?>("--root-of-trust")
         {
-            Description = $"what unseals the HSM when it starts (docs/operate/roots-of-trust.md); if not given, {ifNotGiven}",
+            Description = $"how the HSM is unsealed when it starts (docs/operate/roots-of-trust.md); if not given, {ifNotGiven}",
             HelpName = string.Join('|', accepted),
         }.AcceptOnlyFromAmong(accepted);
     }

@@ -138,7 +138,7 @@ internal sealed class Checklist(Layout layout, InitAnswers answers)
     {
         if (answers.RootOfTrust == "file")
         {
-            return $"What unseals the HSMs: copy {layout.BackupKeys} to another place than the backups. Anyone who has both can read the keys.";
+            return $"The HSMs' root keys: copy {layout.BackupKeys} to another place than the backups. Anyone who has both can read the keys.";
         }
 
         if (answers.ShareSet is not null)

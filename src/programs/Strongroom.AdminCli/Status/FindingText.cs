@@ -5,12 +5,15 @@ namespace Strongroom.AdminCli.Status;
 /// <summary>Prints findings for people.</summary>
 internal static class FindingText
 {
-    /// <param name="printFault">Prints a fault. Warnings and notes go to standard error.</param>
+    // These warnings say that a part does not serve. Scripts for release 0.9.0 read that from the same stream as faults.
+    private static readonly FindingKind[] Outages = [FindingKind.OtherHsmSealed, FindingKind.EtcdMemberDown];
+
+    /// <param name="printFault">Prints a fault or an outage. Other warnings and notes go to standard error.</param>
     public static void Show(IEnumerable<Finding> findings, Action<string> printFault)
     {
         foreach (var (kind, text) in Format(findings))
         {
-            Action<string> print = kind.Severity == Severity.Fault ? printFault : Screen.Warning;
+            Action<string> print = kind.Severity == Severity.Fault || Outages.Contains(kind) ? printFault : Screen.Warning;
             print(text);
         }
     }

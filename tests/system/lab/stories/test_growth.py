@@ -7,7 +7,7 @@ import pytest
 
 from checks import harms
 from commands.clusters import follow_machines, follow_removal
-from machines.admins import ALICE, REQUEST, ROOTS, VAULT, key_of
+from machines.admins import ADMINS, ALICE, REQUEST, ROOTS, VAULT, key_of
 from machines.lab import STATUS, Lab, copy, find, page, token_in
 from machines.machine import Machine
 from machines.waiting import wait_for
@@ -83,6 +83,19 @@ def test_two_lost_machines_of_five_are_removed_together(scene: Scene) -> None:
 
     follow_removal(scene, "abc")
     scene.settle()
+
+
+def test_continued_restore_uses_the_etcd_that_its_first_run_has_created(lab: Lab, snapshots: Snapshots) -> None:
+    snapshots.start(lab, snapshots.single)
+    x = lab["x"]
+    x.boot()
+    restore = f"strongroom restore --from /media/offsite --without-region-store --address {x.address} {ROOTS} {ADMINS}"
+    x.assert_refuses(f"{restore} --store etcd --root-of-trust passphrase", "No HSM was made")
+    x.assert_refuses(STATUS, "restore .* --root-of-trust passphrase .* --as alice --as bob")
+
+    x.run(restore, lab.shares)
+
+    assert json.loads(x.file("hsms/*/hsm.json").read_text())["store"].startswith("etcd://")
 
 
 def test_wrong_input_to_join_leaves_nothing_behind(lab: Lab, snapshots: Snapshots) -> None:

@@ -27,7 +27,7 @@ internal sealed record ServerPart(string Folder, params string[] Rebuilt)
         new("vault"),
         new("kmip") { Certificates = layout => new KmipCertificateDates(layout).Read() },
         new("xks", "password-refused") { Certificates = OfXks },
-        new("endpoint", "env", "common-settings", "authority.shared", "identities.frozen") { Certificates = OfEndpoint },
+        new("endpoint", "env", "common-settings", "authority.shared", "identities.frozen", "endpoint.removed") { Certificates = OfEndpoint },
     ];
 
     /// <summary>Reads the certificates without which the server fails.</summary>
