@@ -24,6 +24,7 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
+          fetch-depth: 0 # the test of upgrades builds an earlier release
       - uses: actions/setup-dotnet@v5
         with:
           dotnet-version: 10.0.x

@@ -77,6 +77,7 @@ class Machine:
         self.address = ADDRESSES[name]
         self.disk = lab / name
         self.dir = "/srv/strongroom"
+        self.programs = PROGRAMS
         self.variables: dict[str, str] = {}
         self._unshare: subprocess.Popen[str] | None = None
         self._init = 0
@@ -100,7 +101,7 @@ class Machine:
         write_hosts(self.disk.with_suffix(".hosts"), self.name)
         namespaces = ["--mount", "--uts", "--pid", "--kill-child", "--mount-proc", *(["--net"] if self.has_own_network else [])]
         self._unshare = subprocess.Popen(
-            ["setpriv", "--pdeathsig", "KILL", "unshare", *namespaces, "bash", "-c", BOOT, "boot", self.name, PROGRAMS],
+            ["setpriv", "--pdeathsig", "KILL", "unshare", *namespaces, "bash", "-c", BOOT, "boot", self.name, self.programs],
             cwd=self.disk.parent,
             stdout=subprocess.PIPE,
             stderr=subprocess.DEVNULL,

@@ -10,6 +10,7 @@ from machines import etcd
 from machines.admins import ADMINS, VAULT
 from machines.lab import STATUS, Lab, page
 from machines.machine import ETCD, HSM, Machine
+from machines.network import system
 from machines.waiting import wait_for
 from probe.services import Services, connect
 from snapshots import Scene, Snapshots
@@ -62,6 +63,21 @@ def test_wrong_members_are_undone(lab: Lab, snapshots: Snapshots) -> None:
     follow_machines(scene, "abc")
     scene.settle()
     assert count_voters(a) == 3
+
+
+def test_machine_joins_over_a_slow_link(lab: Lab, snapshots: Snapshots) -> None:
+    scene = snapshots.start(lab, snapshots.first)
+    a, b = lab["a"], lab["b"]
+    for number in range(60):
+        etcd.post(a, "kv/put", key=etcd.encode(f"filler{number}".encode()), value=etcd.encode(bytes(1 << 20)))
+    b.boot()
+
+    # The copy takes half a minute. That is the lowest speed for which the deadlines grow with the store.
+    system("tc", *"qdisc add dev to-b root tbf rate 17mbit burst 128k latency 50ms".split())
+    lab.join(b, a)
+
+    follow_machines(scene, "ab")
+    scene.settle()
 
 
 def test_members_are_maintained_without_a_restart(scene: Scene) -> None:
