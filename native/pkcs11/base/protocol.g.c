@@ -4757,6 +4757,30 @@ bool sr_read_generate_operation_token(sr_reader *r, sr_arena *a, sr_generate_ope
     return true;
 }
 
+bool sr_write_generate_enrolment_token(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_generate_enrolment_token_request *r)
+{
+    size_t mark = sr_frame_begin(w);
+    sr_put_array(w, 7u);
+    sr_put_uint(w, id);
+    sr_put_uint(w, SR_FUNCTION_GENERATE_ENROLMENT_TOKEN);
+    sr_put_uint(w, epoch);
+    sr_put_uint(w, sequence);
+    sr_put_uint(w, r->operation);
+    sr_put_text(w, r->target.data, r->target.size);
+    sr_put_bytes(w, r->public_key.data, r->public_key.size);
+    sr_frame_end(w, mark);
+    return !w->failed;
+}
+
+bool sr_read_generate_enrolment_token(sr_reader *r, sr_arena *a, sr_generate_enrolment_token_reply *out)
+{
+    (void)a;
+    if (!sr_get_bytes(r, &out->approval_data, 245u)) {
+        return false;
+    }
+    return true;
+}
+
 bool sr_write_register_trust_anchor(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_register_trust_anchor_request *r)
 {
     size_t mark = sr_frame_begin(w);

@@ -243,6 +243,7 @@
 #define SR_FUNCTION_SET_QUORUM_VALUE 108u
 #define SR_FUNCTION_SET_QUORUM_TIMEOUTS 109u
 #define SR_FUNCTION_GENERATE_OPERATION_TOKEN 115u
+#define SR_FUNCTION_GENERATE_ENROLMENT_TOKEN 124u
 #define SR_FUNCTION_REGISTER_TRUST_ANCHOR 110u
 #define SR_FUNCTION_DEREGISTER_TRUST_ANCHOR 111u
 #define SR_FUNCTION_LIST_TRUST_ANCHORS 112u
@@ -388,6 +389,7 @@
 #define SR_RETRY_OF_set_quorum_value SR_RETRY_UNSENT
 #define SR_RETRY_OF_set_quorum_timeouts SR_RETRY_ALWAYS
 #define SR_RETRY_OF_generate_operation_token SR_RETRY_UNSENT
+#define SR_RETRY_OF_generate_enrolment_token SR_RETRY_UNSENT
 #define SR_RETRY_OF_register_trust_anchor SR_RETRY_UNSENT
 #define SR_RETRY_OF_deregister_trust_anchor SR_RETRY_UNSENT
 #define SR_RETRY_OF_list_trust_anchors SR_RETRY_ALWAYS
@@ -2618,6 +2620,20 @@ typedef struct sr_generate_operation_token_reply {
 } sr_generate_operation_token_reply;
 bool sr_write_generate_operation_token(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_generate_operation_token_request *r);
 bool sr_read_generate_operation_token(sr_reader *r, sr_arena *a, sr_generate_operation_token_reply *out);
+
+/* Like GenerateOperationToken, but the token is valid for only one public key. */
+typedef struct sr_generate_enrolment_token_request {
+    uint64_t operation; /* EnrolKmsServer, RotateKmsKey or EnrolKeyPartner */
+    sr_bytes target; /* name of the KMS server or partner */
+    sr_bytes public_key; /* Ed25519 */
+} sr_generate_enrolment_token_request;
+
+/* Answers GenerateEnrolmentToken. */
+typedef struct sr_generate_enrolment_token_reply {
+    sr_bytes approval_data; /* its SHA-256 is the token, which approvers sign */
+} sr_generate_enrolment_token_reply;
+bool sr_write_generate_enrolment_token(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_generate_enrolment_token_request *r);
+bool sr_read_generate_enrolment_token(sr_reader *r, sr_arena *a, sr_generate_enrolment_token_reply *out);
 
 /* Registers a CA whose client certificates the cluster accepts. For admins, with approvals for the service Cluster. */
 typedef struct sr_register_trust_anchor_request {

@@ -87,6 +87,7 @@ public enum AuditOperation
     AuditCut = 114,
     AuditRecovery = 115,
     AuditRead = 116,
+    AuditSummary = 117, // how many events were only counted, for each operation
 
     // ---- clones ----
     SendReplica = 120,

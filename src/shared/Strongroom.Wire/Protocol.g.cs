@@ -277,6 +277,7 @@ public enum Function : ulong
     SetQuorumValue = 108,
     SetQuorumTimeouts = 109,
     GenerateOperationToken = 115,
+    GenerateEnrolmentToken = 124,
     RegisterTrustAnchor = 110,
     DeregisterTrustAnchor = 111,
     ListTrustAnchors = 112,
@@ -363,6 +364,7 @@ public static class ProtocolRepeats
         Function.GenerateQuorumToken => false,
         Function.SetQuorumValue => false,
         Function.GenerateOperationToken => false,
+        Function.GenerateEnrolmentToken => false,
         Function.RegisterTrustAnchor => false,
         Function.DeregisterTrustAnchor => false,
         _ => true,
@@ -7767,6 +7769,54 @@ public readonly record struct GenerateOperationTokenReply(ReadOnlyMemory<byte> A
     }
 }
 
+/// <summary>Like GenerateOperationToken, but the token is valid for only one public key.</summary>
+/// <param name="Operation">EnrolKmsServer, RotateKmsKey or EnrolKeyPartner</param>
+/// <param name="Target">name of the KMS server or partner</param>
+/// <param name="PublicKey">Ed25519</param>
+public readonly record struct GenerateEnrolmentTokenRequest(ulong Operation, string Target, ReadOnlyMemory<byte> PublicKey) : IWireRequest<GenerateEnrolmentTokenRequest, GenerateEnrolmentTokenReply>
+{
+    public const int FieldCount = 3;
+
+    static int IWireFields<GenerateEnrolmentTokenRequest>.Count => FieldCount;
+
+    static Function IWireRequest<GenerateEnrolmentTokenRequest, GenerateEnrolmentTokenReply>.Function => Function.GenerateEnrolmentToken;
+
+    public static GenerateEnrolmentTokenRequest Read(CborReader reader)
+    {
+        var @operation = Fields.UInt(reader);
+        var @target = Fields.Text(reader, 64, "GenerateEnrolmentTokenRequest.Target");
+        var @publicKey = Fields.Bytes(reader, 32, "GenerateEnrolmentTokenRequest.PublicKey");
+        return new GenerateEnrolmentTokenRequest(@operation, @target, @publicKey);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Operation);
+        Fields.Write(writer, Target);
+        Fields.Write(writer, PublicKey);
+    }
+}
+
+/// <summary>Answers GenerateEnrolmentToken.</summary>
+/// <param name="ApprovalData">its SHA-256 is the token, which approvers sign</param>
+public readonly record struct GenerateEnrolmentTokenReply(ReadOnlyMemory<byte> ApprovalData) : IWireFields<GenerateEnrolmentTokenReply>
+{
+    public const int FieldCount = 1;
+
+    static int IWireFields<GenerateEnrolmentTokenReply>.Count => FieldCount;
+
+    public static GenerateEnrolmentTokenReply Read(CborReader reader)
+    {
+        var @approvalData = Fields.Bytes(reader, 245, "GenerateEnrolmentTokenReply.ApprovalData");
+        return new GenerateEnrolmentTokenReply(@approvalData);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, ApprovalData);
+    }
+}
+
 /// <summary>Registers a CA whose client certificates the cluster accepts. For admins, with approvals for the service Cluster.</summary>
 /// <param name="Certificates">PEM, at most 6,980 bytes: issuing CA first, root last, at most 4</param>
 public readonly record struct RegisterTrustAnchorRequest(string Certificates) : IWireRequest<RegisterTrustAnchorRequest, RegisterTrustAnchorReply>
@@ -8912,7 +8962,7 @@ public readonly record struct ApproveRepairRequest(string Statement, WireAdminWo
 
     public static ApproveRepairRequest Read(CborReader reader)
     {
-        var @statement = Fields.Text(reader, 1024, "ApproveRepairRequest.Statement");
+        var @statement = Fields.Text(reader, 4096, "ApproveRepairRequest.Statement");
         var @words = Fields.List(reader, 16, WireAdminWord.Read, "ApproveRepairRequest.Words");
         return new ApproveRepairRequest(@statement, @words);
     }

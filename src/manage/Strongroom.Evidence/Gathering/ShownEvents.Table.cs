@@ -23,6 +23,7 @@ internal static class ShownEvents
             [AuditOperation.InstallIdentity] = (Topic.Hsms, "Change of the identity certificates of {hsm}"),
             [AuditOperation.AuditAlarm] = (Topic.Logs, "Warning that the log is nearly full"),
             [AuditOperation.AuditRefusals] = (Topic.Logs, "Count of operations that were refused or not logged while the log was full"),
+            [AuditOperation.AuditSummary] = (Topic.Logs, "Count of sessions, logins and calls that have no event of their own"),
             [AuditOperation.AuditCut] = (Topic.Logs, "Deletion of old segments"),
             [AuditOperation.AuditRecovery] = (Topic.Logs, "Recovery of the log of {hsm}"),
             [AuditOperation.Activate] = (Topic.Users, "Activation of the first admin"),

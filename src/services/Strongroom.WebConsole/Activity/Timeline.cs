@@ -27,6 +27,7 @@ internal sealed class Timeline(Visit visit, string key, string show)
         AuditOperation.OpenSession,
         AuditOperation.CloseSession,
         AuditOperation.AuditRead,
+        AuditOperation.AuditSummary,
     ];
 
     private static readonly AuditOperation[] Uses =

@@ -187,6 +187,9 @@ public sealed class EveryFunctionTests(TestHsm hsm) : IClassFixture<TestHsm>
         (Function.GenerateQuorumToken, In, In, Obj, (hsm, key, _) =>
             AskAsync<GenerateQuorumTokenRequest, GenerateQuorumTokenReply>(hsm, new((ulong)QuorumService.KeyUsage, key))
         ),
+        (Function.GenerateEnrolmentToken, In, Bad, In, (hsm, _, _) =>
+            AskAsync<GenerateEnrolmentTokenRequest, GenerateEnrolmentTokenReply>(hsm, new((ulong)ApprovedOperation.EnrolKmsServer, "kms", new byte[32]))
+        ),
         (Function.GenerateOperationToken, In, Bad, In, (hsm, _, _) =>
             AskAsync<GenerateOperationTokenRequest, GenerateOperationTokenReply>(hsm, new((ulong)ApprovedOperation.CreateUser, "app", (ulong)Role.CryptoUser))
         ),

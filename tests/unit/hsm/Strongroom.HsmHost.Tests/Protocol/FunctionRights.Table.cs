@@ -51,7 +51,13 @@ internal static class FunctionRights
         // Functions that need only one admin.
         Alone(Permission.RequestCertificate, "clients notice nothing until a certificate is installed", RequestCertificate, RequestNextKey),
         Alone(Permission.SetQuorumTimeouts, "a limit that is too short would prevent the approval of its own correction", SetQuorumTimeouts),
-        Alone(Permission.GenerateAdminTokens, "a token permits nothing until others have signed it", GenerateQuorumToken, GenerateOperationToken),
+        Alone(
+            Permission.GenerateAdminTokens,
+            "a token permits nothing until others have signed it",
+            GenerateQuorumToken,
+            GenerateOperationToken,
+            GenerateEnrolmentToken
+        ),
         Alone(Permission.DeleteTokens, "it only withdraws approvals", DeleteQuorumTokens),
         Alone(Permission.RegisterQuorumKey, "the user still counts as one approver", BeginQuorumRegistration, RegisterQuorumKey),
         Alone(Permission.CheckTpm, Reads, GetTpmCertificate, OpenTpmChallenge),
