@@ -88,15 +88,11 @@ internal sealed class KeyOperations(
         AuditSubject who = caller.Subject;
         Mechanism? mechanism = MechanismCatalog.Find(call.Number, use);
         Outcome<DrawnIv> done =
-            journal.Refusal() is { } full ? full
-            : mechanism is null ? Refusals.MechanismUnknown
+            mechanism is null ? Refusals.MechanismUnknown
             : session.IsOpen(use) ? Refusals.OperationOpen
             : PerformWith(mechanism, caller, session.Id, use, call, handle, data, signature, output);
         counters.Count(use, mechanism?.Name, who.Role, done.Rv, began);
-        if (done.Cause != Refusals.AuditFull)
-        {
-            journal.Use(who, session.Id, use, call.Number, handle, done.Rv, data, request);
-        }
+        journal.Use(who, session.Id, use, call.Number, handle, done.Rv, data, request);
 
         return done;
     }
@@ -107,11 +103,6 @@ internal sealed class KeyOperations(
     /// </summary>
     public Outcome<DrawnIv> Begin(CallingInstance caller, Session session, Use use, in MechanismCall call, ObjectHandle handle)
     {
-        if (journal.Refusal() is { } full)
-        {
-            return full;
-        }
-
         AuditSubject who = caller.Subject;
         Outcome<DrawnIv> begun = Open(caller, session, use, call, handle);
         if (!begun.IsOk || IsCipher(use))
@@ -218,11 +209,6 @@ internal sealed class KeyOperations(
     /// <summary>C_WrapKey.</summary>
     public Outcome<WrappedKey> Wrap(CallingInstance caller, SessionId session, in MechanismCall call, ObjectHandle wrappingKey, ObjectHandle handle)
     {
-        if (journal.Refusal() is { } full)
-        {
-            return full;
-        }
-
         long began = Stopwatch.GetTimestamp();
         AuditSubject who = caller.Subject;
         Mechanism? mechanism = MechanismCatalog.Find(call.Number, Use.Wrap);

@@ -320,11 +320,6 @@ public sealed partial class KeyTokenRequests
     // Uses the key of a token, and counts and logs the result.
     private Outcome<T> With<T>(CallingInstance caller, TokenUse use, KmsCall call, ReadOnlyMemory<byte> token, string? usage, Func<KeyToken, Outcome<T>> work)
     {
-        if (_journal.Refusal() is { } full)
-        {
-            return full;
-        }
-
         long began = Stopwatch.GetTimestamp();
         Outcome<KeyToken> key = _ring.Use(caller, call.Key, token, usage);
         Outcome<T> done = key.Cause!;
@@ -348,11 +343,6 @@ public sealed partial class KeyTokenRequests
 
     private Outcome<T> Noted<T>(CallingInstance caller, AuditOperation operation, KmsCall call, Func<Outcome<T>> work)
     {
-        if (_journal.Refusal() is { } full)
-        {
-            return full;
-        }
-
         Outcome permitted = _ring.Admit(caller);
         Outcome<T> done = permitted.IsOk ? work() : permitted.Cause;
         NoteManagement(caller, operation, call, done.Rv);
