@@ -87,16 +87,20 @@ internal static class MachineCommand
     private static async Task<int> RemoveAsync(ParseResult parsed, CancellationToken cancel)
     {
         using var approvals = new CommandApprovals(parsed) { ClusterId = MachineList.Find(parsed.Layout())?.Cluster.Cluster };
+        MachineRemoval? removal = null;
         await approvals.RunProcedureAsync("to approve the removal", RunAsync, answer: "", cancel);
         Screen.Line((await MachinesReader.ReadAsync(MachineList.Require(parsed.Layout()), cancel)).Summary);
         return 0;
 
-        Task RunAsync(bool mayWait) =>
-            new MachineRemoval(parsed.Layout(), [.. parsed.GetValue(Names)!.Distinct()], Screen.Progress, TimeProvider.System)
+        Task RunAsync(bool mayWait)
+        {
+            removal ??= new(parsed.Layout(), [.. parsed.GetValue(Names)!.Distinct()], Screen.Progress, TimeProvider.System)
             {
                 IsStolen = parsed.GetValue(Stolen),
                 Waits = mayWait && !parsed.GetValue(MachineOptions.NoWait),
-            }.RunAsync(cancel);
+            };
+            return removal.RunAsync(cancel);
+        }
     }
 
     private static async Task<int> RecoverAsync(ParseResult parsed, CancellationToken cancel)

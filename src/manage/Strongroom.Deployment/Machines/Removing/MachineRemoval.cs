@@ -30,6 +30,9 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
     private Machine[] _leaving = [];
     private Dictionary<string, MachineState?> _states = [];
 
+    // The command runs this procedure again after passwords or a token file have approved it.
+    private bool _hasWarned;
+
     /// <summary>Whether somebody else may control the machines. Then their word that they have destroyed their keys does not count.</summary>
     public bool IsStolen { get; init; }
 
@@ -137,14 +140,19 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
     // Each machine has a request of its own, because it looks for that one before it destroys its keys. All are opened first, so that admins need one visit.
     private async Task AwaitApprovalsAsync(CancellationToken cancel)
     {
-        foreach (var machine in StillIn.Where(machine => !CanErase(machine)))
+        if (!_hasWarned)
         {
-            progress.Warning(
-                $"{machine.Name} can't prove that its keys are destroyed, so all login tickets end. Programs get a new ticket with their next calls. An idle program that loses its connection before that must log in again."
-            );
+            _hasWarned = true;
+            foreach (var machine in StillIn.Where(machine => !CanErase(machine)))
+            {
+                progress.Warning(
+                    $"{machine.Name} can't prove that its keys are destroyed, so all login tickets end. Programs get a new ticket with their next calls. An idle program that loses its connection before that must log in again."
+                );
+            }
+
+            progress.Warning("The other members of etcd restart in turn, which can delay calls by a few seconds. Temporary AWS credentials end.");
         }
 
-        progress.Warning("The other members of etcd restart in turn, which can delay calls by a few seconds. Temporary AWS credentials end.");
         var requests = new PendingRequests(layout, _list.Cluster);
         var acts = Array.ConvertAll(StillIn, machine => ActsOf(machine, _list.Cluster));
         foreach (var later in acts[1..])
