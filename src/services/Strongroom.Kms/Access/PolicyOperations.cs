@@ -1,5 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
+using Strongroom.Aws.Policies;
+using Strongroom.Files;
 
 namespace Strongroom.Kms.Access;
 
@@ -9,6 +11,9 @@ namespace Strongroom.Kms.Access;
 /// </summary>
 internal sealed class PolicyOperations(RecordStore records, KeyAccess access, KeyChange changes)
 {
+    // Released clients can't list a longer request.
+    private const int MaxStatementLength = 4096;
+
     public Task<JsonObject> GetAsync(AwsCall call, CancellationToken cancel)
     {
         var key = access.Require(call);
@@ -80,7 +85,10 @@ internal sealed class PolicyOperations(RecordStore records, KeyAccess access, Ke
 
     // The statement identifies both policies. So an approval can't be used again after the policy has changed.
     private static string StatementOf(KeyRecord old, KeyRecord wanted) =>
-        $"replace the policy of KMS key {old.Arn}: SHA-256 of the new one {HashOf(wanted.Policy)}, of the old one {HashOf(old.Policy)}";
+        ApprovalActs.Shorten(
+            $"replace the policy of KMS key {old.Arn}: SHA-256 of the new one {HashOf(wanted.Policy)}, of the old one {HashOf(old.Policy)}. The new policy: {ApprovalActs.Escape(PolicyText.Format(wanted.Policy))}",
+            MaxStatementLength
+        );
 
     private static string HashOf(string policy) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(policy)));
 

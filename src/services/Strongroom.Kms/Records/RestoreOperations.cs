@@ -21,7 +21,7 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, Ob
             .Select(record => (Path: record.Text("Path"), Sealed: record.Blob("Content")!))
             .ToArray();
         var statement = DamagedRecords.StatementOf(
-            "restore the KMS records",
+            call.Input.Flag("WithoutTakenNames") ? "restore, without names that other objects have taken, the KMS records" : "restore the KMS records",
             string.Join('\n', given.Select(record => $"{record.Path} {Convert.ToHexStringLower(SHA256.HashData(record.Sealed))}"))
         );
         var answer = new JsonObject { ["Statement"] = statement };

@@ -12,6 +12,21 @@ public static class ApprovalActs
     public static string AdmitHsm(string hsm, ReadOnlySpan<byte> identityKey, string cluster) =>
         $"admit {hsm} with the identity {Convert.ToHexStringLower(SHA256.HashData(identityKey))} to {cluster}";
 
+    /// <summary>The target of an operation that enrols a public key under a name. Without a key, it is only the name.</summary>
+    public static string Target(string name, ReadOnlySpan<byte> publicKey) =>
+        publicKey.IsEmpty ? name : $"{name} with the key {Convert.ToHexStringLower(publicKey)}";
+
+    /// <summary>Returns the text if it has at most this many characters. Otherwise returns its beginning, and the hash of the whole text.</summary>
+    public static string Shorten(string text, int maxLength)
+    {
+        ArgumentNullException.ThrowIfNull(text);
+        var end = $"... (TOO LONG TO SHOW; all of it has the SHA-256 {Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))})";
+        return text.Length <= maxLength ? text : text[..(maxLength - end.Length)] + end;
+    }
+
+    /// <summary>Escapes all characters but printable ASCII as JSON does. So the text stays one line, and similar letters look different.</summary>
+    public static string Escape(string text) => string.Concat(text.Select(letter => letter is >= ' ' and <= '~' ? $"{letter}" : $"\\u{(int)letter:x4}"));
+
     /// <summary>The removal of an HSM.</summary>
     public static string WithdrawHsm(string hsm, string cluster) => $"withdraw {hsm} from {cluster}";
 

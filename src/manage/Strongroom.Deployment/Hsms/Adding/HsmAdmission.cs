@@ -1,3 +1,4 @@
+using System.Formats.Cbor;
 using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
@@ -99,6 +100,25 @@ public sealed class HsmAdmission(Layout layout, DeployedCluster cluster)
         }
     }
 
+    // Admins see the stated values, but the member stores the signed ones: [[1, cluster, HSM, wrapping key, address, …], signature]. It verifies the signature.
+    private static bool IsAsSigned(SentApplication application)
+    {
+        try
+        {
+            var statement = new CborReader(application.Application);
+            statement.ReadStartArray();
+            var reader = new CborReader(statement.ReadByteString());
+            reader.ReadStartArray();
+            var signed = (reader.ReadInt32(), reader.ReadTextString(), reader.ReadTextString());
+            reader.SkipValue();
+            return signed == (1, application.Cluster, application.Hsm) && IPAddress.Parse(reader.ReadTextString()).Equals(IPAddress.Parse(application.Address));
+        }
+        catch (Exception broken) when (broken is CborContentException or InvalidOperationException or OverflowException or FormatException)
+        {
+            return false;
+        }
+    }
+
     private static bool IsWord(string text) => text.Length > 0 && text.All(letter => letter is > ' ' and <= '~');
 
     private string? FindInvalidPart(SentApplication application)
@@ -111,6 +131,7 @@ public sealed class HsmAdmission(Layout layout, DeployedCluster cluster)
             ("root of trust", application.RootOfTrust is null || RootsOfTrust.All.Contains(application.RootOfTrust)),
             ("identity", IsSigningRequest(application.IdentityRequest)),
             ("KMS server", application.KmsServer is null || (IsWord(application.KmsServer) && application.KmsKey is [_, ..])),
+            ("address, id or cluster", IsAsSigned(application)),
         ];
         return Array.Find(rules, rule => !rule.IsValid).Part;
     }

@@ -18,7 +18,7 @@ internal sealed record JoinRequest(string Token, Machine Machine, SentApplicatio
             $"add the machine {Machine.Name} at {Machine.Address} in zone {Machine.Zone}, with the root of trust {RootOfTrust} and the certificate {Convert.ToHexStringLower(MachinePort.PinOf(Machine.Certificate))}"
         );
 
-    internal SentApplication Application => Hsm with { RootOfTrust = RootOfTrust, KmsServer = Machine.KmsServer, KmsKey = KmsKey };
+    internal SentApplication Application => Hsm with { Address = Machine.Address, RootOfTrust = RootOfTrust, KmsServer = Machine.KmsServer, KmsKey = KmsKey };
 
     /// <summary>Returns the address of the machine that these acts add; null if they add none.</summary>
     public static IPAddress? FindAddress(string acts) =>

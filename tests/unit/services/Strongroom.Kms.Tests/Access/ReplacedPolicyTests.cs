@@ -20,6 +20,7 @@ public sealed class ReplacedPolicyTests(KmsWorld world)
         Assert.Contains($"arn:aws:iam::{world.Account}:root", wanted["Policy"]!.GetValue<string>(), StringComparison.Ordinal);
         var statement = wanted["Statement"]!.GetValue<string>();
         Assert.Contains(key, statement, StringComparison.Ordinal);
+        Assert.EndsWith(JsonNode.Parse((string)wanted["Policy"]!)!.ToJsonString(), statement, StringComparison.Ordinal);
         Assert.Equal("AccessDeniedException", (await world.CallAsync("GetKeyPolicy", request)).Result);
 
         await using var control = new ControlClient(Path.Combine(world.Hsm.State, "control.sock"));

@@ -1,3 +1,4 @@
+using System.Formats.Cbor;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Deployment;
@@ -16,7 +17,7 @@ public sealed class HsmAdmissionTests : IDisposable
 
     private static readonly DeployedCluster Cluster = new("cluster-abcdefghijk", "NON_FIPS", default) { Member = new("a", "192.0.2.1", "store") };
 
-    private static readonly SentApplication Valid = new(Cluster.Cluster, "hsm-abcdefghijk", "192.0.2.2", CreateRequest(), [])
+    private static readonly SentApplication Valid = new(Cluster.Cluster, "hsm-abcdefghijk", "192.0.2.2", CreateRequest(), CreateApplication())
     {
         RootOfTrust = "passphrase",
         KmsServer = "kms-1",
@@ -27,6 +28,8 @@ public sealed class HsmAdmissionTests : IDisposable
     {
         ["its id"] = Valid with { Hsm = Valid.Hsm + OtherAct },
         ["its address"] = Valid with { Address = "fe80::1%" + OtherAct },
+        ["its address, id"] = Valid with { Address = "192.0.2.3" },
+        ["id or cluster"] = Valid with { Hsm = "hsm-ccccccccccc" },
         ["its root of trust"] = Valid with { RootOfTrust = "tpm2" + OtherAct },
         ["its identity"] = Valid with { IdentityRequest = "none" },
         ["its KMS server"] = Valid with { KmsServer = "kms-1" + OtherAct },
@@ -50,7 +53,7 @@ public sealed class HsmAdmissionTests : IDisposable
             }
         );
         var host = new HostAdmission(layout, ProgressReport.Ignored, TimeProvider.System);
-        var machine = new Machine("b", "b", "192.0.2.2", "", "store") { KmsServer = application.KmsServer };
+        var machine = new Machine("b", "b", application.Address, "", "store") { KmsServer = application.KmsServer };
 
         var refusal = await Assert.ThrowsAsync<RefusalException>(() =>
             way switch
@@ -81,5 +84,22 @@ public sealed class HsmAdmissionTests : IDisposable
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP384);
         return new CertificateRequest("CN=hsm", key, HashAlgorithmName.SHA384).CreateSigningRequestPem();
+    }
+
+    // Only the member verifies the signature and reads the later fields.
+    private static byte[] CreateApplication()
+    {
+        var (content, statement) = (new CborWriter(), new CborWriter());
+        content.WriteStartArray(5);
+        content.WriteInt32(1);
+        content.WriteTextString(Cluster.Cluster);
+        content.WriteTextString("hsm-abcdefghijk");
+        content.WriteByteString([]);
+        content.WriteTextString("192.0.2.2");
+        content.WriteEndArray();
+        statement.WriteStartArray(1);
+        statement.WriteByteString(content.Encode());
+        statement.WriteEndArray();
+        return statement.Encode();
     }
 }
