@@ -30,6 +30,9 @@ public static partial class HsmCauses
         return (groups["admin"].Value, groups["text"].Value);
     }
 
+    /// <summary>Returns the code of the request for which the KMS has refused a new right. Null if the message is about something else.</summary>
+    public static string? FindRightsCode(string message) => PendingRight().Match(message) is { Success: true } match ? match.Groups["code"].Value : null;
+
     /// <summary>Whether a sealed HSM with this cause has not finished its first attempt to unseal itself.</summary>
     public static bool IsStarting(string? cause) => cause == "starts";
 
@@ -96,4 +99,7 @@ public static partial class HsmCauses
 
     [GeneratedRegex(@"anchor is at epoch (\d{1,19}), sequence (\d{1,19})")]
     private static partial Regex Anchor();
+
+    [GeneratedRegex(@"approve new credentials and rights: request \d+ \(code (?<code>[\d-]+)\) waits")]
+    private static partial Regex PendingRight();
 }

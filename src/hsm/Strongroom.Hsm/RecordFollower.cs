@@ -48,7 +48,10 @@ internal sealed class RecordFollower(ClusterView view, LiveKeys live, Clock cloc
                     AuditHeadRecord.Prefix,
                     TrustAnchorRecord.Prefix,
                     SharedRecord.Prefix,
-                    ModuleRecord.Prefix, // It only permits, so its loss permits nothing.
+                    RequestRecord.Prefix,
+                    ApprovalRequests.Newest,
+                    FormerPassword.Prefix,
+                    TrailAnchors.Prefix,
                     KmsRecords.PathOfServer(""),
                     KmsRecords.PathOfPartner(""),
                 ],

@@ -91,6 +91,7 @@ foreach (var command in HelpCommands.Create(root))
     root.Add(command);
 }
 
+RightsCommands.AddApprovals(root);
 ExampleHelp.Add(root, "strongroom quickstart");
 ExampleHelp.Install(root);
 

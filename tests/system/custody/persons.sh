@@ -92,6 +92,11 @@ strongroom iam key create --user web --json >access
 strongroom iam key delete --access-key-id "$(jq -r .access_key_id access)"
 refused 'waits for 2' strongroom iam key create --user web
 
+echo "the passwords of two admins approve a right too"
+refused '2 different admin' strongroom iam key create --user web --as alice --as-password-file alice.secret
+strongroom iam key create --user web --json --as alice --as-password-file alice.secret --as bob --as-password-file bob.secret >access 2>said
+strongroom iam key delete --access-key-id "$(jq -r .access_key_id access)"
+
 echo "the IAM API needs the same approvals"
 refused 'waits for 2' strongroom iam api enable
 approve alice bob

@@ -126,7 +126,7 @@ internal sealed class HomeState
                     _operations.Add((asked.Session, asked.Use));
                     break;
                 case (LoginForUseRequest or LoginRequest { UserType: (ulong)UserType.ContextSpecific }, _):
-                case (GenerateQuorumTokenRequest or GenerateOperationTokenRequest or ApproveQuorumTokenRequest, _):
+                case (GenerateQuorumTokenRequest or GenerateOperationTokenRequest or GenerateEnrolmentTokenRequest or ApproveQuorumTokenRequest, _):
                 case (BeginMfaLoginRequest or BeginMfaRegistrationRequest or BeginQuorumRegistrationRequest, _):
                     _hasApprovals = true;
                     break;

@@ -82,14 +82,8 @@ public sealed class AuditLog : IAsyncDisposable
     /// <summary>Number of the last event.</summary>
     public ulong LastSequence => _writer.LastSequence;
 
-    /// <summary>
-    /// Whether operations are allowed. Check this before each use of a key. If it is false, call <see cref="CountRefusal"/> and refuse the
-    /// operation.
-    /// </summary>
+    /// <summary>Whether the log has space for all requests. Fast enough for each use of a key.</summary>
     public bool Admits => _writer.Admits;
-
-    /// <summary>Whether the log is full and has also used up its reserve, so that not even a login can be logged.</summary>
-    public bool IsExhausted => !_writer.Admits && !_writer.HasReserve;
 
     /// <summary>
     /// The keys that an earlier release used to encrypt with CKM_AES_GCM, with the time of the last use. The log is read for this once, at
@@ -107,8 +101,18 @@ public sealed class AuditLog : IAsyncDisposable
     /// <param name="digest">32 bytes.</param>
     public static void DigestOf(ReadOnlySpan<byte> data, Span<byte> digest) => Digest.Compute(DigestAlgorithm.Sha256, data, digest);
 
-    /// <summary>Counts an operation that was refused because <see cref="Admits"/> is false. The count is logged when there is space again.</summary>
-    public void CountRefusal() => Interlocked.Increment(ref _refused);
+    /// <summary>Reserves space for the events of a request, before that request has any effect.</summary>
+    /// <returns>Null if the request must be refused. The number of such refusals is logged when there is space again.</returns>
+    public EventRoom? Reserve(RoomClaim claim)
+    {
+        var room = _writer.Reserve(claim);
+        if (room is null)
+        {
+            Interlocked.Increment(ref _refused);
+        }
+
+        return room;
+    }
 
     /// <summary>Appends an event. It is logged when <see cref="SettleAsync()"/> has completed.</summary>
     /// <exception cref="AuditFailedException">There is no space, not even in the reserve. The reply to the operation must not be
@@ -204,6 +208,7 @@ public sealed class AuditLog : IAsyncDisposable
         await _keeping;
         try
         {
+            _writer.AppendSummary();
             _writer.Append(new AuditEvent { Operation = AuditOperation.Stop, Subject = AuditSubject.Hsm });
             await SignHeadAsync(CancellationToken.None);
             await _sync.WaitAsync(

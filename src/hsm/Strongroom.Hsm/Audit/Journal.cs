@@ -20,18 +20,6 @@ internal sealed class Journal(AuditLog? log)
     /// <summary>Whether there is a log. Only tests of the module without a process have none.</summary>
     public bool IsKept => log is not null;
 
-    /// <summary>Returns why no key may be used now, and counts a refusal. Returns null if keys may be used.</summary>
-    public Cause? Refusal()
-    {
-        if (log is null || log.Admits)
-        {
-            return null;
-        }
-
-        log.CountRefusal();
-        return Refusals.AuditFull;
-    }
-
     /// <summary>Logs the use of a key, successful or refused.</summary>
     /// <param name="data">The signed or verified data. For other uses nothing of the data is logged.</param>
     /// <param name="request">The request of another service that caused this use.</param>
@@ -129,11 +117,17 @@ internal sealed class Journal(AuditLog? log)
     /// <summary>Logs all other events. They are fsynced before the reply is sent.</summary>
     public void Management(CallingInstance caller, in AuditEvent e)
     {
-        if (log is not null)
+        if (log is null)
         {
-            caller.AuditedUpTo(log.AppendManagement(e));
-            _managed++;
+            return;
         }
+
+        foreach (string? part in EventText.Split(e.Detail ?? "").DefaultIfEmpty())
+        {
+            caller.AuditedUpTo(log.AppendManagement(e with { Detail = part }));
+        }
+
+        _managed++;
     }
 
     /// <summary>Logs a request that can't end the caller's login, so the acting user is still known after the work.</summary>
@@ -162,6 +156,15 @@ internal sealed class Journal(AuditLog? log)
                     Result = result,
                 }
             );
+
+    /// <summary>Like <see cref="RecordAsync"/>, for a text that can be too long for one event.</summary>
+    public async ValueTask RecordTextAsync(AuditOperation operation, string text, Rv result = Rv.Ok)
+    {
+        foreach (string part in EventText.Split(text))
+        {
+            await RecordAsync(operation, part, result);
+        }
+    }
 
     /// <summary>Call it before any reply is sent.</summary>
     /// <param name="caller">Null until an instance is attached.</param>

@@ -73,18 +73,6 @@ internal sealed class LogWriter : IDisposable
         }
     }
 
-    /// <summary>Whether the open segment has space for another record.</summary>
-    public bool HasReserve
-    {
-        get
-        {
-            lock (_queue.Gate)
-            {
-                return _queue.Room.HasRoom;
-            }
-        }
-    }
-
     /// <summary>Number of bytes that were appended since the start.</summary>
     public long Appended => _queue.Appended;
 
@@ -123,6 +111,68 @@ internal sealed class LogWriter : IDisposable
                     _files.Failure
                 );
             }
+        }
+    }
+
+    /// <summary>Returns null if the log has no space for a request with this claim.</summary>
+    public EventRoom? Reserve(RoomClaim claim)
+    {
+        if (_options.WhenFull == AuditFull.Continue)
+        {
+            return EventRoom.Unneeded;
+        }
+
+        if (TryReserve(claim) is { } room)
+        {
+            return room;
+        }
+
+        if (_lacksNext)
+        {
+            return null;
+        }
+
+        PrepareNext(); // the background loop has not tried this since the segment began
+        return TryReserve(claim);
+    }
+
+    /// <summary>Ends one reservation.</summary>
+    public void Release()
+    {
+        lock (_queue.Gate)
+        {
+            _queue.Room.Release();
+        }
+    }
+
+    /// <summary>Sets <see cref="CountedEvents.IsNearlyFull"/>.</summary>
+    public void SetNearlyFull(bool isNearlyFull)
+    {
+        lock (_queue.Gate)
+        {
+            _queue.Counted.IsNearlyFull = isNearlyFull;
+        }
+    }
+
+    /// <summary>Logs how many events were only counted, if any were.</summary>
+    public void AppendSummary()
+    {
+        string summary;
+        lock (_queue.Gate)
+        {
+            summary = _queue.Counted.TakeSummary();
+        }
+
+        foreach (var part in EventText.Split(summary))
+        {
+            Append(
+                new AuditEvent
+                {
+                    Operation = AuditOperation.AuditSummary,
+                    Subject = AuditSubject.Hsm,
+                    Detail = part,
+                }
+            );
         }
     }
 
@@ -268,6 +318,14 @@ internal sealed class LogWriter : IDisposable
     }
 
     public void Dispose() => _files.Dispose();
+
+    private EventRoom? TryReserve(RoomClaim claim)
+    {
+        lock (_queue.Gate)
+        {
+            return _files.Failure is null && _queue.Room.TryReserve(claim) ? new(this) : null;
+        }
+    }
 
     // Makes space by writing the buffer, or by switching to the next segment. Returns false if there is no next segment.
     private bool MakeRoom()

@@ -24,6 +24,9 @@ internal sealed class RecordQueue(AuditOptions options, ulong lastSequence)
     /// <summary>The space of the open segment. Guarded by <see cref="Gate"/>.</summary>
     public SegmentRoom Room { get; } = new(options.SegmentBytes);
 
+    /// <summary>Guarded by <see cref="Gate"/>.</summary>
+    public CountedEvents Counted => field ??= new(options, Room);
+
     /// <summary>Number of bytes that were added since the start.</summary>
     public long Appended => Volatile.Read(ref _appended);
 
@@ -62,6 +65,11 @@ internal sealed class RecordQueue(AuditOptions options, ulong lastSequence)
             if (Room.IsFull && options.WhenFull == AuditFull.Continue && IsUse(e.Operation))
             {
                 return PassOver();
+            }
+
+            if ((e.Subject.Role == Role.None || Room.IsFull) && Counted.TryCount(e))
+            {
+                return _appended;
             }
 
             if (!HasRoom)
@@ -123,7 +131,7 @@ internal sealed class RecordQueue(AuditOptions options, ulong lastSequence)
         Room.Begin(taken, room, hasNext);
     }
 
-    private static bool IsUse(AuditOperation operation) => operation is >= AuditOperation.Encrypt and <= AuditOperation.SeedRandom;
+    public static bool IsUse(AuditOperation operation) => operation is >= AuditOperation.Encrypt and <= AuditOperation.SeedRandom;
 
     private void Encode(in AuditEvent e, long time)
     {

@@ -12,6 +12,9 @@ internal sealed class RoomAlarms(AuditOptions options, LogWriter writer)
 
     private static readonly (double Fraction, string Text)[] Alarms = [(0.80, "80 % of its space is used"), (0.95, "95 % of its space is used")];
 
+    private static readonly TimeSpan SummaryInterval = TimeSpan.FromMinutes(10);
+
+    private long _summarized = options.Clock.GetTimestamp();
     private int _raised; // number of Alarms that were raised
     private DateTimeOffset _fullSince;
     private bool _isUnlogged;
@@ -31,6 +34,7 @@ internal sealed class RoomAlarms(AuditOptions options, LogWriter writer)
             options.Notice($"audit: {text}; {options.Directory}");
         }
 
+        writer.SetNearlyFull(_raised > 0);
         if (usage.IsFull && _fullSince == default)
         {
             _fullSince = options.Clock.GetUtcNow();
@@ -52,6 +56,12 @@ internal sealed class RoomAlarms(AuditOptions options, LogWriter writer)
         if (usage.IsFull)
         {
             return;
+        }
+
+        if (_fullSince != default || options.Clock.GetElapsedTime(_summarized) >= SummaryInterval)
+        {
+            _summarized = options.Clock.GetTimestamp();
+            writer.AppendSummary();
         }
 
         if (_isUnlogged || refused > _refusedLogged || usage.Unlogged > _unloggedLogged)

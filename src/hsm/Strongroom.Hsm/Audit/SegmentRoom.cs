@@ -7,6 +7,10 @@ internal sealed class SegmentRoom(long segmentBytes)
 {
     private const int ClosingRoom = 64; // a closing record has 28 bytes
 
+    // Enough for the longest text of a request, which takes about 30 events.
+    private const int RoomOfRequest = 8 << 10;
+
+    private long _reserved; // for the events of running requests
     private long _room; // size of the segment in bytes
     private long _soft; // from this position on the log counts as full, unless there is a next segment
 
@@ -26,6 +30,24 @@ internal sealed class SegmentRoom(long segmentBytes)
     public double Fraction => _room <= LogSegment.MarginOf(segmentBytes) ? 1 : (double)Taken / (_room - LogSegment.MarginOf(segmentBytes));
 
     public void Take(int bytes) => Taken += bytes;
+
+    /// <summary>Whether a login can be logged. In a full log, users get the first quarter of the reserve, and admins all but the last eighth.</summary>
+    public bool HasRoomForLogin(bool isAdmin) => !IsFull || Leaves(eighths: isAdmin ? 1 : 6, after: 0);
+
+    /// <summary>Reserves space for a request's events, until <see cref="Release"/>.</summary>
+    public bool TryReserve(RoomClaim claim)
+    {
+        bool hasNext = _soft == long.MaxValue;
+        if ((IsFull && claim == RoomClaim.Ordinary) || !(hasNext || Leaves(eighths: claim == RoomClaim.Admin ? 2 : 4, after: RoomOfRequest)))
+        {
+            return false;
+        }
+
+        _reserved += RoomOfRequest;
+        return true;
+    }
+
+    public void Release() => _reserved -= RoomOfRequest;
 
     /// <summary>Starts a segment.</summary>
     /// <param name="taken">Number of bytes that are already written to it.</param>
@@ -49,4 +71,6 @@ internal sealed class SegmentRoom(long segmentBytes)
         _soft = hasNext ? long.MaxValue : _room - LogSegment.MarginOf(segmentBytes);
         IsFull &= Taken >= _soft;
     }
+
+    private bool Leaves(int eighths, int after) => _room - Taken - _reserved - after >= LogSegment.MarginOf(segmentBytes) * eighths / 8;
 }

@@ -1,4 +1,5 @@
 using System.Text;
+using Strongroom.Files;
 using Strongroom.Hsm.Quorum;
 using Strongroom.Hsm.Settings;
 using Strongroom.Hsm.Users;
@@ -11,6 +12,9 @@ namespace Strongroom.Hsm.Authentication;
 /// </summary>
 internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView state, ApprovalRequests requests)
 {
+    // A refusal quotes the text that a second factor must sign, and has at most 1024 bytes.
+    private const int MaxQuotedLength = 920;
+
     /// <summary>
     /// Returns a permission if enough different admins approve a statement: as many as changes of the cluster need. If fewer give their credentials, it
     /// opens a request, and permits the statement when that is approved.
@@ -33,7 +37,7 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
 
         if (TooFew(admins.Value.Length, QuorumService.Cluster) is not { } refusal)
         {
-            return MandateOf(admins.Value, QuorumService.Cluster);
+            return new Mandate(MandateOf(admins.Value, QuorumService.Cluster).Refuse, use: view => isFinal ? requests.EndRequestsFor(view, statement) : []);
         }
 
         return words.Count == 0 ? refusal : await RequestAsync(statement, isFinal, refusal, cancel);
@@ -43,6 +47,7 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
     /// <param name="statement">A second factor signs its SHA-256.</param>
     public async ValueTask<Outcome<UserRecord[]>> AuthenticateAsync(IEnumerable<AdminCredential> words, string statement, CancellationToken cancel)
     {
+        statement = ApprovalActs.Shorten(statement, MaxQuotedLength);
         byte[] said = new byte[SignerKey.ValueSize];
         Digest.Compute(DigestAlgorithm.Sha256, Encoding.UTF8.GetBytes(statement), said);
         var admins = new Dictionary<UserId, UserRecord>();
@@ -58,7 +63,7 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
             Outcome<UserRecord> proven = await passwords.AuthenticateAsync(Role.Admin, name.Value, word.Password, factor, attempt: 0, cancel);
             if (!proven.IsOk)
             {
-                return proven.Cause == Refusals.MfaNeeded ? AdminRefusals.SecondFactorMissing(name.Value, statement) : proven.Cause;
+                return proven.Cause == Refusals.MfaNeeded ? AdminRefusals.SecondFactorMissing(name.Value, statement) : Naming(name.Value, proven.Cause);
             }
 
             admins[proven.Value.Id] = proven.Value;
@@ -89,6 +94,10 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
     }
 
     private static bool IsRequest(IReadOnlyList<AdminCredential> words) => words is [{ Name: "" }];
+
+    // Anybody can list the admins. An unknown name is not repeated, because it may be a mistyped password.
+    private Cause Naming(string admin, Cause refusal) =>
+        refusal.Rv is Rv.PinIncorrect or Rv.PinLocked && state.Users.Find(Role.Admin, admin) is not null ? AdminRefusals.OfAdmin(admin, refusal) : refusal;
 
     private bool IsUnchanged(UserRecord admin) =>
         state.Users.Find(admin.Id) is { Locked: false } now && now.Role == admin.Role && now.Generation == admin.Generation;

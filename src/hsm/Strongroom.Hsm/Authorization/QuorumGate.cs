@@ -31,8 +31,8 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
         QuorumService service = Permissions.ServiceOf(permission);
         Outcome passed = Pass(caller, login, service, null, judgeOnly: false, out TakenApproval? approval, operation);
         return passed.IsOk ? new Mandate(view => Refuse(view, login!, service, ObjectHandle.None, approval?.Token), cause => approval?.End(cause))
-            : operation is var (name, target, role)
-            && requests.Permit(ApprovalActs.Operation(login!.Name, name.ToString(), (int)role, target), service) is { } requested
+            : operation is { } named
+            && requests.Permit(ApprovalActs.Operation(login!.Name, named.Operation.ToString(), (int)named.Role, named.SignedTarget), service) is { } requested
                 ? InLogin(login, requested)
             : passed.Cause;
     }
@@ -82,11 +82,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
     /// Returns the permission to change the user's own credentials, which needs no approvals. A login with a <see cref="FormerPassword"/> is refused.
     /// Otherwise the holder of a replaced password could keep the account, and lock out the holder of the new one.
     /// </summary>
-    public Mandate Admit(Login proven) =>
-        new(view =>
-            Refuse(view, proven, QuorumService.None, ObjectHandle.None, null)
-            ?? (state.Users.Find(proven.User) is { } user && proven.IsOf(user) ? null : Refusals.PasswordReplaced)
-        );
+    public Mandate Admit(Login proven) => new(view => Refuse(view, proven, QuorumService.None, ObjectHandle.None, null) ?? RefuseOwnChange(proven));
 
     /// <summary>Makes a change if the caller is permitted to, and reports the result to the approval that was taken for it.</summary>
     public async ValueTask<Outcome> RunAsync(
@@ -246,6 +242,15 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
             QuorumService.KeyManagement => key!.ManageQuorum,
             _ => state.Quorum.Of(service),
         };
+
+    private Cause? RefuseOwnChange(Login proven)
+    {
+        UserRecord? user = state.Users.Find(proven.User);
+        Cause? replaced = user is not null && proven.IsOf(user) ? null : Refusals.PasswordReplaced;
+
+        // A lock ends no login, and a new password would end the lock.
+        return user is { Locked: true } ? Refusals.UserLocked : replaced;
+    }
 
     private Mandate InLogin(Login login, Mandate requested) =>
         new(view => Refuse(view, login, QuorumService.None, ObjectHandle.None, null) ?? requested.Refuse(view), use: requested.UseUp);

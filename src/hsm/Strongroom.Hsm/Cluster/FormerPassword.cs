@@ -14,7 +14,7 @@ internal sealed record FormerPassword(ReadOnlyMemory<byte> Hash, ulong Generatio
 {
     public static readonly TimeSpan MaxOverlap = TimeSpan.FromDays(30);
 
-    private const string Prefix = ModuleRecord.Prefix + "passwords/";
+    public const string Prefix = ModuleRecord.Prefix + "passwords/";
     private const int Format = 1;
 
     /// <returns>Null if the user has no former password that is still valid.</returns>

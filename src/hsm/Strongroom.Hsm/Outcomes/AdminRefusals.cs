@@ -14,4 +14,6 @@ public static class AdminRefusals
 
     public static Cause RequestWaits(ulong number, string acts, int missing) =>
         new(Rv.FunctionRejected, $"request {number} (code {ApprovalActs.Code(acts)}) waits for {missing} more admin(s)");
+
+    public static Cause OfAdmin(string admin, Cause refusal) => refusal with { Text = $"{refusal.Text} (for {admin})" };
 }

@@ -1,5 +1,4 @@
 using Strongroom.Audit;
-using Strongroom.Audit.Records;
 using Strongroom.Files;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Membership;
@@ -27,7 +26,7 @@ public sealed class ApprovalRequests
     private const long MaxSkew = 3600;
 
     // Each new request also writes this record. So two requests never share a commit, and the second one sees the first.
-    private const string Newest = ModuleRecord.Prefix + "newest-request";
+    internal const string Newest = ModuleRecord.Prefix + "newest-request";
 
     private static readonly Cause BadActs = new(Rv.ArgumentsBad, "a request needs 1 to 32 different acts, and the service User or Cluster");
     private static readonly Cause TooOld = new(Rv.FunctionNotSupported, "an HSM of the cluster can't read requests. Upgrade all HSMs");
@@ -70,8 +69,9 @@ public sealed class ApprovalRequests
     public IEnumerable<RequestInfo> Open => Waiting.UnionBy(Valid.Select(Describe).Where(request => !request.IsUsed), request => request.Id).Take(MaxWaiting);
 
     /// <summary>Returns the request that has exactly these acts, and has not used them all. Returns null if there is none.</summary>
-    public RequestInfo? Find(string acts) =>
-        Valid.FirstOrDefault(request => request.Text == acts && request.Uses.Contains(0ul)) is { } found ? Describe(found) : null;
+    /// <param name="service">A request of another service may need fewer approvals, so it is never returned.</param>
+    public RequestInfo? Find(string acts, QuorumService service = QuorumService.Cluster) =>
+        Valid.FirstOrDefault(request => request.Service == service && request.Text == acts && request.Uses.Contains(0ul)) is { } found ? Describe(found) : null;
 
     /// <summary>Like <see cref="Find"/>, but creates the request if there is none.</summary>
     public async ValueTask<Outcome<RequestInfo>> OpenAsync(string acts, string question, QuorumService service, CancellationToken cancel)
@@ -87,7 +87,7 @@ public sealed class ApprovalRequests
             return BadActs;
         }
 
-        if (Find(acts) is { } known)
+        if (Find(acts, service) is { } known)
         {
             return known;
         }
@@ -97,7 +97,7 @@ public sealed class ApprovalRequests
         Outcome<RequestInfo> opened = await _committer.TryAsync(view => Propose(view, wanted), cancel);
         if (opened.IsOk && opened.Value.Id == id)
         {
-            await RecordAsync(AuditOperation.OpenRequest, $"request {opened.Value.Number}: {string.Join("; ", lines)}");
+            await _journal.RecordTextAsync(AuditOperation.OpenRequest, $"request {opened.Value.Number}: {string.Join("; ", lines)}");
         }
 
         return opened;
@@ -122,7 +122,7 @@ public sealed class ApprovalRequests
         (RequestRecord asked, UserRecord user) = signed.Value;
 
         Outcome<RequestInfo> done = await _committer.TryAsync(view => AddApprovals(view, asked, [(user.Id, user.TokenKey.ToArray())], answer), cancel);
-        await (done.IsOk ? RecordAsync(AuditOperation.ApproveRequest, $"request {asked.Number}, by {user.Name}") : ValueTask.CompletedTask);
+        await (done.IsOk ? _journal.RecordTextAsync(AuditOperation.ApproveRequest, $"request {asked.Number}, by {user.Name}") : ValueTask.CompletedTask);
         return done;
     }
 
@@ -140,7 +140,7 @@ public sealed class ApprovalRequests
 
         (RequestRecord asked, UserRecord user) = signed.Value;
         Outcome done = await _committer.TryAsync(view => Reject(view, asked), cancel);
-        await (done.IsOk ? RecordAsync(AuditOperation.RejectRequest, $"request {asked.Number}, by {user.Name}") : ValueTask.CompletedTask);
+        await (done.IsOk ? _journal.RecordTextAsync(AuditOperation.RejectRequest, $"request {asked.Number}, by {user.Name}") : ValueTask.CompletedTask);
         return done;
     }
 
@@ -156,7 +156,7 @@ public sealed class ApprovalRequests
         }
 
         Outcome done = await _committer.TryAsync(permitted.Value, _ => Proposal.Write(Outcome.Ok, Change.Put(Newest, BitConverter.GetBytes(Draw()))), cancel);
-        await (done.IsOk ? RecordAsync(AuditOperation.ApproveRequest, $"used: {act}") : ValueTask.CompletedTask);
+        await (done.IsOk ? _journal.RecordTextAsync(AuditOperation.ApproveRequest, $"used: {act}") : ValueTask.CompletedTask);
         return done;
     }
 
@@ -196,6 +196,14 @@ public sealed class ApprovalRequests
                 ? [(request with { Uses = request.Uses.SetItem(at, use) }).Put()]
                 : [];
     }
+
+    /// <summary>Returns the changes that end the unused requests for exactly this act. Otherwise they could permit it a second time.</summary>
+    internal Change[] EndRequestsFor(ISealedView view, string act) =>
+        [
+            .. Valid
+                .Where(request => request.Text == act && request.Uses.Contains(0ul) && view.Version(request.Path) is not null)
+                .Select(request => (request with { Expires = 0 }).Put()),
+        ];
 
     internal async ValueTask<Outcome<RequestRecord>> FindByIdAsync(string id, CancellationToken cancel)
     {
@@ -289,7 +297,7 @@ public sealed class ApprovalRequests
             .. Stored.Where(other => other.Expires - Now is < -MaxSkew or > 2 * Day).Take(MaxWaiting).Select(other => Change.Delete(other.Path)),
         ];
         return _state.Membership.WrittenForm < ModuleRecord.Form ? Proposal.Refuse<Outcome<RequestInfo>>(TooOld)
-            : Find(wanted.Text) is { } known ? Proposal.Refuse<Outcome<RequestInfo>>(known)
+            : Find(wanted.Text, wanted.Service) is { } known ? Proposal.Refuse<Outcome<RequestInfo>>(known)
             : Quorum.Approvers.AmongAdmins(_state.Users, view) < _state.Quorum.Of(wanted.Service) ? Proposal.Refuse<Outcome<RequestInfo>>(NoKeys)
             : Waiting.Count() >= MaxWaiting || Stored.Count() - expired.Length >= MaxStored ? Proposal.Refuse<Outcome<RequestInfo>>(TooMany)
             : Proposal.Write<Outcome<RequestInfo>>(Describe(request), [request.Put(), newest, .. expired]);
@@ -325,14 +333,5 @@ public sealed class ApprovalRequests
             missing,
             request.Uses.Any(use => use != 0)
         );
-    }
-
-    // The text of an event has a maximum length.
-    private async ValueTask RecordAsync(AuditOperation operation, string text)
-    {
-        foreach (char[] part in text.Chunk(RecordLayout.MaxTextLength))
-        {
-            await _journal.RecordAsync(operation, new string(part));
-        }
     }
 }

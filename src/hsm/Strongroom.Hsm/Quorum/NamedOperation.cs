@@ -1,3 +1,6 @@
+using Strongroom.Files;
+using Strongroom.Hsm.Users;
+
 namespace Strongroom.Hsm.Quorum;
 
 /// <summary>One operation and what it changes. A token that names an operation is valid only for that operation.</summary>
@@ -5,6 +8,12 @@ namespace Strongroom.Hsm.Quorum;
 /// <param name="Role">The role, if the target is a user. Otherwise None.</param>
 public readonly record struct NamedOperation(ApprovedOperation Operation, string Target, Role Role)
 {
+    /// <summary>The public key that the operation enrols, if it enrols one.</summary>
+    public InstanceKey? Key { get; init; }
+
+    /// <summary>The target as approvers see and sign it.</summary>
+    internal string SignedTarget => ApprovalActs.Target(Target, Key?.ToArray());
+
     /// <summary>An operation on a user, whose name may be given in upper case too.</summary>
     public static NamedOperation OnUser(ApprovedOperation operation, string name, Role role)
     {
@@ -19,4 +28,21 @@ public readonly record struct NamedOperation(ApprovedOperation Operation, string
     /// <summary>A new password for a crypto-user whose present one stays valid for some time.</summary>
     public static NamedOperation OnOverlap(string name, ulong seconds) =>
         OnUser(ApprovedOperation.ReplacePassword, $"{name} {seconds}", Identifiers.Role.CryptoUser);
+
+    /// <summary>A new password, with everything else that the request changes.</summary>
+    public static NamedOperation OnPassword(string name, Role role, KeyServices withdrawn) =>
+        OnUser(ApprovedOperation.ChangePassword, Describe(withdrawn) is { } more ? $"{name}, and {more}" : name, role);
+
+    /// <summary>Returns null if nothing is withdrawn.</summary>
+    internal static string? Describe(KeyServices withdrawn) =>
+        withdrawn switch
+        {
+            KeyServices.None => null,
+            KeyServices.Approvals => "remove the approval key",
+            KeyServices.MultiFactor => "remove the second factor",
+            _ => "remove the approval key and the second factor",
+        };
+
+    /// <summary>Whether a token for this operation permits another. Released clients ask for tokens without a key, which approvers see as "ANY key".</summary>
+    internal bool Covers(NamedOperation? wanted) => wanted is { } other && (this == other || this == other with { Key = null });
 }

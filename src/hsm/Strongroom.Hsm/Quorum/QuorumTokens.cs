@@ -115,7 +115,7 @@ internal sealed class QuorumTokens(string cluster, string hsm, Logins logins, Bo
                     token.IsApproved
                     && token.Service == service
                     && token.Key == key
-                    && (token.Operation is null || token.Operation == operation)
+                    && (token.Operation is null || token.Operation.Value.Covers(operation))
                     && token.IsFor(caller, login)
                     && isGood(token)
                 )
@@ -209,7 +209,7 @@ internal sealed class QuorumTokens(string cluster, string hsm, Logins logins, Bo
         if (operation is { } named)
         {
             writer.WriteInt32((int)named.Operation);
-            writer.WriteTextString(named.Target);
+            writer.WriteTextString(named.SignedTarget);
             writer.WriteInt32((int)named.Role);
         }
 

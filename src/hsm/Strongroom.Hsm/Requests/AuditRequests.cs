@@ -83,8 +83,11 @@ public sealed class AuditRequests
     /// <summary>Whether the log has space for uses of keys. Fast enough for each request.</summary>
     public bool Admits => _log?.Admits ?? true;
 
-    /// <inheritdoc cref="AuditLog.IsExhausted"/>
-    public bool IsExhausted => _log?.IsExhausted ?? false;
+    /// <inheritdoc cref="AuditLog.Reserve"/>
+    public EventRoom? Reserve(RoomClaim claim) => _log is null ? EventRoom.Unneeded : _log.Reserve(claim);
+
+    /// <summary>Like <see cref="Reserve(RoomClaim)"/>, but a logged-in admin always has an admin's claim.</summary>
+    public EventRoom? Reserve(RoomClaim claim, CallingInstance caller) => Reserve(_logins.Current(caller) is { Role: Role.Admin } ? RoomClaim.Admin : claim);
 
     /// <summary>Whether the audit log is full, and whether it can't be written.</summary>
     public (bool IsFull, bool IsFailing) Trouble => _log?.ReadStatus() is { } status ? (status.IsFull, status.Failure is not null) : (false, false);

@@ -46,10 +46,10 @@ internal sealed class AuditedCreations(SessionTable sessions, Journal journal)
             );
     }
 
-    /// <summary>Runs the work if the session is valid and the audit log is not full. The caller logs the result.</summary>
+    /// <summary>Runs the work if the session is valid. The caller logs the result.</summary>
     public async ValueTask<Outcome<T>> RunAsync<T>(CallingInstance caller, SessionId session, Func<ValueTask<Outcome<T>>> work) =>
         Refusal(caller, session) ?? await work();
 
     /// <summary>Returns why nothing can be created in a session now, or null.</summary>
-    public Cause? Refusal(CallingInstance caller, SessionId session) => sessions.Require(caller, session).Cause ?? journal.Refusal();
+    public Cause? Refusal(CallingInstance caller, SessionId session) => sessions.Require(caller, session).Cause;
 }

@@ -144,11 +144,6 @@ public sealed class CryptoRequests
             return Refusals.TooLong;
         }
 
-        if (_journal.Refusal() is { } full)
-        {
-            return full;
-        }
-
         AuditSubject who = caller.Subject;
         Outcome permitted = Permissions.Check(_logins.Current(caller), Permission.DrawRandom);
         if (permitted.IsOk)

@@ -13,13 +13,15 @@ internal sealed partial class Enrolments(QuorumGate gate, Journal journal)
     /// <param name="operation">The operation, for the log.</param>
     /// <param name="badName">The refusal for an invalid name.</param>
     /// <param name="detail">Details for the log, if it succeeds.</param>
+    /// <param name="key">The public key that is enrolled. The approvals must cover it.</param>
     public async ValueTask<Outcome> ChangeAsync(
         CallingInstance caller,
         AuditOperation operation,
         string name,
         Cause badName,
         string detail,
-        Func<Mandate, ValueTask<Outcome>> change
+        Func<Mandate, ValueTask<Outcome>> change,
+        InstanceKey? key = null
     )
     {
         AuditSubject who = caller.Subject;
@@ -27,7 +29,7 @@ internal sealed partial class Enrolments(QuorumGate gate, Journal journal)
             caller,
             Permission.ManageKmsServers,
             async mandate => IsName(name) ? await change(mandate) : badName,
-            new NamedOperation(Approved(operation), name, Role.None)
+            new NamedOperation(Approved(operation), name, Role.None) { Key = key }
         );
         journal.Management(
             caller,

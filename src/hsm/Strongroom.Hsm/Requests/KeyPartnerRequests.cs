@@ -81,7 +81,8 @@ public sealed class KeyPartnerRequests
                 partner.Key.IsEmpty ? Refusals.KeyAddressWrong
                 : !_secrets.Follow() ? Refusals.KmsNone
                 : partner.Key.Span.SequenceEqual(_post.PublicKey) ? Refusals.KeyPartnerSelf
-                : await WriteAsync(mandate, partner, cancel)
+                : await WriteAsync(mandate, partner, cancel),
+            partner.Key.IsEmpty ? null : new InstanceKey(partner.Key.Span)
         );
     }
 
@@ -111,7 +112,7 @@ public sealed class KeyPartnerRequests
         ReadOnlyMemory<byte> address
     )
     {
-        Outcome permitted = MayPost(caller);
+        Outcome permitted = _ring.Admit(caller);
         Outcome<(ReadOnlyMemory<byte> Parcel, KeyPartner To)> sent = permitted.IsOk ? _post.Send(caller, call.Key, tokens, details, address) : permitted.Cause;
         _journal.Management(caller, AuditOperation.SendKeyTokens, sent.IsOk ? $"{call} to {sent.Value.To.Name}" : call.ToString(), sent.Rv);
         return sent.IsOk ? sent.Value.Parcel : sent.Cause;
@@ -120,7 +121,7 @@ public sealed class KeyPartnerRequests
     /// <summary>Receives a key from a partner. For KMS servers.</summary>
     public Outcome<ReceivedKey> Receive(CallingInstance caller, Guid request, ReadOnlyMemory<byte> parcel)
     {
-        Outcome permitted = MayPost(caller);
+        Outcome permitted = _ring.Admit(caller);
         Outcome<(ReceivedKey Key, KeyPartner From)> received =
             !permitted.IsOk ? permitted.Cause
             : _isDevelopment ? Refusals.KeyPartnerInDevelopment
@@ -139,8 +140,6 @@ public sealed class KeyPartnerRequests
         Outcome permitted = Permissions.Check(_logins.Current(caller), Permission.ListKmsServers);
         return !permitted.IsOk || _secrets.Follow() ? permitted : Refusals.KmsNone;
     }
-
-    private Outcome MayPost(CallingInstance caller) => _journal.Refusal() is { } full ? full : _ring.Admit(caller);
 
     private ValueTask<Outcome> WriteAsync(Mandate mandate, KeyPartner partner, CancellationToken cancel) =>
         _committer.TryAsync(

@@ -54,12 +54,19 @@ public sealed class KmsRotationRequests
 
     /// <summary>Enrols the next identity of a server. For admins.</summary>
     public ValueTask<Outcome> BeginAsync(CallingInstance caller, string name, InstanceKey next, CancellationToken cancel) =>
-        _enrolments.ChangeAsync(caller, AuditOperation.RotateKmsKey, name, Refusals.KmsServerName, name, mandate =>
-            _committer.TryAsync(
-                mandate,
-                view => Find(view, name) is { } server ? EnrolNext(server, next) : Proposal.Refuse<Outcome>(Refusals.KmsServerUnknown),
-                cancel
-            )
+        _enrolments.ChangeAsync(
+            caller,
+            AuditOperation.RotateKmsKey,
+            name,
+            Refusals.KmsServerName,
+            ApprovalActs.Target(name, next.ToArray()),
+            mandate =>
+                _committer.TryAsync(
+                    mandate,
+                    view => Find(view, name) is { } server ? EnrolNext(server, next) : Proposal.Refuse<Outcome>(Refusals.KmsServerUnknown),
+                    cancel
+                ),
+            next
         );
 
     /// <summary>Sets the interval at which servers replace their identities. For admins.</summary>

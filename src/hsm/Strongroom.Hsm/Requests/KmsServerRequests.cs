@@ -1,5 +1,4 @@
 using Strongroom.Audit;
-using Strongroom.Audit.Records;
 using Strongroom.Files;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Authentication;
@@ -78,8 +77,14 @@ public sealed class KmsServerRequests
     /// <summary>Lets a KMS server use key tokens from its next request on.</summary>
     public async ValueTask<Outcome> EnrolAsync(CallingInstance caller, EnrolledKmsServer server, CancellationToken cancel)
     {
-        Outcome done = await _enrolments.ChangeAsync(caller, AuditOperation.EnrolKmsServer, server.Name, Refusals.KmsServerName, server.Name, mandate =>
-            WriteAsync(mandate, server, cancel)
+        Outcome done = await _enrolments.ChangeAsync(
+            caller,
+            AuditOperation.EnrolKmsServer,
+            server.Name,
+            Refusals.KmsServerName,
+            ApprovalActs.Target(server.Name, server.Key.ToArray()),
+            mandate => WriteAsync(mandate, server, cancel),
+            server.Key
         );
         if (done.IsOk)
         {
@@ -145,11 +150,7 @@ public sealed class KmsServerRequests
         // Nothing is written, but the permission must be valid in the newest state.
         Outcome done = permitted.IsOk ? await _committer.TryAsync(permitted.Value, _ => Proposal.Refuse(Outcome.Ok), cancel) : permitted.Cause;
         string admins = _words.NamesForAudit(words, permitted.IsOk);
-        foreach (string part in $"{statement}, by {admins}".Chunk(RecordLayout.MaxTextLength).Select(part => new string(part)))
-        {
-            // A long statement is split into several events, because the text of an event has a maximum length.
-            await _journal.RecordAsync(AuditOperation.ApproveRepair, part, done.Rv);
-        }
+        await _journal.RecordTextAsync(AuditOperation.ApproveRepair, $"{statement}, by {admins}", done.Rv);
 
         return done.IsOk ? (ReadOnlyMemory<byte>)RepairApproval.Make(keys, statement) : done.Cause;
     }

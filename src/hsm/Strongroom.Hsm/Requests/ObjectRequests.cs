@@ -136,6 +136,7 @@ public sealed class ObjectRequests
                 Subject = who,
                 Session = session,
                 Key = handle,
+                Detail = decoded.IsOk ? string.Join(' ', decoded.Value.Types.Select(type => Describe(decoded.Value, type))) : null,
                 Result = done.Rv,
             }
         );
@@ -198,4 +199,16 @@ public sealed class ObjectRequests
     }
 
     internal Histogram ReadLatencies() => _finds.Read("strongroom_find_seconds", "");
+
+    // Only the values of flags are logged. Other values are the caller's data, which can be secret.
+    private static string Describe(Template template, AttributeType type)
+    {
+        ObjectFlags flag = AttributeKinds.FlagOf(type);
+        if (flag == ObjectFlags.None)
+        {
+            return AttributeNames.Of(type);
+        }
+
+        return $"{AttributeNames.Of(type)}={(template.Set.HasFlag(flag) ? "true" : "false")}";
+    }
 }

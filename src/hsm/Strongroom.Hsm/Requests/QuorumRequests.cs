@@ -118,7 +118,7 @@ public sealed class QuorumRequests
             {
                 Operation = AuditOperation.GetToken,
                 Subject = who,
-                Detail = done.IsOk ? $"{operation.Operation} {operation.Target}" : operation.Operation.ToString(),
+                Detail = done.IsOk ? $"{operation.Operation} {operation.SignedTarget}" : operation.Operation.ToString(),
                 Result = done.Rv,
             }
         );

@@ -23,16 +23,18 @@ public sealed class RenewalRequests
 
     /// <summary>Replaces the cluster's certificate.</summary>
     /// <param name="certificates">The new certificate and its CA in PEM. The admins approve this text.</param>
+    /// <param name="names">Describes the certificates for the admins, in one line.</param>
     /// <param name="credentials">The admins' credentials.</param>
     /// <param name="renew">Checks the certificates and writes the change with the permission.</param>
     public async ValueTask<Outcome> RenewCertificateAsync(
         string certificates,
+        string names,
         IReadOnlyList<AdminCredential> credentials,
         Func<Mandate, ValueTask<Outcome>> renew,
         CancellationToken cancel
     )
     {
-        Outcome<Mandate> allowed = await _credentials.ProveAsync(credentials, $"install the certificate {Sha256(certificates)} in {_cluster}", cancel);
+        Outcome<Mandate> allowed = await _credentials.ProveAsync(credentials, $"install the certificate {Sha256(certificates)} in {_cluster}: {names}", cancel);
         Outcome done = allowed.IsOk ? await renew(allowed.Value) : allowed.Cause;
         await _journal.RecordAsync(AuditOperation.RenewCertificate, $"by {_credentials.NamesForAudit(credentials, done.IsOk)}", done.Rv);
         return done;
@@ -41,15 +43,18 @@ public sealed class RenewalRequests
     /// <summary>Registers a CA for client certificates.</summary>
     /// <param name="certificates">The CA in PEM. The caller must have checked it.</param>
     /// <param name="replaced">The reference of the trust anchor that it replaces. Null: none.</param>
+    /// <param name="names">Describes the certificates for the admins, in one line.</param>
     /// <param name="credentials">The admins' credentials.</param>
     public async ValueTask<Outcome<ClientTrustAnchor>> RenewTrustAnchorAsync(
         string certificates,
+        string names,
         int? replaced,
         IReadOnlyList<AdminCredential> credentials,
         CancellationToken cancel
     )
     {
-        string statement = $"register the trust anchor {Sha256(certificates)} in {_cluster}{(replaced is null ? "" : $" in place of anchor {replaced}")}";
+        string statement =
+            $"register the trust anchor {Sha256(certificates)} in {_cluster}{(replaced is null ? "" : $" in place of anchor {replaced}")}: {names}";
         Outcome<Mandate> allowed = await _credentials.ProveAsync(credentials, statement, cancel);
         Outcome<ClientTrustAnchor> done =
             !allowed.IsOk ? allowed.Cause

@@ -115,10 +115,10 @@ public sealed class UserRequests
                 caller,
                 own ? Permission.ChangeOwnPassword : Permission.ChangePasswords,
                 mandate => _accounts.ChangePasswordAsync(mandate, name, role, password, withdrawn, keeps: null, cancel),
-                NamedOperation.OnUser(ApprovedOperation.ChangePassword, name, role)
+                NamedOperation.OnPassword(name, role, withdrawn)
             )
         ).WithoutValue();
-        return NoteUser(caller, who, AuditOperation.ChangePassword, known, role, done);
+        return NoteUser(caller, who, AuditOperation.ChangePassword, known, role, done, NamedOperation.Describe(withdrawn));
     }
 
     /// <summary>Sets a crypto-user's password. The present one and its logins stay valid during the overlap. For admins.</summary>
@@ -182,7 +182,11 @@ public sealed class UserRequests
     public async ValueTask<Outcome> ChangeMfaAsync(CallingInstance caller, string name, Role role, MfaChange change, CancellationToken cancel)
     {
         (AuditSubject who, string? known) = (caller.Subject, _users.NameForAudit(name, role));
-        return NoteUser(caller, who, AuditOperation.ChangeMfa, known, role, await _loginService.ChangeMfaAsync(caller, name, role, change, cancel));
+        Outcome done = await _loginService.ChangeMfaAsync(caller, name, role, change, cancel);
+        string detail = change.Key is null ? "off" : "on";
+        detail += change is { Key: not null, ChangeQuorum: true } ? ", also as approval key" : "";
+        detail += change.Password is null ? "" : ", with a new password";
+        return NoteUser(caller, who, AuditOperation.ChangeMfa, known, role, done, detail);
     }
 
     /// <summary>Returns a page of the users, ordered by name and role.</summary>

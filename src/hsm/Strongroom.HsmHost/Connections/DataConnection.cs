@@ -260,7 +260,7 @@ internal sealed class DataConnection : IAsyncDisposable
 
         // Functions that only set up the connection are served on the loop, even if this HSM is behind the store.
         var setsUp = _peer.Caller is null || head.Function is Function.ConnectLocalSocket or Function.MoveToLocalSocket;
-        if (!setsUp && !_hsm.Module.Audit.Admits && _hsm.Redirection.ApplyToFullLog(function, _peer.Version, _hsm.Module.Audit.IsExhausted) is { } elsewhere)
+        if (!setsUp && head.Function == Function.Echo && !_hsm.Module.Audit.Admits && _hsm.Redirection.RedirectEcho(_peer.Version) is { } elsewhere)
         {
             _exchange.Refuse(elsewhere);
             return true;

@@ -4,6 +4,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Microsoft.Extensions.Logging;
 using Strongroom.Files;
+using Strongroom.Hsm.Audit;
 using Strongroom.HsmHost.Lifecycle;
 using Strongroom.HsmHost.RootsOfTrust.Shares;
 
@@ -78,6 +79,9 @@ internal sealed class ControlListener : IAsyncDisposable
                 or Function.AnchorTrail
                 or Function.ListTrails;
 
+    // Routine functions have no event, unless they open a request. A full log must not prevent the destruction of keys in an emergency.
+    private static bool NeedsRoom(Function function) => function == Function.OpenRequest || !(IsRoutine(function) || function == Function.Zeroize);
+
     // While the store is away, callers give up and ask again. Their old requests would take all connections, and the HSM would seem to hang.
     private static async Task WhileConnectedAsync(Socket connection, Func<CancellationToken, Task> answer, CancellationToken stopping)
     {
@@ -142,6 +146,13 @@ internal sealed class ControlListener : IAsyncDisposable
 
         try
         {
+            using var room = NeedsRoom(head.Function) ? _hsm.ReserveEventRoom() : EventRoom.Unneeded;
+            if (room is null)
+            {
+                Refuse(Refusals.AuditFull);
+                return;
+            }
+
             await function.ServeAsync(_hsm, reader, writer, head.Id, output, stopping);
             if (!IsRoutine(head.Function))
             {

@@ -55,7 +55,11 @@ internal sealed class SharedRecordFunctions(RunningHsm running)
         await module.FindStoreTroubleAsync(cancel);
         if (!request.Create)
         {
-            return new OpenRequestReply(module.Approvals.Find(request.Acts) is { } found ? [PendingRequests.ToWire(found)] : []);
+            return new OpenRequestReply(
+                module.Approvals.Find(request.Acts, (Hsm.Settings.QuorumService)Math.Min(request.Service, int.MaxValue)) is { } found
+                    ? [PendingRequests.ToWire(found)]
+                    : []
+            );
         }
 
         var opened = await module.Approvals.OpenAsync(

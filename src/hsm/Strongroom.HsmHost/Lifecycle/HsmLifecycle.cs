@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Mechanisms;
 using Strongroom.HsmHost.Backups;
 using Strongroom.HsmHost.Clusters;
@@ -162,6 +163,9 @@ internal sealed class HsmLifecycle : IAsyncDisposable
     /// <summary>Returns the text of /metrics.</summary>
     public Task<string> MetricsAsync(CancellationToken cancel) =>
         _readings.TextAsync(_running.State, _running.Cluster, _running.Identity, _running.Service?.Receivers, cancel);
+
+    /// <inheritdoc cref="AuditLog.Reserve"/>
+    public EventRoom? ReserveEventRoom() => _running.Cluster is { } cluster ? cluster.Module.Audit.Reserve(RoomClaim.Admin) : EventRoom.Unneeded;
 
     public async ValueTask DisposeAsync()
     {

@@ -39,6 +39,24 @@ internal static class Approvals
         return data.IsOk ? new GenerateOperationTokenReply(data.Value) : data.Cause;
     }
 
+    public static Outcome<GenerateEnrolmentTokenReply> GenerateForEnrolment(Exchange exchange, GenerateEnrolmentTokenRequest request)
+    {
+        var operation = (ApprovedOperation)Math.Min(request.Operation, int.MaxValue);
+        if (
+            operation is not (ApprovedOperation.EnrolKmsServer or ApprovedOperation.RotateKmsKey or ApprovedOperation.EnrolKeyPartner)
+            || request.PublicKey.Length != InstanceKey.Size
+        )
+        {
+            return new Cause(Rv.ArgumentsBad, "this token needs an operation that enrols a key, and a public key of 32 bytes");
+        }
+
+        var data = exchange.Module.Quorum.GenerateToken(
+            exchange.Caller,
+            new NamedOperation(operation, request.Target, Role.None) { Key = new InstanceKey(request.PublicKey.Span) }
+        );
+        return data.IsOk ? new GenerateEnrolmentTokenReply(data.Value) : data.Cause;
+    }
+
     // Verifying the signatures takes time, so this function runs outside the reading loop.
     public static ValueTask<Outcome<ApproveQuorumTokenReply>> ApproveAsync(Exchange exchange, ApproveQuorumTokenRequest request, CancellationToken cancel) =>
         ValueTask.FromResult(

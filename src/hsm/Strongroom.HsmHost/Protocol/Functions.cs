@@ -100,6 +100,7 @@ internal static class Functions
         Deferred<RegisterQuorumKeyRequest, RegisterQuorumKeyReply>(Approvals.RegisterKeyAsync),
         Immediate<GenerateQuorumTokenRequest, GenerateQuorumTokenReply>(Approvals.Generate),
         Immediate<GenerateOperationTokenRequest, GenerateOperationTokenReply>(Approvals.GenerateForOperation),
+        Immediate<GenerateEnrolmentTokenRequest, GenerateEnrolmentTokenReply>(Approvals.GenerateForEnrolment),
         Deferred<ApproveQuorumTokenRequest, ApproveQuorumTokenReply>(Approvals.ApproveAsync),
         Deferred<ListRequestsRequest, ListRequestsReply>(PendingRequests.ListAsync),
         Deferred<ApproveRequestRequest, ApproveRequestReply>(PendingRequests.ApproveAsync),

@@ -61,19 +61,10 @@ internal sealed class Redirection(Func<bool> hasOtherHsms, Func<bool> mayOthersL
         return cause;
     }
 
-    /// <summary>
-    /// Returns the answer to a request that an HSM with a full log must not begin, or else null. Clients use Echo to find an HSM that
-    /// serves. Other requests can use the log's reserve, so that admins can log in and make space.
-    /// </summary>
-    /// <param name="isExhausted">Whether the reserve is used up too.</param>
-    public Cause? ApplyToFullLog(ServedFunction function, ulong version, bool isExhausted)
+    /// <summary>Clients use Echo to find an HSM that serves. Returns the answer of an HSM with a full log, or null if no other HSM has space.</summary>
+    public Cause? RedirectEcho(ulong version)
     {
-        if (function.IsFromAnyView || (function.Function != Function.Echo && !isExhausted))
-        {
-            return null;
-        }
-
-        var answer = Apply(Refusals.AuditFull, function.Function, version);
+        var answer = Apply(Refusals.AuditFull, Function.Echo, version);
         return answer.Rv == Behind.Rv ? answer : null;
     }
 

@@ -1,3 +1,5 @@
+using Strongroom.Hsm.Audit;
+
 namespace Strongroom.HsmHost.Protocol;
 
 /// <summary>A function of the protocol. It reads the fields of a request, calls the handler, and writes the reply.</summary>
@@ -72,6 +74,10 @@ internal abstract class ServedFunction
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : IWireFields<TReply> => new DeferredFunction<TRequest, TReply>(handler);
 
+    // Handlers log after their work, so none may begin without space for its events.
+    private EventRoom? ReserveRoom(Exchange exchange) =>
+        RoomClaims.Of(this) is { } claim ? exchange.Module.Audit.Reserve(claim, exchange.Caller) : EventRoom.Unneeded;
+
     private class ImmediateFunction<TRequest, TReply>(Func<Exchange, TRequest, Outcome<TReply>> handler, Func<Exchange, TRequest, bool>? awaits = null)
         : ServedFunction
         where TRequest : IWireRequest<TRequest, TReply>
@@ -82,10 +88,20 @@ internal abstract class ServedFunction
         public override ValueTask ServeAsync(Exchange exchange, CancellationToken stopping)
         {
             var request = exchange.Reader.Fields<TRequest>();
-            if (awaits is null || !awaits(exchange, request))
+            if (awaits is not null && awaits(exchange, request))
+            {
+                return ValueTask.CompletedTask;
+            }
+
+            // These handlers never wait, so each thread runs at most one. The log's reserve covers their events, and a use of a key takes no further lock.
+            if (exchange.Module.Audit.Admits)
             {
                 exchange.Answer(handler(exchange, request));
+                return ValueTask.CompletedTask;
             }
+
+            using var room = ReserveRoom(exchange);
+            exchange.Answer(room is null ? Refusals.AuditFull : handler(exchange, request));
 
             return ValueTask.CompletedTask;
         }
@@ -107,7 +123,11 @@ internal abstract class ServedFunction
 
         public override bool IsDeferred => true;
 
-        public override async ValueTask ServeAsync(Exchange exchange, CancellationToken stopping) =>
-            exchange.Answer(await handler(exchange, exchange.Reader.Fields<TRequest>(), stopping));
+        public override async ValueTask ServeAsync(Exchange exchange, CancellationToken stopping)
+        {
+            var request = exchange.Reader.Fields<TRequest>();
+            using var room = ReserveRoom(exchange);
+            exchange.Answer(room is null ? Refusals.AuditFull : await handler(exchange, request, stopping));
+        }
     }
 }

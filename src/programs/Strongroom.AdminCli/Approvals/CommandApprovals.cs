@@ -150,10 +150,16 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
                 throw await LeaveRequestAsync(needed, login.Service, change, cancel);
             }
 
-            await Requests.ApproveAsync(await OpenAsync(login.Service, change, cancel), [.. _credentials], answer: "", cancel);
+            await SendPasswordsAsync(await OpenAsync(login.Service, change, cancel), [.. _credentials], answer: "", cancel);
             await operation();
         }
     }
+
+    /// <summary>Runs repeatable work after <see cref="LoginAsync"/> that also gives out a right in the KMS, which can need a second request.</summary>
+    public Task RunWithRightsAsync(Func<Task> work, CancellationToken cancel) =>
+        Names.Length > 1
+            ? RepeatAsync(work, request => ApproveByPasswordsAsync(request, "to approve this", answer: "", cancel), cancel)
+            : RunAsync(work, cancel);
 
     public void Dispose() => AdminCredentialsInput.Wipe(_credentials);
 
@@ -185,10 +191,15 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
         }
     }
 
-    // A second factor signs one request. For the next one, its signature would count like a wrong password.
-    private async Task ApproveByPasswordsAsync(WirePendingRequest request, string purpose, string answer, CancellationToken cancel)
+    private Task ApproveByPasswordsAsync(WirePendingRequest request, string purpose, string answer, CancellationToken cancel)
     {
-        var credentials = AskAdmins(purpose);
+        WaitingRequests.Describe(request, Cluster.Cluster).ForEach(Screen.Note);
+        return SendPasswordsAsync(request, AskAdmins(purpose), answer, cancel);
+    }
+
+    // A second factor signs one request. For the next one, its signature would count like a wrong password.
+    private async Task SendPasswordsAsync(WirePendingRequest request, WireAdminWord[] credentials, string answer, CancellationToken cancel)
+    {
         await Requests.ApproveAsync(request, credentials, answer, cancel);
         _credentials.Clear();
         _credentials.AddRange(credentials.Select(credential => credential with { Signature = null }));
@@ -231,10 +242,6 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
         return new RefusalException($"{needed} admins must approve this. To get a file for them to sign, run:", byFile);
     }
 
-    private Task<WirePendingRequest> OpenAsync(QuorumService service, ApprovedChange change, CancellationToken cancel)
-    {
-        var target = change.Role is null ? change.Target : change.Target.ToLowerInvariant();
-        var act = ApprovalActs.Operation(Names[0].ToLowerInvariant(), change.Operation.ToString(), (int)(change.Role ?? 0), target);
-        return Requests.OpenAsync(act, "", service, cancel);
-    }
+    private Task<WirePendingRequest> OpenAsync(QuorumService service, ApprovedChange change, CancellationToken cancel) =>
+        Requests.OpenAsync(change.ActOf(Names[0]), "", service, cancel);
 }

@@ -141,16 +141,14 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
         return false;
     }
 
-    private static void Show(WirePendingRequest request, string cluster)
-    {
-        Screen.Line(
-            $"Request {request.Number} in {cluster}, code {ApprovalActs.Code(request.Acts)}{(request.Approvers is "" ? "" : $", approved by {Printable.Text(request.Approvers)}")}:"
-        );
-        foreach (var act in request.Acts.Split('\n'))
-        {
-            Screen.Line($"  {ApprovalText.OfAct(act)}");
-        }
-    }
+    /// <summary>Returns the lines that admins read before they approve a request.</summary>
+    public static List<string> Describe(WirePendingRequest request, string cluster) =>
+        [
+            $"Request {request.Number} in {cluster}, code {ApprovalActs.Code(request.Acts)}{(request.Approvers is "" ? "" : $", approved by {Printable.Text(request.Approvers)}")}:",
+            .. request.Acts.Split('\n').Select(act => $"  {ApprovalText.OfAct(act)}"),
+        ];
+
+    private static void Show(WirePendingRequest request, string cluster) => Describe(request, cluster).ForEach(Screen.Line);
 
     private async Task ApproveAsync(HsmClient client, string cluster, WirePendingRequest request, string? roots, CancellationToken cancel)
     {

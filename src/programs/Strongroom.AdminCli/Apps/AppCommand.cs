@@ -61,7 +61,10 @@ internal static class AppCommand
             (change, act) => approvals.RunInLoginAsync(new AdminApprovals(admin, QuorumService.User), change, act, cancel),
             TimeProvider.System
         );
-        await (overlap is { } time ? credentials.RotateAsync(name, file, time, cancel) : credentials.CreateAsync(name, file, cancel));
+        await approvals.RunWithRightsAsync(
+            () => overlap is { } time ? credentials.RotateAsync(name, file, time, cancel) : credentials.CreateAsync(name, file, cancel),
+            cancel
+        );
         Screen.Done($"{file} has the credentials of {name}{(overlap is null ? "" : $". The former ones end at {DateTimeOffset.UtcNow + overlap:u}")}");
         var old = new Applications(layout).EnvironmentOf(name);
         if (overlap is not null && File.Exists(old))

@@ -74,14 +74,8 @@ internal static class KmsCommand
     /// <summary>
     /// Changes which servers may use the KMS keys, or which deployments may get them. Asks for approvals if the cluster's quorum requires them.
     /// </summary>
-    public static Task ChangeAsync(
-        CommandApprovals approvals,
-        HsmClient admin,
-        ApprovedOperation operation,
-        string target,
-        Func<Task> change,
-        CancellationToken cancel
-    ) => approvals.RunInLoginAsync(new AdminApprovals(admin, QuorumService.Cluster), new ApprovedChange(operation, target), change, cancel);
+    public static Task ChangeAsync(CommandApprovals approvals, HsmClient admin, ApprovedChange change, Func<Task> operation, CancellationToken cancel) =>
+        approvals.RunInLoginAsync(new AdminApprovals(admin, QuorumService.Cluster), change, operation, cancel);
 
     private static async Task<int> CreateAsync(ParseResult parsed, CancellationToken cancel)
     {
@@ -89,7 +83,7 @@ internal static class KmsCommand
         var enrolment = new KmsEnrolment(
             parsed.Layout(),
             () => approvals.LoginAsync(Role.Admin, cancel),
-            (admin, name, enrol) => ChangeAsync(approvals, admin, ApprovedOperation.EnrolKmsServer, name, enrol, cancel),
+            (admin, change, enrol) => ChangeAsync(approvals, admin, change, enrol, cancel),
             Screen.Progress,
             TimeProvider.System
         );
@@ -152,7 +146,7 @@ internal static class KmsCommand
         using var approvals = new CommandApprovals(parsed);
         await using var admin = await approvals.LoginAsync(Role.Admin, cancel);
         var name = parsed.GetValue(Name)!;
-        await ChangeAsync(approvals, admin, ApprovedOperation.WithdrawKmsServer, name, () => admin.WithdrawKmsServerAsync(name, cancel), cancel);
+        await ChangeAsync(approvals, admin, new(ApprovedOperation.WithdrawKmsServer, name), () => admin.WithdrawKmsServerAsync(name, cancel), cancel);
         Screen.Done($"{parsed.GetValue(Name)} may no longer use keys");
         if (new KmsFiles(parsed.Layout()).Read() is { } own && own.Server == name)
         {

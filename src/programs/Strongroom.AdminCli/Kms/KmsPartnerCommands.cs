@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using Strongroom.AdminCli.Approvals;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.Aws.Clients;
+using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Kms;
@@ -136,8 +137,7 @@ internal static class KmsPartnerCommands
         await KmsCommand.ChangeAsync(
             approvals,
             admin,
-            ApprovedOperation.EnrolKeyPartner,
-            name,
+            new(ApprovedOperation.EnrolKeyPartner, name) { Key = PartnerAddress.KeyOf(address) },
             () => admin.EnrolKeyPartnerAsync(name, address, cancel),
             cancel
         );
@@ -169,7 +169,13 @@ internal static class KmsPartnerCommands
         using var approvals = new CommandApprovals(parsed);
         await using var admin = await approvals.LoginAsync(Role.Admin, cancel);
         var name = parsed.GetValue(Known)!;
-        await KmsCommand.ChangeAsync(approvals, admin, ApprovedOperation.WithdrawKeyPartner, name, () => admin.WithdrawKeyPartnerAsync(name, cancel), cancel);
+        await KmsCommand.ChangeAsync(
+            approvals,
+            admin,
+            new(ApprovedOperation.WithdrawKeyPartner, name),
+            () => admin.WithdrawKeyPartnerAsync(name, cancel),
+            cancel
+        );
         Screen.Done($"no more keys are sent to {parsed.GetValue(Known)} or taken from it");
         return 0;
     }

@@ -43,7 +43,7 @@ internal static class KmsRepairCommands
         [
             CommandLineOptions.Command(
                 "replace-policy",
-                "Replace a key policy that locks everybody out. Needs the cluster's quorum of admins. Prints the new policy. Admins who approve a request see only its hash.",
+                "Replace a key policy that locks everybody out. Needs the cluster's quorum of admins. Prints the new policy.",
                 "strongroom kms replace-policy --key 1234abcd-12ab-34cd-56ef-1234567890ab --as admin",
                 ReplaceAsync,
                 [CommandLineOptions.Directory, Key, Policy, .. CommandApprovals.Options]

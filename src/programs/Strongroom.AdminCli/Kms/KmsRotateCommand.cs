@@ -32,7 +32,7 @@ internal static class KmsRotateCommand
         var rotation = new KmsRotation(
             parsed.Layout(),
             admin,
-            (change, act) => KmsCommand.ChangeAsync(approvals, admin, change.Operation, change.Target, act, cancel),
+            (change, act) => KmsCommand.ChangeAsync(approvals, admin, change, act, cancel),
             Screen.Progress,
             TimeProvider.System
         );

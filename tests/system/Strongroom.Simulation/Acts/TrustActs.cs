@@ -81,13 +81,7 @@ internal static class TrustActs
     }
 
     public static KmsEnrolment EnrolmentOf(Site site) =>
-        new(
-            site.Layout,
-            site.Admins.LoginAsync,
-            (client, name, enrol) => site.Admins.ApproveAsync(client, new(ApprovedOperation.EnrolKmsServer, name), enrol),
-            Transcript.Commands,
-            TimeProvider.System
-        );
+        new(site.Layout, site.Admins.LoginAsync, site.Admins.ApproveAsync, Transcript.Commands, TimeProvider.System);
 
     /// <summary>Withdraws the enrolled servers that no machine has, and returns the others.</summary>
     public static async Task<string[]> WithdrawLostServersAsync(Site site, CancellationToken cancel)

@@ -55,7 +55,18 @@ public sealed class AdminApprovals(HsmClient client, QuorumService service)
     {
         try
         {
-            return await client.GenerateQuorumTokenAsync(change.Operation, change.Target, change.Role, cancel);
+            if (change.Key.IsEmpty)
+            {
+                return await client.GenerateQuorumTokenAsync(change.Operation, change.Target, change.Role, cancel);
+            }
+
+            var request = new GenerateEnrolmentTokenRequest((ulong)change.Operation, change.Target, change.Key);
+            return (await client.CallAsync<GenerateEnrolmentTokenRequest, GenerateEnrolmentTokenReply>(request, cancel)).ApprovalData;
+        }
+        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported && !change.Key.IsEmpty)
+        {
+            // The tokens of release 0.9.0 name no key. Their approvers see that.
+            return await GenerateAsync(change with { Key = default }, cancel);
         }
         catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported)
         {

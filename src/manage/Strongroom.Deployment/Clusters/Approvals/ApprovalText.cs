@@ -23,6 +23,7 @@ public static class ApprovalText
     {
         var target = Printable.Text(given);
         var user = targetRole is { } role ? $"the {RoleName.Of(role)} {target}" : target;
+        var enrolled = target.Contains(' ', StringComparison.Ordinal) ? target : $"{target} with ANY key";
         return operation switch
         {
             ApprovedOperation.CreateUser => $"create {user}",
@@ -36,12 +37,12 @@ public static class ApprovalText
             ApprovedOperation.RotateClusterKey => $"replace the cluster key of {target}",
             ApprovedOperation.ScheduleClusterRotation when target == "0" => "end the schedule that replaces the cluster key",
             ApprovedOperation.ScheduleClusterRotation => $"let the HSMs replace the cluster key every {target} days",
-            ApprovedOperation.EnrolKmsServer => $"let the KMS server {target} make and use KMS keys",
+            ApprovedOperation.EnrolKmsServer => $"let the KMS server {enrolled} make and use KMS keys",
             ApprovedOperation.WithdrawKmsServer => $"cut off the KMS server {target}",
-            ApprovedOperation.RotateKmsKey => $"replace the KMS's metadata key, and give the KMS server {target} a new identity",
+            ApprovedOperation.RotateKmsKey => $"replace the KMS's metadata key, and enrol a new identity of the KMS server {enrolled}",
             ApprovedOperation.ScheduleKmsRotation when target == "0" => "end the schedule that replaces the KMS's metadata key and identities",
             ApprovedOperation.ScheduleKmsRotation => $"let the KMS servers replace their identities and the metadata key every {target} days",
-            ApprovedOperation.EnrolKeyPartner => $"let multi-Region KMS keys be sent to the deployment {target} and taken from it",
+            ApprovedOperation.EnrolKeyPartner => $"let multi-Region KMS keys be sent to the deployment {enrolled} and taken from it",
             ApprovedOperation.WithdrawKeyPartner => $"send no more multi-Region KMS keys to the deployment {target}, and take none from it",
             var other => throw new InvalidDataException($"The token is for an operation that this release does not know ({(ulong)other})."),
         };

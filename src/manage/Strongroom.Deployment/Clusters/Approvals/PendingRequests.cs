@@ -85,7 +85,7 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
             return HsmCauses.RequestCodeOf(refused.Cause);
         }
 
-        return cause.Data[RequestKey] is WirePendingRequest request ? ApprovalActs.Code(request.Acts) : null;
+        return cause.Data[RequestKey] is WirePendingRequest request ? ApprovalActs.Code(request.Acts) : HsmCauses.FindRightsCode(failure.Message);
     }
 
     /// <summary>Returns the request whose code <see cref="FindAwaitedCode"/> has found.</summary>

@@ -149,11 +149,33 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
     {
         ArgumentNullException.ThrowIfNull(enrol);
         using var turn = TakeTurn();
-
-        // The key of an interrupted run may have been copied since.
-        File.Delete(NextIdentityFile);
-        await enrol(MakeIdentity(NextIdentityFile));
+        await enrol(RenewNextIdentity(isRequested: _ => false));
         await UseNextIdentityAsync(cancel);
+    }
+
+    /// <summary>Creates the next identity, and returns its public key. The caller must have the turn.</summary>
+    /// <param name="isRequested">Whether an open request names this public key. Then the identity of the earlier run stays.</param>
+    internal byte[] RenewNextIdentity(Predicate<byte[]> isRequested)
+    {
+        // The key of an interrupted run may have been copied since.
+        if (!IsKept())
+        {
+            File.Delete(NextIdentityFile);
+        }
+
+        return PrepareNextIdentity();
+
+        bool IsKept()
+        {
+            try
+            {
+                return File.Exists(NextIdentityFile) && isRequested(PublicKeyIn(NextIdentityFile));
+            }
+            catch (RefusalException)
+            {
+                return false; // a damaged file is replaced too
+            }
+        }
     }
 
     public async Task<byte[]?> AdoptAsync(ReadOnlyMemory<byte> publicKey, CancellationToken cancel)

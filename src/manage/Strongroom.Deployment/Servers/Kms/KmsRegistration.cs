@@ -1,7 +1,9 @@
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Servers.Kms;
 
@@ -43,7 +45,7 @@ public static class KmsRegistration
     /// </summary>
     public static async Task<string> ServerNameAsync(this KmsFiles files, DeployedCluster cluster, HsmClient admin, CancellationToken cancel)
     {
-        var publicKey = files.Read() is null ? files.PrepareIdentity() : files.PrepareNextIdentity();
+        var publicKey = KeyToEnrol(files);
         var enrolled = await admin.ListKmsServersAsync(cancel); // an interrupted run may have done this
         if (enrolled.FirstOrDefault(server => server.PublicKey.Span.SequenceEqual(publicKey)) is { Name: { } known })
         {
@@ -53,4 +55,10 @@ public static class KmsRegistration
         var name = KmsFiles.NameOf(publicKey);
         return new ClusterStore(files.Layout, cluster).IsEtcd && new ClusterControl(files.Layout).Hsms(cluster) is [var hsm, ..] ? $"{name}.{hsm.Hsm}" : name;
     }
+
+    /// <summary>Returns the change that admins approve.</summary>
+    /// <param name="name">The result of <see cref="ServerNameAsync"/>.</param>
+    internal static ApprovedChange EnrolmentAs(this KmsFiles files, string name) => new(ApprovedOperation.EnrolKmsServer, name) { Key = KeyToEnrol(files) };
+
+    private static byte[] KeyToEnrol(KmsFiles files) => files.Read() is null ? files.PrepareIdentity() : files.PrepareNextIdentity();
 }

@@ -68,9 +68,20 @@ public sealed class KmsRotation(
     {
         var kms = _files.Require();
 
-        await approve(new(ApprovedOperation.RotateKmsKey, kms.Server), () =>
-            _files.RotateAsync(next => admin.CallAsync<RotateKmsKeyRequest, RotateKmsKeyReply>(new(kms.Server, next), cancel), cancel)
-        );
+        var open = await ListRequestsAsync(cancel);
+        byte[] next;
+        using (_files.TakeTurn())
+        {
+            next = _files.RenewNextIdentity(key => open.Any(request => request.Acts.EndsWith(ApprovalActs.Target(kms.Server, key), StringComparison.Ordinal)));
+        }
+
+        // The turn is free while admins sign. If the server replaces the next identity meanwhile, their approval does not fit it.
+        await approve(new(ApprovedOperation.RotateKmsKey, kms.Server) { Key = next }, async () =>
+        {
+            using var turn = _files.TakeTurn();
+            await admin.CallAsync<RotateKmsKeyRequest, RotateKmsKeyReply>(new(kms.Server, _files.PrepareNextIdentity()), cancel);
+            await _files.UseNextIdentityAsync(cancel);
+        });
     }
 
     /// <summary>Describes what the rotation waits for. Returns null if it is finished.</summary>
@@ -147,6 +158,18 @@ public sealed class KmsRotation(
         catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported)
         {
             throw new RefusalException("An HSM runs a program that can't replace the KMS's metadata key.", "Upgrade every HSM and KMS server first.", refusal);
+        }
+    }
+
+    private async Task<WirePendingRequest[]> ListRequestsAsync(CancellationToken cancel)
+    {
+        try
+        {
+            return (await admin.CallAsync<ListRequestsRequest, ListRequestsReply>(new(), cancel)).Requests;
+        }
+        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported)
+        {
+            return [];
         }
     }
 }

@@ -10,6 +10,24 @@ namespace Strongroom.Hsm.Tests.Authentication;
 public sealed class AccountsTests
 {
     [Fact]
+    public async Task Locked_user_cannot_end_the_lock_from_an_earlier_login()
+    {
+        await using TestHsm hsm = await TestHsm.StartAsync("alice");
+        TestInstance alice = await hsm.UserAsync("alice");
+        for (int attempt = 0; attempt < 5; attempt++)
+        {
+            await hsm.TryLoginAsync("alice:wrong-password");
+        }
+
+        byte[] password = TestHsm.Bytes("another-password");
+        Assert.Equal(Refusals.UserLocked, (await hsm.Module.Users.ChangePasswordAsync(alice.Caller, "alice", Role.CryptoUser, password, TestHsm.Cancel)).Cause);
+        Assert.Equal(
+            Refusals.UserLocked,
+            (await hsm.Module.Users.ChangeMfaAsync(alice.Caller, "alice", Role.CryptoUser, new(null, default, default, false, password), TestHsm.Cancel)).Cause
+        );
+    }
+
+    [Fact]
     public async Task Cluster_is_activated_once_and_only_with_its_code()
     {
         await using TestHsm hsm = await TestHsm.CreateClusterAsync();

@@ -45,6 +45,11 @@ public sealed class FullHsmTests
             Assert.True((await admin.CallAsync<GetHealthRequest, GetHealthReply>(new(), Cancel)).AuditFull);
         }
 
+        var change = await Assert.ThrowsAsync<HsmRefusedException>(() =>
+            client.ChangePasswordAsync("app", Wire.Role.CryptoUser, TestCluster.AdminPassword, Cancel)
+        );
+        Assert.Equal(Refusals.AuditFull.Text, change.Cause);
+
         first.MakeRoom();
         await Waiting.UntilAsync(async () => await Record.ExceptionAsync(DigestAsync) is null);
         await Task.WhenAll(cluster.Nodes.Select(cluster.StopAsync));

@@ -19,7 +19,7 @@ public sealed class LogSettingsTests(TestHsm hsm) : IClassFixture<TestHsm>
     public async Task Full_log_refuses_key_use_and_records_the_number_of_refusals_when_there_is_space_again()
     {
         await SetAsync(("segmentMiB", 1), ("capacityMiB", 2));
-        await using var client = new HsmClient(hsm.Options);
+        await using var client = await UserAsync();
         await using var session = await client.OpenSessionAsync(readWrite: false, Cancel);
 
         // The HSM compresses finished segments meanwhile, which makes room again a few times.
@@ -49,7 +49,7 @@ public sealed class LogSettingsTests(TestHsm hsm) : IClassFixture<TestHsm>
     public async Task Oldest_events_are_deleted_to_free_space_in_a_cluster_with_a_KMS()
     {
         await SetAsync(("segmentMiB", 1), ("capacityMiB", 2));
-        await using var client = new HsmClient(hsm.Options);
+        await using var client = await UserAsync();
         await using var session = await client.OpenSessionAsync(readWrite: false, Cancel);
         Assert.Equal(DeviceMemory, (await FillAsync(client, session)).Rv);
         await using var admin = new HsmClient(hsm.Options);
@@ -78,7 +78,7 @@ public sealed class LogSettingsTests(TestHsm hsm) : IClassFixture<TestHsm>
     public async Task In_durable_mode_each_reply_waits_for_an_fsync()
     {
         await SetAsync(("mode", "durable"));
-        await using var client = new HsmClient(hsm.Options);
+        await using var client = await UserAsync();
         await using var session = await client.OpenSessionAsync(readWrite: false, Cancel);
         var before = await MetricAsync("strongroom_audit_fsyncs_total");
         for (var i = 0; i < 50; i++)
@@ -112,6 +112,34 @@ public sealed class LogSettingsTests(TestHsm hsm) : IClassFixture<TestHsm>
         {
             await File.WriteAllTextAsync(path, before, Cancel);
         }
+    }
+
+    [Fact]
+    public async Task Event_names_each_changed_attribute()
+    {
+        await SetAsync();
+        await using var client = await UserAsync();
+        await using var session = await client.OpenSessionAsync(readWrite: true, Cancel);
+        var key = await session.GenerateKeyAsync(new(Pkcs11.Ckm.AesKeyGen, 0), [new(Pkcs11.Cka.ValueLen, BitConverter.GetBytes(32UL))], Cancel);
+
+        await client.CallAsync<SetAttributesRequest, SetAttributesReply>(
+            new(session.Id, key, [new(Pkcs11.Cka.Decrypt, new byte[] { 1 }), new(Pkcs11.Cka.Label, "secret"u8.ToArray())]),
+            Cancel
+        );
+
+        Assert.Equal("CKA_DECRYPT=true CKA_LABEL", Entries().Single(e => e.Event.Operation == AuditOperation.ModifyObject).Event.Detail);
+    }
+
+    // Callers without a login can't fill the log.
+    private async Task<HsmClient> UserAsync()
+    {
+        var (name, password) = ($"u{Guid.NewGuid():N}"[..16], "userpassword"u8.ToArray());
+        var client = new HsmClient(hsm.Options);
+        await client.LoginAsync(UserType.So, "admin", "adminpassword"u8.ToArray(), Cancel);
+        await client.CreateUserAsync(name, Wire.Role.CryptoUser, password, Cancel);
+        await client.LogoutAsync(Cancel);
+        await client.LoginAsync(UserType.User, name, password, Cancel);
+        return client;
     }
 
     private List<AuditEntry> Entries() => [.. SegmentEntries.Of(Path.Combine(hsm.State, "audit"))];

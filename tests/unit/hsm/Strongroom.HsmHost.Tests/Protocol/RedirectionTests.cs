@@ -35,18 +35,24 @@ public sealed class RedirectionTests
     public void Full_log_redirects_only_when_another_HSM_may_have_space(ulong version, bool hasOthers, bool mayOthersLog, Rv expected) =>
         Assert.Equal(Refusals.AuditFull with { Rv = expected }, Create(hasOthers, mayOthersLog).Apply(Refusals.AuditFull, Function.Perform, version));
 
-    [Theory]
-    [InlineData(Function.Echo, false, true)]
-    [InlineData(Function.Login, false, false)]
-    [InlineData(Function.Login, true, true)]
-    [InlineData(Function.DestroyObject, true, true)]
-    [InlineData(Function.GetHealth, true, false)]
-    [InlineData(Function.ListHsms, true, false)]
-    public void Full_log_serves_logins_until_its_reserve_is_used_up(Function function, bool isExhausted, bool isRedirected)
+    [Fact]
+    public void Full_log_redirects_Echo_only_if_another_HSM_may_have_space()
     {
-        Assert.Equal(isRedirected, Create().ApplyToFullLog(Functions.Find(function)!, version: 2, isExhausted) is not null);
-        Assert.Null(Create(mayOthersLog: false).ApplyToFullLog(Functions.Find(function)!, version: 2, isExhausted));
+        Assert.NotNull(Create().RedirectEcho(version: 2));
+        Assert.Null(Create(mayOthersLog: false).RedirectEcho(version: 2));
     }
+
+    [Theory]
+    [InlineData(Function.Login, false)]
+    [InlineData(Function.LoginWithMfa, false)]
+    [InlineData(Function.ListAudit, false)]
+    [InlineData(Function.GetHealth, false)]
+    [InlineData(Function.ListHsms, false)]
+    [InlineData(Function.DestroyObject, true)]
+    [InlineData(Function.GetAttributes, true)]
+    [InlineData(Function.SealData, true)]
+    public void Only_changes_and_uses_of_keys_need_room_in_the_log(Function function, bool needsRoom) =>
+        Assert.Equal(needsRoom, RoomClaims.Of(Functions.Find(function)!) is not null);
 
     [Fact]
     public void Limit_of_one_HSM_redirects_a_request_twice_and_then_refuses_it()

@@ -73,7 +73,7 @@ public sealed class FullLogTests
         await Fill(test);
         for (var i = 0; i < 17; i++)
         {
-            test.Log.CountRefusal();
+            Assert.Null(test.Log.Reserve(RoomClaim.Ordinary));
         }
 
         Assert.Equal(17, test.Log.ReadStatus().Refused);

@@ -1,5 +1,6 @@
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Procedures.Reporting;
@@ -14,7 +15,7 @@ namespace Strongroom.Deployment.Servers.Kms.Enrolling;
 public sealed class KmsEnrolment(
     Layout layout,
     Func<Task<HsmClient>> login,
-    Func<HsmClient, string, Func<Task>, Task> approve,
+    Func<HsmClient, ApprovedChange, Func<Task>, Task> approve,
     IProgress<ProgressReport> progress,
     TimeProvider time
 )
@@ -47,7 +48,7 @@ public sealed class KmsEnrolment(
             new EndpointSetup(layout, time).AwaitCertificate();
         }
 
-        await approve(admin, name, () => files.CreateAsync(cluster, admin, cancel));
+        await approve(admin, files.EnrolmentAs(name), () => files.CreateAsync(cluster, admin, cancel));
         var made = files.Read()!;
         await new SupervisorControl(layout, time).StartAsync(cancel);
         progress.Done($"the KMS makes its keys in {made.Cluster}, whose admins know it as {made.Server}");
@@ -88,7 +89,7 @@ public sealed class KmsEnrolment(
         }
 
         var name = await files.ServerNameAsync(cluster, admin, cancel);
-        await approve(admin, name, () => files.ReplaceIdentityAsync(cluster, admin, cancel));
+        await approve(admin, files.EnrolmentAs(name), () => files.ReplaceIdentityAsync(cluster, admin, cancel));
         progress.Line($"The admins of {kms.Cluster} now know this server as {name}.");
         if (enrolled.Where(server => server.Name != name).Select(server => server.Name).ToArray() is { Length: > 0 } others)
         {

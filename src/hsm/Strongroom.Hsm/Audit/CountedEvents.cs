@@ -1,0 +1,94 @@
+using System.Globalization;
+using Strongroom.Audit;
+
+namespace Strongroom.Hsm.Audit;
+
+/// <summary>
+/// Decides which events are only counted, so that they can't use up the log. These events change no key, user or setting. Guarded by the gate of the log's
+/// writer.
+/// </summary>
+internal sealed class CountedEvents(AuditOptions options, SegmentRoom room)
+{
+    private const long MaxPerDay = 10_000;
+    private const long CapacityPerEvent = 16 << 10;
+
+    // Each kind has its own allowance, so that a flood of one kind does not hide the others.
+    private readonly Allowance _wrongPasswords = new(options);
+    private readonly Allowance _refusedLogins = new(options);
+    private readonly Allowance _others = new(options);
+    private readonly SortedDictionary<AuditOperation, long> _counts = [];
+
+    /// <summary>Whether the log has reached its first alarm.</summary>
+    public bool IsNearlyFull { get; set; }
+
+    /// <summary>Returns true if the event was counted, and must not be written.</summary>
+    public bool TryCount(in AuditEvent e)
+    {
+        bool isCounted = e.Subject.Role == Role.None ? IsCountedWithoutLogin(e) : room.IsFull && IsCountedInReserve(e);
+        if (isCounted)
+        {
+            _counts[e.Operation] = _counts.GetValueOrDefault(e.Operation) + 1;
+        }
+
+        return isCounted;
+    }
+
+    /// <summary>Returns the counts since the last call. Empty if nothing was counted.</summary>
+    public string TakeSummary()
+    {
+        string summary = string.Join(' ', _counts.Select(count => string.Create(CultureInfo.InvariantCulture, $"{count.Key}={count.Value}")));
+        _counts.Clear();
+        return summary;
+    }
+
+    private static bool IsOfSession(AuditOperation operation) => operation is AuditOperation.OpenSession or AuditOperation.CloseSession;
+
+    private bool IsCountedWithoutLogin(in AuditEvent e)
+    {
+        bool needsNoKey = IsOfSession(e.Operation) || e.Operation is AuditOperation.Digest or AuditOperation.GenerateRandom or AuditOperation.SeedRandom;
+        if (e.Subject == AuditSubject.Hsm || (e.Result == Rv.Ok && !needsNoKey))
+        {
+            return false;
+        }
+
+        // A wrong password of an existing user leads to a lock, so it is logged for as long as that user's logins are.
+        if (e.Result == Rv.PinIncorrect && !string.IsNullOrEmpty(e.TargetUser))
+        {
+            return !room.HasRoomForLogin(isAdmin: false) || !_wrongPasswords.TryTake();
+        }
+
+        return IsNearlyFull || room.IsFull || !(e.Operation == AuditOperation.Login ? _refusedLogins : _others).TryTake();
+    }
+
+    private bool IsCountedInReserve(in AuditEvent e)
+    {
+        if (e.Operation is AuditOperation.Login or AuditOperation.Logout or AuditOperation.ResumeLogin or AuditOperation.AuditRead)
+        {
+            return !room.HasRoomForLogin(isAdmin: e.Subject.Role == Role.Admin);
+        }
+
+        return IsOfSession(e.Operation) || (e.Result != Rv.Ok && RecordQueue.IsUse(e.Operation));
+    }
+
+    // A token bucket that refills in a day.
+    private sealed class Allowance(AuditOptions options)
+    {
+        private readonly long _perDay = Math.Min(MaxPerDay, options.Capacity / CapacityPerEvent);
+        private long _last = options.Clock.GetTimestamp();
+        private double _used;
+
+        public bool TryTake()
+        {
+            long now = options.Clock.GetTimestamp();
+            _used = Math.Max(0, _used - (options.Clock.GetElapsedTime(_last, now).TotalDays * _perDay));
+            _last = now;
+            if (_used + 1 > _perDay)
+            {
+                return false;
+            }
+
+            _used++;
+            return true;
+        }
+    }
+}

@@ -1,0 +1,26 @@
+using System.Text.Unicode;
+using Strongroom.Audit.Records;
+
+namespace Strongroom.Hsm.Audit;
+
+/// <summary>The detail of an event has a maximum length, so a longer text takes several events.</summary>
+internal static class EventText
+{
+    /// <summary>Splits a text after spaces where it can. The parts together are the whole text.</summary>
+    public static IEnumerable<string> Split(string text)
+    {
+        byte[] room = new byte[RecordLayout.MaxTextLength];
+        while (text.Length > 0)
+        {
+            Utf8.FromUtf16(text, room, out int length, out _);
+            int space = length < text.Length ? text.LastIndexOf(' ', length - 1) : -1;
+            if (space > length / 2)
+            {
+                length = space + 1;
+            }
+
+            yield return text[..length];
+            text = text[length..];
+        }
+    }
+}

@@ -1,0 +1,27 @@
+using Strongroom.Hsm.Audit;
+
+namespace Strongroom.HsmHost.Protocol;
+
+/// <summary>Says which functions are served while the audit log is full. A function that is not listed is then refused, except for admins.</summary>
+internal static class RoomClaims
+{
+    /// <returns>Null if the function needs no space, because it has no event or the log can count its events.</returns>
+    public static RoomClaim? Of(ServedFunction served) => served.IsFromAnyView || served.IsListing ? null : Of(served.Function);
+
+    private static RoomClaim? Of(Function function) =>
+        function switch
+        {
+            Function.Hello or Function.Attach or Function.Echo or Function.ConnectLocalSocket or Function.MoveToLocalSocket or Function.Probe => null,
+            Function.Login or Function.LoginForUse or Function.BeginMfaLogin or Function.LoginWithMfa or Function.Logout or Function.RenewTicket => null,
+            Function.OpenSession or Function.CloseSession or Function.CloseAllSessions or Function.GetSessionInfo or Function.GetMechanisms => null,
+            Function.FindObjects or Function.PrefetchAttributes or Function.GetObjectSize or Function.GetKeyInfo or Function.GetKeyTimes => null,
+            Function.GetSettings or Function.ListRequests or Function.ListQuorumTokens or Function.ListKeyEnds => null,
+            Function.Update or Function.Cancel or Function.CancelCreation or Function.ListAudit or Function.ReadAudit => null,
+
+            // These have an event only if they read a secret value, or if they are refused.
+            Function.GetAttributes or Function.SearchKeys or Function.Prepare => RoomClaim.Urgent,
+            Function.Finish or Function.ApproveRequest or Function.RejectRequest => RoomClaim.Urgent,
+            Function.GetMetadataKey or Function.GetMetadataKeys or Function.FollowKmsRotation or Function.PermitRights => RoomClaim.Urgent,
+            _ => RoomClaim.Ordinary,
+        };
+}

@@ -1,0 +1,61 @@
+using System.CommandLine.Invocation;
+using Strongroom.Deployment.Disk.Servers;
+
+namespace Strongroom.AdminCli.Approvals;
+
+/// <summary>
+/// Lets passwords or a token file approve the commands that the setting approve-rights guards. The KMS refuses such a command and opens a request. So the command
+/// runs again when that request is approved.
+/// </summary>
+internal static class RightsCommands
+{
+    private static readonly string[] Guarded =
+    [
+        "console",
+        "console enable",
+        "console oidc",
+        "endpoint proxies",
+        "iam api enable",
+        "iam group add",
+        "iam group delete",
+        "iam group remove",
+        "iam key create",
+        "iam key enable",
+        "iam policy delete",
+        "iam policy put",
+        "iam provider put",
+        "iam role create",
+        "iam role update",
+        "kmip create-client",
+        "kmip move-scope",
+        "kmip renew-client",
+        "kmip restore",
+        "vault create-token",
+        "xks add-credential",
+        "xks add-store",
+    ];
+
+    public static void AddApprovals(Command root)
+    {
+        foreach (var path in Guarded)
+        {
+            var command = path.Split(' ').Aggregate(root, (parent, name) => parent.Subcommands.First(child => child.Name == name));
+            var action = (AsynchronousCommandLineAction)command.Action!;
+            Array.ForEach(CommandApprovals.Options, command.Add);
+            command.SetAction((parsed, cancel) => RunAsync(action, parsed, cancel));
+        }
+    }
+
+    private static async Task<int> RunAsync(AsynchronousCommandLineAction action, ParseResult parsed, CancellationToken cancel)
+    {
+        using var approvals = new CommandApprovals(parsed);
+        if (approvals.AreChosen)
+        {
+            approvals.ClusterId = new KmsFiles(parsed.Layout()).Read()?.Cluster;
+        }
+
+        var code = 1;
+        await approvals.RunProcedureAsync("to approve this", async _ => code = await action.InvokeAsync(parsed, cancel), answer: "", cancel);
+        return code;
+    }
+}

@@ -1,0 +1,154 @@
+using System.Security.Cryptography;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Strongroom.Crypto;
+using Strongroom.Files;
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.KeyPartners;
+using Strongroom.Hsm.Membership;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Quorum;
+using Strongroom.Hsm.Sessions;
+using Strongroom.Hsm.Settings;
+using Strongroom.Hsm.Tests.Cluster;
+using Strongroom.Hsm.Tests.KmsKeys;
+
+namespace Strongroom.Hsm.Tests.Quorum;
+
+/// <summary>An approval is valid only for the request that the admins have seen. The fields come from protocol.json.</summary>
+public sealed partial class WholeRequestTests
+{
+    private static readonly Dictionary<string, string[]> Protocol = JsonNode.Parse(
+        File.ReadAllText(Path.Combine(Repository.Folder, "src/shared/Strongroom.Wire/protocol.json"))
+    )!["functions"]!
+        .AsArray()
+        .ToDictionary(function => (string)function!["name"]!, function => function!["request"]!.AsArray().Select(one => (string)one!["name"]!).ToArray());
+
+    public static TheoryData<string> Functions => [.. Rows.Keys];
+
+    [Theory]
+    [MemberData(nameof(Functions))]
+    public async Task Approval_fails_when_any_field_is_changed(string function)
+    {
+        Row row = Rows[function];
+        await using QuorumWorld world = await StartAsync();
+        var approved = new Call(world, changed: null);
+        Assert.Equal(Rv.FunctionRejected, (await row.Run(approved))?.Rv);
+        if (row.Act is not null)
+        {
+            await world.Module.Approvals.OpenAsync($"as admin {function} {row.Act}", "", QuorumService.Cluster, Cancel);
+        }
+
+        RequestInfo request = Assert.Single(world.Module.Approvals.Waiting);
+        foreach (string admin in (string[])["admin2", "admin3"])
+        {
+            byte[] signature = world.Signer(admin).Sign(ApprovalActs.Digest(TestHsm.ClusterName, request.Id, request.Expires, request.Acts));
+            Assert.Null((await world.Module.Approvals.ApproveAsync(request.Id, admin, signature, "", Cancel)).Cause);
+        }
+
+        Assert.Equal(Protocol[function].Except(Unsigned.Keys).Order(), approved.Fields.Order());
+        foreach (string name in approved.Fields)
+        {
+            Assert.Equal((name, Rv.FunctionRejected), (name, (await row.Run(new(world, name)))?.Rv));
+        }
+
+        Assert.Null(await row.Run(approved));
+    }
+
+    [Fact]
+    public void Each_request_that_admins_can_approve_has_a_row()
+    {
+        IEnumerable<string> withCredentials = Protocol.Where(function => function.Value.Contains("words")).Select(function => function.Key);
+        Assert.Empty(Enum.GetNames<ApprovedOperation>().Concat(withCredentials).Except(Rows.Keys).Except(TestedElsewhere.Keys));
+        Assert.All(TestedElsewhere, function => Assert.Equal(function.Value, string.Join(' ', Protocol[function.Key])));
+
+        IEnumerable<string> callers =
+            from file in Directory.EnumerateFiles(Path.Combine(Repository.Folder, "src/hsm"), "*.cs", SearchOption.AllDirectories)
+            from match in AsksForApproval().Matches(File.ReadAllText(file))
+            select Path.GetFileNameWithoutExtension(file);
+        Assert.Equal(Callers.Order(), callers.Order());
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Token_permits_another_key_only_if_it_names_none(bool namesKey)
+    {
+        await using QuorumWorld world = await StartAsync();
+        string name = new('a', 64);
+        var operation = new NamedOperation(ApprovedOperation.EnrolKmsServer, name, Role.None) { Key = namesKey ? Key(1) : null };
+        ReadOnlyMemory<byte> token = world.Module.Quorum.GenerateToken(world.Admin.Caller, operation).Value;
+        Assert.Null(world.Show(world.Admin, token, world.Signature("admin2", token), world.Signature("admin3", token)));
+
+        Assert.Equal(namesKey, token.Span.IndexOf(TestHsm.Bytes(Hex(1))) >= 0);
+        Assert.Equal(!namesKey, (await world.Module.KmsServers.EnrolAsync(world.Admin.Caller, new(name, Key(2)), Cancel)).IsOk);
+        Assert.Equal(namesKey, (await world.Module.KmsServers.EnrolAsync(world.Admin.Caller, new(name, Key(1)), Cancel)).IsOk);
+    }
+
+    private static async Task<QuorumWorld> StartAsync()
+    {
+        QuorumWorld world = await QuorumWorld.StartAsync();
+        Assert.Null((await world.Module.KmsServers.EnrolAsync(world.Admin.Caller, new("kms", world.Bob.Key), Cancel)).Cause);
+        world.Module.Logins.Logout(world.Bob.Caller);
+        Assert.Null((await world.Module.KeyPartners.EnrolAsync(world.Admin.Caller, "rome", Address(3), Cancel)).Cause);
+        Assert.Null((await world.Module.Cluster.ChangeSettingsAsync(world.Admin.Caller, [("approve-rights", "on")], Cancel)).Cause);
+        foreach (string hsm in (string[])["hsm-b", "hsm-c"])
+        {
+            Assert.Null((await world.Module.Membership.AdmitAsync(Member(hsm), [new("admin", TestHsm.Bytes(TestHsm.AdminPassword), default)], Cancel)).Cause);
+        }
+
+        await world.TurnOnAsync();
+        return world;
+    }
+
+    private static Member Member(string hsm) => KmsHsm.Member(hsm) with { RecordForm = Strongroom.Hsm.Membership.Member.NewestForm };
+
+    private static byte[] Seed(byte number) => [number, .. new byte[31]];
+
+    private static InstanceKey Key(byte number)
+    {
+        byte[] key = new byte[Ed25519.KeySize];
+        Ed25519.DerivePublicKey(Seed(number), key);
+        return new(key);
+    }
+
+    private static string Hex(byte number) => Convert.ToHexStringLower(Key(number).ToArray());
+
+    private static byte[] Address(byte number)
+    {
+        ECPoint point = PublicPoint();
+        byte[] content = new KeyAddress(Key(number).ToArray(), (byte[])[4, .. point.X!, .. point.Y!], DateTimeOffset.UnixEpoch, default).Write();
+        byte[] signature = new byte[Ed25519.SignatureSize];
+        Ed25519.Sign(Seed(number), [.. "strongroom key address v1\0"u8, .. content], signature);
+        return [.. signature, .. content];
+
+        static ECPoint PublicPoint()
+        {
+            using var key = ECDsa.Create(ECCurve.NamedCurves.nistP384);
+            return key.ExportParameters(includePrivateParameters: false).Q;
+        }
+    }
+
+    [GeneratedRegex(@"(?<!Forks)\.ProveAsync\(|\.AdmitOrRequestAsync\(|(equests|pprovals)\.(TakeAsync|Permit|PermitOrOpenAsync)\(")]
+    private static partial Regex AsksForApproval();
+
+    /// <param name="Act">The role and target with which the client opens the request. Null if the HSM opens it.</param>
+    private sealed record Row(string? Act, Func<Call, Task<Cause?>> Run);
+
+    private sealed class Call(QuorumWorld world, string? changed)
+    {
+        public HashSet<string> Fields { get; } = [];
+
+        public QuorumWorld World => world;
+
+        public Module Hsm => world.Module;
+
+        public CallingInstance Admin => world.Admin.Caller;
+
+        public T Field<T>(string name, T approved, T other)
+        {
+            Fields.Add(name);
+            return name == changed ? other : approved;
+        }
+    }
+}
