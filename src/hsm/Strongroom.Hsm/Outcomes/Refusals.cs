@@ -362,6 +362,10 @@ public static class Refusals
     public static readonly Cause KmsWait = new(Rv.ArgumentsBad, "the waiting period before a KMS key is deleted must be 7 to 30 days");
     public static readonly Cause KmsImportToken = new(Rv.SavedStateInvalid, "the import token belongs to another key");
     public static readonly Cause KmsImportExpired = new(Rv.PinExpired, "the import token has expired: request a new one");
+    public static readonly Cause KmsImportNotWrapped = new(
+        Rv.ActionProhibited,
+        "only an HSM with the root of trust file takes seeded keys: use aws kms import-key-material"
+    );
     public static readonly Cause KmsImportWrong = new(Rv.WrappedKeyInvalid, "the wrapped key material can't be unwrapped, or does not fit the KMS key's spec");
 
     // KMS keys for other clusters.
