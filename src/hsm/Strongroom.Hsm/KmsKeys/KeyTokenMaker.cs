@@ -10,6 +10,9 @@ namespace Strongroom.Hsm.KmsKeys;
 /// <summary>Creates key tokens, for new keys and for imported key material. Only this cluster can unwrap the imported key material.</summary>
 internal sealed class KeyTokenMaker(KeyTokenSecrets secrets, Clock clock, ClusterMode mode)
 {
+    /// <summary>In place of a wrapping algorithm, for the material of a seed file.</summary>
+    public const string NotWrapped = "NONE";
+
     private const int ExpirySize = sizeof(long);
     private static readonly byte[] F4 = [1, 0, 1];
 
@@ -58,8 +61,7 @@ internal sealed class KeyTokenMaker(KeyTokenSecrets secrets, Clock clock, Cluste
         string usage
     )
     {
-        // This gives a KMS server no new right: it can also wrap any material that it knows.
-        if (algorithm == "NONE" && importToken.IsEmpty)
+        if (algorithm == NotWrapped && importToken.IsEmpty)
         {
             return Import(kind => KeyImport.FromUnwrapped(kind.Class, kind.Type, wrapped.Span, mode));
         }

@@ -248,7 +248,7 @@ public sealed partial class KeyTokenRequests
     public Outcome<ImportKey> BeginImport(CallingInstance caller, KmsCall call, string wrappingSpec) =>
         Noted(caller, AuditOperation.BeginKeyImport, call, () => _maker.BeginImport(call.Key, wrappingSpec));
 
-    /// <summary>Imports wrapped key material.</summary>
+    /// <summary>Imports wrapped key material. Only an HSM for tests also takes material that is not wrapped.</summary>
     public Outcome<MadeToken> FinishImport(
         CallingInstance caller,
         KmsCall call,
@@ -256,8 +256,14 @@ public sealed partial class KeyTokenRequests
         string algorithm,
         ReadOnlyMemory<byte> wrapped,
         string spec,
-        string usage
-    ) => Noted(caller, AuditOperation.FinishKeyImport, call, () => _maker.FinishImport(call.Key, importToken, algorithm, wrapped, spec, usage));
+        string usage,
+        bool isForTests
+    ) =>
+        Noted(caller, AuditOperation.FinishKeyImport, call, () =>
+            algorithm == KeyTokenMaker.NotWrapped && !isForTests
+                ? Refusals.KmsImportNotWrapped
+                : _maker.FinishImport(call.Key, importToken, algorithm, wrapped, spec, usage)
+        );
 
     /// <summary>Re-encrypts tokens under the newest domain key, so that older domain keys are not needed any more.</summary>
     /// <returns>For each token a new one, or why it can't be re-encrypted. A token of the newest epoch is returned unchanged.</returns>

@@ -119,7 +119,8 @@ internal static class KeyTokens
                         request.Algorithm,
                         request.Wrapped,
                         request.Spec,
-                        request.Usage
+                        request.Usage,
+                        isForTests: exchange.Peer.Hsm.RootOfTrust() == "file"
                     )
                 )
                 .Then(made => (Outcome<FinishKeyImportReply>)new FinishKeyImportReply(made.Token, made.MaterialId, made.PublicKey))
