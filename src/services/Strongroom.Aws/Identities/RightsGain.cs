@@ -35,10 +35,15 @@ public static class RightsGain
         "set-aside",
         "vault-secrets",
         "console-logins",
+        "ended-console-sessions",
         "machines",
     ];
 
     public static bool NeedsApproval(RecordSet records) => records.Find(Setting.Kind, SettingName) is not null;
+
+    /// <summary>Returns the settings of single sign-on that were committed, and so approved. Null if there are none.</summary>
+    public static JsonNode? ConsoleProviderIn(RecordSet records) =>
+        records.ContentOf("shared-settings/console") is { } content ? ProviderIn(JsonNode.Parse(content)) : null;
 
     /// <returns>One line; null if the writes only withdraw rights, or concern none.</returns>
     public static string? Describe(RecordSet before, RecordWrite[] writes)
@@ -73,6 +78,8 @@ public static class RightsGain
                 "vault-tokens" => $"create the Vault token {now["Name"]} for {UserOf(now["UserId"])}",
                 "console-addresses" => $"create an address that logs {UserOf(now["user_id"])} in to the console",
                 "xks-stores" => OfKeyStore(old, now),
+                "settings" when $"{now["name"]}" == Setting.NewConsoleProxies =>
+                    $"let a console believe the browsers' addresses that these proxies name: {now["value"]}",
                 "settings" => $"{now["name"]}" == Setting.Proxies && $"{now["value"]}".Split(',').Except($"{old?["value"]}".Split(',')).Any()
                     ? $"believe the callers' addresses that these proxies name: {now["value"]}"
                     : null,

@@ -17,6 +17,9 @@ public sealed record Setting(string Name, string Value)
     /// <summary>The addresses and networks of load balancers that use the PROXY protocol, separated by commas.</summary>
     public const string Proxies = "proxies";
 
+    /// <summary>The reverse proxies that a command is adding to its machine's console, separated by commas. It exists only during that command.</summary>
+    public const string NewConsoleProxies = "new-console-proxies";
+
     /// <summary>During the upgrade from 0.1: the last identities that this machine had in common with the others. It is never in the KMS's store.</summary>
     public const string CommonIdentities = "common-identities";
 

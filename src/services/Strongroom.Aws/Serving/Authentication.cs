@@ -62,6 +62,11 @@ internal sealed class Authentication(IdentityStore identities, AccessKeyUses use
             throw new SignatureException(SignatureProblem.ExpiredToken, "The security token included in the request is expired");
         }
 
+        if (EndedConsoleSession.Covers(identities.Records.Read(), session))
+        {
+            throw Unknown();
+        }
+
         // In earlier releases, a session that was begun by another session contains the id of that session instead of the access key. Such
         // a session ends within an hour. The same holds for ConsoleCredentials.
         var owner = known.FindKey(session.ParentKeyId);

@@ -6,7 +6,7 @@ namespace Strongroom.Aws.Sts;
 
 /// <summary>
 /// Issues temporary credentials for the role session of a person who has logged in to the console through an identity provider. No access key
-/// began such a session, so it ends only when it expires or its role is deleted. It can't begin other sessions.
+/// began such a session, so it ends when it expires, when its role is deleted, or by <see cref="End"/>. It can't begin other sessions.
 /// </summary>
 public sealed class ConsoleCredentials(IdentityStore identities, TimeProvider time)
 {
@@ -14,6 +14,9 @@ public sealed class ConsoleCredentials(IdentityStore identities, TimeProvider ti
     internal const string Parent = SessionTokens.KeyPrefix + "CONSOLE";
 
     private static readonly TimeSpan MaxLifetime = TimeSpan.FromHours(1);
+
+    // Much longer than the credentials last, because the machines' clocks can differ.
+    private static readonly TimeSpan KeepEnded = TimeSpan.FromDays(1);
 
     private readonly SessionTokens _sessions = new(identities);
 
@@ -37,5 +40,20 @@ public sealed class ConsoleCredentials(IdentityStore identities, TimeProvider ti
         // The credentials begin with the login. So a denial by aws:TokenIssueTime applies to them whenever it applies to the console's session.
         var (session, token) = _sessions.Issue(Parent, began, expires - began, role.Id, caller.UserId.Split(':', 2)[1]);
         return new JsonObject { ["Credentials"] = StsProtocol.Credentials(session, token) };
+    }
+
+    /// <summary>Ends these credentials, and all others of the same login, on all machines.</summary>
+    /// <exception cref="IdentityException">The deployment's records can't be changed now.</exception>
+    public void End(string accessKeyId, string sessionToken)
+    {
+        if (_sessions.Open(sessionToken, accessKeyId) is not { } session)
+        {
+            return;
+        }
+
+        var ended = new EndedConsoleSession(EndedConsoleSession.IdOf(session), time.GetUtcNow());
+        identities.Records.Change(all =>
+            all.Without(EndedConsoleSession.Kind, old => ended.Ended - old.Ended > KeepEnded).With(EndedConsoleSession.Kind, ended)
+        );
     }
 }

@@ -40,6 +40,26 @@ public sealed class ConsoleCredentialsTests(ServedApi api)
         }
     }
 
+    [Fact]
+    public async Task End_refuses_all_credentials_of_one_login_and_needs_no_approval()
+    {
+        var (role, now) = (AddRole("leaving"), DateTimeOffset.UtcNow);
+        JsonObject[] issued = [Issue(role, now, now.AddHours(1)), Issue(role, now, now.AddHours(1)), Issue(role, now.AddSeconds(-1), now.AddHours(1))];
+
+        new ConsoleCredentials(api.Identities, TimeProvider.System).End(issued[1].Text("AccessKeyId"), issued[1].Text("SessionToken"));
+
+        foreach (var (one, status) in issued.Zip([403, 403, 200]))
+        {
+            var request = TestRequest.Sts(new AccessKey(one.Text("AccessKeyId"), one.Text("SecretAccessKey"), now), "GetCallerIdentity");
+            request.Headers["X-Amz-Security-Token"] = one.Text("SessionToken");
+            Assert.Equal(status, (await request.SendAsync(api.Url)).Status);
+        }
+
+        var after = api.Identities.Records.Read();
+        var before = after.Without(EndedConsoleSession.Kind, _ => true);
+        Assert.Null(RightsGain.Describe(before, before.WritesTo(after)));
+    }
+
     // Each caller may assume the role.
     private Role AddRole(string name)
     {
