@@ -54,6 +54,7 @@ public sealed class ConsoleServer(Layout layout, ILoggerFactory loggers, TimePro
                 await Background.PauseAsync(Interval, time, stop);
                 await site.Sessions.EndExpiredAsync();
                 await Withdrawals.SweepAsync(site);
+                site.Credentials.Follow(site.Sessions, time.GetUtcNow());
                 site.Waiting.ForgetExpired();
                 if (round % RoundsPerReport == 0)
                 {
@@ -66,6 +67,7 @@ public sealed class ConsoleServer(Layout layout, ILoggerFactory loggers, TimePro
         finally
         {
             await site.Sessions.EndAsync(_ => true);
+            site.Credentials.Follow(site.Sessions, time.GetUtcNow());
         }
     }
 

@@ -64,7 +64,14 @@ public sealed class ConsoleSetup(Layout layout, IProgress<ProgressReport> progre
             throw new RefusalException(fault);
         }
 
-        new SharedSettings(layout).Set(new SharedConsole(layout), SharedConsole.ValueOf(settings), () => new ConsoleFiles(layout).Write(settings));
+        var (files, records) = (new ConsoleFiles(layout), new EndpointFiles(layout).Records);
+        var present = files.Read();
+        ConsoleRights.RequireProxies(records, present, settings);
+        new SharedSettings(layout).Set(new SharedConsole(layout), SharedConsole.ValueOf(settings), () =>
+        {
+            ConsoleRights.RequireProvider(records.Read(), present, settings);
+            files.Write(settings);
+        });
         await OwnService.RequireAsync(layout, time, cancel);
         await new SupervisorControl(layout, time).RenewAsync(cancel);
         await new SupervisorControl(layout, time).StartAsync(cancel);

@@ -90,6 +90,14 @@ internal static class LoginPages
         // The session has ended, even if that can't be logged.
         var logging = ended is null ? Task.CompletedTask : visit.CallsOf(ended).CallAsync("signin:ConsoleLogout", [], ended.Region, visit.Cancel);
         await logging.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        visit.Site.Credentials.Follow(visit.Site.Sessions, visit.Site.Time.GetUtcNow());
+        if (ended is not null && visit.Site.Credentials.Has(ended))
+        {
+            throw new RefusedException(
+                "You are logged out, but your temporary credentials still work, because this machine can't store changes. The console keeps trying to end them."
+            );
+        }
+
         return new Done("login");
     }
 

@@ -14,7 +14,7 @@ internal static class SessionCredentials
                 Form.Of(
                     "account/credentials",
                     Form.Submit("Get temporary credentials"),
-                    Hint($"With these credentials, your programs act as {visit.Session.Person.Name}. They stay valid until they expire, even if you log out.")
+                    Hint($"With these credentials, your programs act as {visit.Session.Person.Name}. They end when you log out or switch your role.")
                 )
             )
         );
@@ -24,6 +24,7 @@ internal static class SessionCredentials
         // Without another request, the session ends after the idle time.
         var notAfter = new[] { visit.Session.Began + visit.Session.Lifetime, visit.Site.Time.GetUtcNow().AddMinutes(visit.Site.Settings.IdleMinutes) }.Min();
         var issued = (await visit.CallAsync("strongroom", "CreateSessionCredentials", new() { ["NotAfter"] = notAfter.ToString("O") }))["Credentials"];
+        visit.Site.Credentials.Add(visit.Session, issued.Text("AccessKeyId"), issued.Text("SessionToken"), notAfter);
         var variables = $"""
             export AWS_ACCESS_KEY_ID={issued.Text("AccessKeyId")}
             export AWS_SECRET_ACCESS_KEY={issued.Text("SecretAccessKey")}

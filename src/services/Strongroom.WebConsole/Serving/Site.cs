@@ -20,6 +20,8 @@ internal sealed record Site(Layout Layout, ConsoleSettings Settings, IdentitySto
 
     public BrowserSessions Sessions { get; } = new(TimeSpan.FromMinutes(Settings.IdleMinutes), Time);
 
+    public IssuedCredentials Credentials { get; } = new(new(Identities, Time));
+
     public PasswordLogins Passwords { get; } = new(Layout, Time);
 
     public WaitingChanges Waiting { get; } = new(Time);

@@ -116,6 +116,7 @@ public sealed class CompanyTests(ServedConsole console) : IDisposable
             string[] shell = ["-i", "PATH=/usr/bin", "AWS_EC2_METADATA_DISABLED=true", $"HOME={_files.Folder}", "/bin/bash", "-c"];
             Programs.Run("env", [.. shell, $"{variables}\npython3 sample.py"], folder: _files.Folder).MustSucceed();
             await tab.SubmitAsync("Log out");
+            Programs.Run("env", [.. shell, $"{variables}\npython3 sample.py"], folder: _files.Folder).MustFail("security token");
 
             using var admin = await HttpPerson.LogInAsync(console);
             var rows = await admin.GetAsync("activity/export?user=devi@example.com");

@@ -1,0 +1,41 @@
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Records;
+using Strongroom.Deployment;
+
+namespace Strongroom.WebConsole;
+
+/// <summary>Applies the cluster's setting approve-rights to the console's file, which the KMS does not see.</summary>
+internal static class ConsoleRights
+{
+    /// <summary>Call this before a command writes the file.</summary>
+    /// <param name="present">Null if the console is off.</param>
+    /// <exception cref="IdentityException">Admins have not approved a new proxy.</exception>
+    public static void RequireProxies(DeploymentRecords records, ConsoleSettings? present, ConsoleSettings wanted)
+    {
+        var added = string.Join(',', wanted.Proxies.Except(present?.Proxies ?? []));
+        if (added.Length == 0)
+        {
+            return;
+        }
+
+        // The KMS approves and logs this write like any other new right. A record that stayed would permit the same proxies a second time.
+        records.Change(all => Setting.Write(all, Setting.NewConsoleProxies, added));
+        records.Change(all => Setting.Write(all, Setting.NewConsoleProxies, null));
+    }
+
+    /// <summary>Refuses a new identity provider that the KMS has not committed. Just after a restore, commands write the file without a commit.</summary>
+    public static void RequireProvider(RecordSet records, ConsoleSettings? present, ConsoleSettings wanted)
+    {
+        var provider = ProviderOf(wanted);
+        var isKnown = JsonNode.DeepEquals(provider, ProviderOf(present)) || JsonNode.DeepEquals(provider, RightsGain.ConsoleProviderIn(records));
+        if (provider is not null && !isKnown && RightsGain.NeedsApproval(records))
+        {
+            throw new RefusalException(
+                "Nothing was changed: admins must approve single sign-on, and the KMS can't ask them yet.",
+                "Finish the restore, wait until `strongroom ready` succeeds, and repeat the command."
+            );
+        }
+    }
+
+    private static JsonNode? ProviderOf(ConsoleSettings? settings) => settings is null ? null : SharedConsole.ValueOf(settings)["provider"];
+}
