@@ -29,6 +29,9 @@ internal static class FipsRules
 
     private delegate bool Breach(Use use, MechanismCall call, KeyMaterial key, ReadOnlySpan<byte> data);
 
+    /// <summary>The mechanisms that have a rule.</summary>
+    public static IEnumerable<ulong> Mechanisms => All.Select(rule => rule.Mechanism);
+
     /// <summary>Returns why the use is not approved, or null.</summary>
     /// <param name="onlyOfProvider">Whether to apply only the rules that a FIPS provider enforces itself.</param>
     public static Cause? Refuse(Use use, in MechanismCall call, KeyMaterial key, ReadOnlySpan<byte> data, bool onlyOfProvider)

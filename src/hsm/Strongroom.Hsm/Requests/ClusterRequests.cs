@@ -155,6 +155,9 @@ public sealed class ClusterRequests
     /// <summary>Whether the caller may check the certificate of this HSM's TPM. Only admins may.</summary>
     public Outcome MayCheckTpm(CallingInstance caller) => Permissions.Check(_logins.Current(caller), Permission.CheckTpm);
 
+    /// <summary>Whether the caller's role may change settings. This does not look at approvals.</summary>
+    public Outcome MayChangeSettings(CallingInstance caller) => Permissions.CheckRole(_logins.Current(caller), Permission.ChangeSettings);
+
     /// <summary>Replaces the cluster's certificate. For admins, with the approvals that changes of the cluster need.</summary>
     /// <param name="renew">Replaces the certificate, or returns why it can't. It must pass the permission on to the code that writes the
     /// change (<see cref="MembershipRequests"/>).</param>
