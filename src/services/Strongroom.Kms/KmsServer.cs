@@ -301,6 +301,8 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
 
         using var keys = new MetadataKeys(fleet, known.Hsms.ClusterId!, metadataKey, stop);
 
+        var provider = new ProviderWatch(Crypto.SelfTests.FipsProvider, new ClusterFips(fleet).RequiresProviderAsync);
+        await provider.RequireAsync(stop);
         _outage = Reading;
         await using var records = await OpenRecordsAsync(known, fleet, keys, time, stop);
 
@@ -327,7 +329,13 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
         _sync = sync;
         var working = _loops.RunAsync(
             ending.Token,
-            [.. running.Loops, ("checking the enrolment", enrolment.RunAsync), ("looking for a fork", forks.RunAsync), .. sync?.Loops ?? []]
+            [
+                .. running.Loops,
+                ("checking the enrolment", enrolment.RunAsync),
+                ("looking for a fork", forks.RunAsync),
+                ("following the setting require-fips-provider", provider.RunAsync),
+                .. sync?.Loops ?? [],
+            ]
         );
         Versions.Follow(records.State);
         log.Serves(known.Hsms.ClusterId!, records.State.Keys.Count());
@@ -341,7 +349,15 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
         try
         {
             if (
-                await Task.WhenAny(records.Stopped, fleet.Unknown, enrolment.Withdrawn, running.Rotation.Outdated, forks.Found, _setupChanged.Task)
+                await Task.WhenAny(
+                        records.Stopped,
+                        fleet.Unknown,
+                        enrolment.Withdrawn,
+                        running.Rotation.Outdated,
+                        forks.Found,
+                        provider.Missing,
+                        _setupChanged.Task
+                    )
                     .WaitAsync(stop) == records.Stopped
             )
             {

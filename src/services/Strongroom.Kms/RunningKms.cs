@@ -57,7 +57,7 @@ internal sealed class RunningKms : IAsyncDisposable
 
         var encryption = new ObjectEncryption(access, fleet, new SymmetricEncryption(fleet, _connections), uses);
         var (writes, rights) = (new ObjectWrites(records, missing, passed), new Machines.RightsApproval(fleet, records));
-        var kmip = new KmipOperations(state.Kmip, encryption, writes, missing, new KmipFips(fleet));
+        var kmip = new KmipOperations(state.Kmip, encryption, writes, missing, new KmipFips(new ClusterFips(fleet)));
         var objects = new ObjectManagement(state.Kmip, kmip, writes, rights, time);
         var scopes = new ScopeManagement(records, access, encryption, writes, missing, rights);
         var restores = new RestoreOperations(records, fleet, encryption, time);

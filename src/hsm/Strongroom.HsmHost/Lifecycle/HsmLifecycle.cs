@@ -236,6 +236,7 @@ internal sealed class HsmLifecycle : IAsyncDisposable
         )
         {
             FipsCertificate = _state.Hsm.Fips?.Certificate,
+            PeerProviders = new(cluster.Identity, cluster.Module),
             Redirection = new(() => cluster.Module.HasOtherHsms, PeerLogs.Of(_state.Hsm.Hsm, cluster.Module, cluster.Identity, _clock).MayHaveSpace),
             ShareSet = () => _trust.CurrentOrNull?.Described?.Shares?.Set.Id,
             Tpm = () => _trust.CurrentOrNull?.Described?.Tpm,

@@ -47,6 +47,8 @@ internal sealed record ServingHsm(
 
     public required Redirection Redirection { get; init; }
 
+    public required PeerProviders PeerProviders { get; init; }
+
     public KeptReplies KeptReplies { get; } = new();
 
     /// <summary>The memory quota for long frames.</summary>

@@ -20,8 +20,17 @@ internal static class Settings
         return settings.IsOk ? new ListSettingsReply([.. settings.Value.Select(setting => new WireSetting(setting.Name, setting.Value))]) : settings.Cause;
     }
 
-    public static async ValueTask<Outcome<ChangeSettingsReply>> ChangeAsync(Exchange exchange, ChangeSettingsRequest request, CancellationToken cancel) =>
-        (
+    public static async ValueTask<Outcome<ChangeSettingsReply>> ChangeAsync(Exchange exchange, ChangeSettingsRequest request, CancellationToken cancel)
+    {
+        // This comes first, so that it uses up no approval. Only an admin can make this HSM call the others.
+        var needsProviders = request.Settings.Contains(new("require-fips-provider", "on")) && exchange.Module.Cluster.MayChangeSettings(exchange.Caller).IsOk;
+        if (needsProviders && await exchange.Peer.Hsm.PeerProviders.RefuseAsync(cancel) is { } obstacle)
+        {
+            return obstacle;
+        }
+
+        return (
             await exchange.Module.Cluster.ChangeSettingsAsync(exchange.Caller, [.. request.Settings.Select(setting => (setting.Name, setting.Value))], cancel)
         ).With(new ChangeSettingsReply());
+    }
 }

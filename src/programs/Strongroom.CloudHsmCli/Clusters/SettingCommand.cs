@@ -85,7 +85,7 @@ internal static class SettingCommand
         return await DescribeAsync(cluster, call.Cancel);
     }
 
-    // The setting stops each HSM that has no provider. A cluster in the other mode refuses the setting itself.
+    // The setting stops each HSM that has no provider. HSMs before release 0.10 don't ask each other first.
     private static async Task RequireProvidersAsync(ClusterLink cluster, CancellationToken cancel)
     {
         var hsms = await EveryHsm.AskAsync(

@@ -2,17 +2,13 @@ using Strongroom.Kmip;
 using Strongroom.Kmip.Keys;
 using Strongroom.Kmip.Objects;
 using Strongroom.Kms.HsmCalls;
-using Strongroom.Wire;
 using Operation = Strongroom.Kmip.Operation;
 
 namespace Strongroom.Kms.Kmip;
 
 /// <summary>Refuses over KMIP what the HSMs refuse in FIPS mode, if the cluster's setting strict-fips is on. Keys of any algorithm can still be stored.</summary>
-internal sealed class KmipFips(KeyFleet fleet)
+internal sealed class KmipFips(ClusterFips cluster)
 {
-    // A cluster's mode never changes.
-    private volatile bool _isOtherMode;
-
     public Task RequireKeyAsync(AttributeSet attributes, CancellationToken cancel) =>
         attributes[KmipTag.CryptographicAlgorithm]?.Choice<Algorithm>()
             is (Algorithm.Des3 or Algorithm.ChaCha20 or Algorithm.ChaCha20Poly1305)
@@ -22,7 +18,7 @@ internal sealed class KmipFips(KeyFleet fleet)
 
     // SP 800-38D, 8.2.2
     public Task RequireUseAsync(KmipRequest request, AttributeSet attributes, Ttlv content, CancellationToken cancel) =>
-        !_isOtherMode && KmipCipher.HasSmallExponent(request, attributes, content)
+        !cluster.IsOtherMode && KmipCipher.HasSmallExponent(request, attributes, content)
             ? RefuseAsync("In FIPS mode, the exponent of an RSA key must be at least 65537.", cancel)
         : request.Operation == Operation.Encrypt
         && request.Payload.All(KmipTag.IvCounterNonce) is not []
@@ -34,8 +30,7 @@ internal sealed class KmipFips(KeyFleet fleet)
 
     private async Task RefuseAsync(string why, CancellationToken cancel)
     {
-        _isOtherMode = _isOtherMode || (await fleet.AskAsync<GetClusterInfoRequest, GetClusterInfoReply>(new(), cancel)).Mode != "FIPS";
-        if (!_isOtherMode && (await fleet.AskAsync<GetClusterHealthRequest, GetClusterHealthReply>(new(), cancel)).Settings.Contains(new("strict-fips", "on")))
+        if (await cluster.IsStrictAsync(cancel))
         {
             throw Refusals.Of(Reason.FeatureNotSupported, why);
         }

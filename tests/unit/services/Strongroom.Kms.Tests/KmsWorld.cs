@@ -63,6 +63,12 @@ public sealed class KmsWorld : IAsyncLifetime
     /// <summary>Whether a single KMS also keeps the deployment's records in its store, as it does in a deployment.</summary>
     internal bool StoresDeployment { get; set; }
 
+    internal string Mode
+    {
+        get => _hsm.Mode;
+        init => _hsm = new() { Mode = value };
+    }
+
     internal bool TakesSeeds { get; set; } = true;
 
     internal KmsServer Kms { get; private set; } = null!;

@@ -57,12 +57,12 @@ internal sealed class TestCluster(string? store, Func<int, string[]> program) : 
     /// <param name="hsms">how many</param>
     /// <param name="store">where their store is; a SQLite database of their own if it is not given</param>
     /// <param name="program">for the number of an HSM: the command that starts it; this build of the program if it is not given</param>
-    public static async Task<TestCluster> StartAsync(int hsms, string? store = null, Func<int, string[]>? program = null)
+    public static async Task<TestCluster> StartAsync(int hsms, string? store = null, Func<int, string[]>? program = null, string mode = "NON_FIPS")
     {
         var cluster = new TestCluster(store, program ?? (_ => []));
         var first = await cluster.MakeAsync();
         await using var control = first.Control();
-        var code = await control.CreateClusterAsync(Id, "NON_FIPS");
+        var code = await control.CreateClusterAsync(Id, mode);
         await control.LetHsmsJoinAsync();
         cluster._certificate = cluster.Customer.Sign((await control.GetCertificatesAsync()).ClusterCsr);
         await control.InitializeAsync(cluster._certificate, cluster.Customer.Pem);

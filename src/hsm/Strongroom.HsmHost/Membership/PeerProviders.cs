@@ -1,0 +1,34 @@
+using Strongroom.Hsm;
+using Strongroom.Hsm.Cluster;
+
+namespace Strongroom.HsmHost.Membership;
+
+/// <summary>Asks the other HSMs before require-fips-provider is turned on, because that setting stops each HSM without a provider.</summary>
+internal sealed class PeerProviders(ClusterIdentity cluster, Module module)
+{
+    /// <summary>Returns why the setting must stay off, or null. The module checks this HSM and the cluster's mode itself.</summary>
+    public async Task<Cause?> RefuseAsync(CancellationToken cancel)
+    {
+        var own = module.Cluster.GetInfo();
+        if (own.Mode != ClusterMode.Fips || module.Cluster.RequiresFipsProvider || module.Membership.Certificate is not { } certificate)
+        {
+            return null;
+        }
+
+        foreach (var peer in module.Membership.Members.Where(member => member.Hsm != own.Hsm))
+        {
+            var info = await PeerCall.AskAsync<GetClusterInfoRequest, GetClusterInfoReply>(cluster, peer, certificate, new(), cancel);
+            if (info is not { } answer || answer.Hsm != peer.Hsm)
+            {
+                return new(Rv.ActionProhibited, $"{peer.Hsm} does not answer, so it may lack a FIPS provider. Start or remove it first");
+            }
+
+            if (!answer.FipsProvider)
+            {
+                return new(Rv.ActionProhibited, $"{peer.Hsm} has no FIPS provider. On its machine, run `strongroom fips use`, and restart it");
+            }
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,23 @@
+using Strongroom.Wire;
+
+namespace Strongroom.Kms.HsmCalls;
+
+/// <summary>Reads the settings that only a cluster in FIPS mode has.</summary>
+internal sealed class ClusterFips(KeyFleet fleet)
+{
+    // A cluster's mode never changes.
+    private volatile bool _isOtherMode;
+
+    /// <summary>Whether the cluster is known not to be in FIPS mode.</summary>
+    public bool IsOtherMode => _isOtherMode;
+
+    public Task<bool> IsStrictAsync(CancellationToken cancel) => IsOnAsync("strict-fips", cancel);
+
+    public Task<bool> RequiresProviderAsync(CancellationToken cancel) => IsOnAsync("require-fips-provider", cancel);
+
+    private async Task<bool> IsOnAsync(string setting, CancellationToken cancel)
+    {
+        _isOtherMode = _isOtherMode || (await fleet.AskAsync<GetClusterInfoRequest, GetClusterInfoReply>(new(), cancel)).Mode != "FIPS";
+        return !_isOtherMode && (await fleet.AskAsync<ListSettingsRequest, ListSettingsReply>(new(), cancel)).Settings.Contains(new(setting, "on"));
+    }
+}

@@ -1,0 +1,40 @@
+using Strongroom.Files;
+
+namespace Strongroom.Kms.HsmCalls;
+
+/// <summary>Applies the cluster's setting require-fips-provider to this server, because plaintexts and data keys pass through it.</summary>
+/// <param name="hasProvider">Whether this process has loaded a FIPS provider.</param>
+/// <param name="isRequired">Reads the setting.</param>
+internal sealed class ProviderWatch(bool hasProvider, Func<CancellationToken, Task<bool>> isRequired)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
+
+    private readonly TaskCompletionSource _missing = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Completes when this server must stop serving.</summary>
+    public Task Missing => _missing.Task;
+
+    /// <exception cref="KmsObstacleException">This server must not serve.</exception>
+    public async Task RequireAsync(CancellationToken cancel)
+    {
+        await AskAsync(cancel);
+        if (Missing.IsCompleted)
+        {
+            throw new KmsObstacleException(
+                KmsObstacle.Other,
+                "its cluster requires a FIPS provider, and this machine's servers have none. Run: strongroom fips use"
+            );
+        }
+    }
+
+    public Task RunAsync(CancellationToken stop) =>
+        Background.RepeatAsync(Interval, TimeProvider.System, AskAsync, failed => failed is AwsException, _ => { }, stop);
+
+    private async Task AskAsync(CancellationToken cancel)
+    {
+        if (!hasProvider && await isRequired(cancel))
+        {
+            _missing.TrySetResult();
+        }
+    }
+}
