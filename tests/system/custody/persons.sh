@@ -2,41 +2,8 @@
 # persons.sh DIR SCRATCH: tries the table "What each person can do" of docs/security/threat-model.md, and then looks for each act in the log of calls.
 set -Eeuo pipefail
 here=$(dirname "$(realpath "$0")")
-export STRONGROOM_DIR=$1 AWS_EC2_METADATA_DISABLED=true
-cd "$2"
-trap 'echo "line $LINENO failed: $BASH_COMMAND"; cat said' ERR
-
-refused() { # PATTERN COMMAND…
-    if "${@:2}" >said 2>&1; then return 1; fi
-    grep -Eq -- "$1" said
-}
-eventually() {
-    for _ in {1..300}; do "$@" >said 2>&1 && return || sleep 0.2; done
-    false
-}
-approve() { # ADMIN…
-    local code admin
-    code=$(grep -oP -m 1 '(?<=\(code )[0-9-]+' said)
-    for admin; do strongroom approve --key "vault/admins/$admin.key" --key-passphrase-file "$admin.secret" --request "$code" >/dev/null; done
-}
-policy() { jq -n --arg effect "$1" '{Version: "2012-10-17", Statement: [{Effect: $effect, Action: "kms:*", Resource: "*"}]}' >"$1.json"; }
-logged() { strongroom trail list --json --lines 9999 | jq -es "any($1)"; }
-
-exec </dev/null
-for who in roots hsm admin alice bob; do openssl rand -hex 12 >"$who.secret"; done
-mkdir vault offsite
-cat >answers.json <<END
-{ "organisation": "Example", "ceremony": "vault/roots", "ceremony_passphrase_file": "roots.secret", "ca": "vault/ca", "mode": "NON_FIPS",
-  "root_of_trust": "passphrase", "hsm_passphrase_file": "hsm.secret", "hsms": ["local"], "approve_rights": true, "wrap_with_trusted": true,
-  "admins": ["admin", "alice", "bob"], "admin_keys": "vault/admins", "applications": ["web"], "kms": "local", "backups": "offsite",
-  "password_files": { "admin": "admin.secret", "alice": "alice.secret", "bob": "bob.secret" } }
-END
-strongroom init --answers answers.json >said
 # shellcheck source=/dev/null
-. "$1/env"
-policy Allow
-policy Deny
-jq -n '{Statement: {Effect: "Allow", Principal: {AWS: "*"}, Action: "sts:AssumeRole"}}' >trust.json
+. "$here/site.sh"
 {
     strongroom vault serve
     strongroom kmip serve
@@ -96,6 +63,19 @@ echo "the passwords of two admins approve a right too"
 refused '2 different admin' strongroom iam key create --user web --as alice --as-password-file alice.secret
 strongroom iam key create --user web --json --as alice --as-password-file alice.secret --as bob --as-password-file bob.secret >access 2>said
 strongroom iam key delete --access-key-id "$(jq -r .access_key_id access)"
+
+echo "the console's proxies and single sign-on need approvals"
+refused 'waits for 2' strongroom iam role create --role open --trust trust.json
+approve alice bob
+strongroom iam role create --role open --trust trust.json >said
+for change in 'enable --proxy 127.0.0.1' "oidc --issuer $AWS_ENDPOINT_URL --client-id console --role staff=open"; do
+    read -ra words <<<"$change"
+    refused 'waits for 2' strongroom console "${words[@]}"
+    approve alice bob
+    strongroom console "${words[@]}" >said
+done
+strongroom console enable --proxy '' >said
+refused 'waits for 2' strongroom console enable --proxy 127.0.0.1
 
 echo "the IAM API needs the same approvals"
 refused 'waits for 2' strongroom iam api enable

@@ -63,7 +63,7 @@ public sealed class FunctionRightsTests
         Assert.Equal(approved.Order(), asked.Where(one => one.Value).Select(one => one.Key).Order());
     }
 
-    private static async Task RequireTwoAdminsAsync(TestCluster cluster)
+    internal static async Task RequireTwoAdminsAsync(TestCluster cluster)
     {
         await using var admin = await cluster.AdminAsync(cluster.Nodes[0]);
         await admin.ChangeSettingsAsync([new WireSetting("auto-join", "off")], Cancel);

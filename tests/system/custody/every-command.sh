@@ -1,0 +1,72 @@
+#!/usr/bin/env bash
+# every-command.sh DIR SCRATCH: runs commands.txt as an operator who is also one admin, and who knows the HSM's passphrase.
+# A command that is refused to this person is also refused to each of the three.
+set -Eeuo pipefail
+here=$(dirname "$(realpath "$0")")
+# shellcheck source=/dev/null
+. "$here/site.sh"
+
+approved() { # COMMAND…
+    refused 'waits for 2' strongroom "$@"
+    approve alice bob
+    strongroom "$@" >said
+}
+as_alice() { CLOUDHSM_ROLE=admin CLOUDHSM_PIN="alice:$(cat alice.secret)" cloudhsm-cli "$@"; }
+protections() {
+    as_alice user list
+    as_alice cluster setting list
+    as_alice quorum token-sign list-quorum-values
+    as_alice cluster mtls list-trust-anchors
+    strongroom status --json | jq -c '[.hsms[].epoch] | max' || true
+}
+kms() { # OPERATION JSON
+    curl -sSf --noproxy '*' --cacert "$AWS_CA_BUNDLE" --aws-sigv4 "aws:amz:$AWS_REGION:kms" -u "$AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY" \
+        -H 'Content-Type: application/x-amz-json-1.1' -H "X-Amz-Target: TrentService.$1" -d "$2" "$AWS_ENDPOINT_URL/"
+}
+is_expected() { # RESULT EXIT-CODE
+    case $1 in
+    done) [ "$2" = 0 ] ;;
+    reads) [ "$2" = 0 ] || [ "$2" = 1 ] ;;
+    approvals) [ "$2" != 0 ] && grep -Eq 'must approve|waits for [12]|--as once for each admin|2 different admins' said ;;
+    *) [ "$2" != 0 ] && grep -Eq -- "$1" said ;;
+    esac
+}
+run_part() { # NAME
+    local result line code
+    while IFS='|' read -r result line; do
+        code=0
+        read -r result <<<"$result"
+        timeout 120 bash -c "strongroom $line" </dev/null >said 2>&1 || code=$?
+        is_expected "$result" "$code" || echo "expected '$result' of$line, got $code: $(tail -c 400 said)" | tee -a wrong
+    done < <(sed -n "/^\[$1\]/,/^\[/p" "$here/commands.txt" | grep '^[^#].*|')
+}
+
+# The table uses these variables. All addresses are those of this deployment.
+set -a
+# shellcheck disable=SC2034
+{
+    ALICE='--as alice --as-password-file alice.secret' ROOTS='--ceremony vault/roots --ceremony-passphrase-file roots.secret'
+    HSM=$(basename "$1"/hsms/hsm-*) CLUSTER=$(basename "$1"/clusters/cluster-*) SERVER=$(jq -r .server "$1/kms/kms.json")
+    HOST=${AWS_ENDPOINT_URL#https://} && HOST=${HOST%:*}
+    VAULT_ADDR=https://$HOST:8200 VAULT_CACERT=$AWS_CA_BUNDLE VAULT_TOKEN=none
+    for name in ENDPOINT_URL REGION ACCESS_KEY_ID SECRET_ACCESS_KEY CA_BUNDLE; do declare "OTHER_AWS_$name=$(printenv "AWS_$name")"; done
+    KEY=$(kms CreateKey '{"MultiRegion": true}' | jq -r .KeyMetadata.KeyId)
+    WEB=$(strongroom iam key list --json | grep -oP 'AKIA\w+' | grep -vx "$AWS_ACCESS_KEY_ID")
+    strongroom kmip serve >said
+    approved iam role create --role job --trust trust.json
+    approved kmip create-client --user admin --name db --out db
+    OBJECT=$(strongroom kmip create-key --client db --name first | grep -oE -m 1 '[0-9a-f-]{32,}')
+}
+set +a
+cat hsm.secret{,,} >passphrases
+echo 'keys: [{id: seeded}]' >seed.yaml
+echo '{"prices": {"currency": "CHF", "hsm_hour": 1.5}}' >wanted.json
+strongroom certificate request --out cluster.csr >said
+openssl x509 -req -in cluster.csr -CA vault/ca/customerCA.crt -CAkey vault/ca/customerCA.key -passin file:roots.secret -days 999 -out cluster.crt 2>said
+
+protections >before
+/usr/bin/python3 "$here/call_control_plane.py" "$1/control-plane.sock" "$CLUSTER" ./*.secret | tee -a wrong
+run_part serving
+protections | diff before - | tee -a wrong || true
+run_part ending
+[ ! -s wrong ]
