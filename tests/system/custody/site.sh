@@ -1,5 +1,6 @@
 # shellcheck shell=bash
 # Sourced with the arguments DIR SCRATCH. Creates a deployment with a quorum and all protections.
+set -Eeuo pipefail
 export STRONGROOM_DIR=$1 AWS_EC2_METADATA_DISABLED=true
 cd "$2"
 trap 'echo "line $LINENO failed: $BASH_COMMAND"; cat said' ERR

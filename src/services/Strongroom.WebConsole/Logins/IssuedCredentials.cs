@@ -32,7 +32,7 @@ internal sealed class IssuedCredentials(ConsoleCredentials credentials)
         }
         catch (Exception failed) when (failed is IdentityException or IOException or UnauthorizedAccessException)
         {
-            // The credentials stay listed, and a logout tells the person.
+            // The credentials stay listed, and a logout reports the failure.
         }
     }
 }
