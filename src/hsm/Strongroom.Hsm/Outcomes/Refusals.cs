@@ -73,7 +73,23 @@ public static class Refusals
     );
     public static readonly Cause TrustedKeyWrapsSafely = new(
         Rv.MechanismInvalid,
-        "in this cluster trusted keys can wrap and unwrap only with AES key wrap, CKM_CLOUDHSM_AES_GCM, RSA-OAEP and CKM_RSA_AES_KEY_WRAP (setting wrap-with-trusted)"
+        "in this cluster trusted keys can wrap and unwrap only with AES key wrap, RSA-OAEP and CKM_RSA_AES_KEY_WRAP (setting wrap-with-trusted)"
+    );
+    public static readonly Cause TrustedGcmUnwrapOff = new(
+        Rv.MechanismInvalid,
+        "in this cluster trusted keys don't unwrap with AES-GCM (setting wrap-with-trusted). To unwrap older data, admins can turn trusted-gcm-unwrap on"
+    );
+    public static readonly Cause TrustNeedsRandomKey = new(
+        Rv.ActionProhibited,
+        "the key can't be trusted, because somebody may know its value (setting wrap-with-trusted). Generate an AES key with extractable=false and allowed-mechanisms=aes-key-wrap"
+    );
+    public static readonly Cause TrustNeedsWrappingKey = new(
+        Rv.ActionProhibited,
+        "the key can't be trusted, because it allows more than AES key wrap (setting wrap-with-trusted). Generate an AES key with extractable=false and allowed-mechanisms=aes-key-wrap"
+    );
+    public static readonly Cause TrustNeedsHiddenHalf = new(
+        Rv.ActionProhibited,
+        "the key can't be trusted, because its private half was extractable or is not stored in this cluster (setting wrap-with-trusted). Generate a pair whose private key has extractable=false"
     );
     public static readonly Cause TrustedPairOnlyUnwraps = new(
         Rv.KeyFunctionNotPermitted,

@@ -16,6 +16,9 @@ internal sealed record ClusterSetting(
     bool IsOfFipsMode = false
 )
 {
+    /// <summary>Whether the setting only permits something that earlier releases always permit, so that these can ignore it.</summary>
+    public bool IsIgnorable { get; private init; }
+
     private const string On = "on";
     private const string Off = "off";
     private const int MaxDays = 3650;
@@ -59,6 +62,14 @@ internal sealed record ClusterSetting(
             settings => Words(settings.KmsRetention),
             (settings, value) => Age(value) is { TotalDays: >= 1 } age ? settings with { KmsRetention = age } : null
         ),
+        new(
+            "trusted-gcm-unwrap",
+            settings => Word(settings.TrustedGcmUnwrap),
+            (settings, value) => Switch(value) is { } on ? settings with { TrustedGcmUnwrap = on } : null
+        )
+        {
+            IsIgnorable = true,
+        },
         new(
             "short-wrap-tags",
             settings => Word(settings.ShortWrapTags),

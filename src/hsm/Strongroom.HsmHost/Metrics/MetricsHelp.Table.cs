@@ -35,6 +35,7 @@ internal static class MetricsHelp
         ["strongroom_fips_strict"] = "In FIPS mode: whether the setting strict-fips is on.",
         ["strongroom_fips_provider"] = "In FIPS mode: whether this HSM uses a FIPS provider.",
         ["strongroom_fips_provider_required"] = "In FIPS mode: whether the setting require-fips-provider is on.",
+        ["strongroom_older_trusted_key"] = "Under wrap-with-trusted: a trusted key that could not become trusted now.",
         ["strongroom_users"] = "Users of the cluster.",
         ["strongroom_approvers"] = "Admins who have registered an approval key.",
         ["strongroom_approvals_needed"] = "The most approvals that a change by admins needs; 1 without a quorum.",

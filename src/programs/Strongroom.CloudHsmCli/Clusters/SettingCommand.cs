@@ -12,7 +12,7 @@ internal static class SettingCommand
     [
         Switch(
             "--pkcs1-decryption",
-            "whether RSA PKCS#1 v1.5 decryption is allowed. Older applications need it, but its errors can reveal plaintexts to an attacker"
+            "whether RSA PKCS#1 v1.5 can decrypt and unwrap. Older applications need it, but its errors can reveal plaintexts to an attacker"
         ),
         new("--login-age") { Description = "how long a login lasts after the password was entered: 30m, 12h, 90d, or off for no limit", HelpName = "AGE" },
         Switch("--wrap-with-trusted", "whether sensitive keys can be wrapped only by trusted keys, so that an application can't export them"),
@@ -29,6 +29,10 @@ internal static class SettingCommand
                 "how long copies of the KMS records and of the cluster's store stay usable: 1d to 3650d. A deleted KMS key can be recovered from them for this long",
             HelpName = "TIME",
         },
+        Switch(
+            "--trusted-gcm-unwrap",
+            "whether older trusted keys unwrap with AES-GCM. Their users may then be able to read the keys that were wrapped this way"
+        ),
         Switch("--short-wrap-tags", "whether trusted keys also unwrap older data whose GCM tag has fewer than 128 bits"),
         Switch(
             "--approve-rights",

@@ -472,6 +472,8 @@ public sealed partial record FindingKind
         );
     public static FindingKind FipsLenient { get; } =
         Advice("fips-lenient", "A cluster in FIPS mode allows more than the standard.", "Turn on strict-fips and require-fips-provider: docs/security/fips.md");
+    public static FindingKind OlderTrustedKey { get; } =
+        Warning("older-trusted-key", "A trusted key may not protect the keys that it wraps.", "Replace the key: docs/operate/settings.md", isShared: true);
     public static FindingKind ShareSetsDiffer { get; } =
         Warning(
             "share-sets-differ",
