@@ -338,6 +338,7 @@ public sealed partial class Module : IAsyncDisposable
             .. _parts.Log is null ? [] : AuditCounters.Of(_parts.Log.ReadStatus()),
             .. Logins.ReadCounters(),
             .. Rotation.Status.ToCounters(),
+            .. _parts.History.ReadCounters(),
             .. Mode == ClusterMode.Fips ? _parts.Fips.ReadCounters() : [],
             new Counter("strongroom_users", (ulong)_parts.State.Users.Count, IsGauge: true),
             new Counter("strongroom_users_max", Accounts.MaxUsers, IsGauge: true),

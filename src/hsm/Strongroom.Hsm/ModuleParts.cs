@@ -40,7 +40,10 @@ internal sealed class ModuleParts : IDisposable
         Tokens = new QuorumTokens(options.Cluster, options.Hsm, Logins, options.BootClock);
         Requests = new ApprovalRequests(options.Cluster, state, committer, Journal, clock);
         Gate = new QuorumGate(state, Logins, Tokens, Requests);
-        Ring = new KeyRing(state.Objects, Logins, Gate, new TrustedWrapping(() => state.Settings, state.Objects, SealedKeys), SealedKeys, live);
+        var trusted = new TrustedWrapping(() => state.Settings, state.Objects, SealedKeys);
+        var oracles = new OracleGuard(wall, () => state.Settings);
+        History = trusted.History;
+        Ring = new KeyRing(state.Objects, Logins, Gate, trusted, SealedKeys, live);
         Fips = new FipsGuard(Mode, options.FipsProvider, () => state.Settings);
         Quorum = new QuorumKeeper(state, committer);
         Mtls = new MtlsKeeper(state, committer);
@@ -53,7 +56,7 @@ internal sealed class ModuleParts : IDisposable
         LoginService = new LoginService(Logins, Accounts, passwords, new LoginThrottle(options.BootClock, wall), Attempts, state.Users, Gate, Tickets, clock);
         Keeper = new ObjectKeeper(state.Objects, state.Recent, Handles, Ring, Logins, committer, live, clock);
         Sharing = new KeySharing(Ring, state.Users, committer);
-        Maker = new KeyMaker(Ring, Keeper, Sharing, SealedKeys, Logins, Fips, Mode);
+        Maker = new KeyMaker(Ring, Keeper, Sharing, SealedKeys, Logins, oracles, Fips, Mode);
         Finder = new Finder(state.Objects, Logins);
         Reader = new AttributeReader(Ring, Journal);
         Statements = new KeyStatements(Ring);
@@ -72,7 +75,7 @@ internal sealed class ModuleParts : IDisposable
             Passed,
             options.Notice
         );
-        Operations = new KeyOperations(Ring, Logins, new OracleGuard(wall, () => state.Settings), Fips, Counters, Journal, Mode);
+        Operations = new KeyOperations(Ring, Logins, oracles, Fips, Counters, Journal, Mode);
     }
 
     public ModuleOptions Options { get; }
@@ -105,6 +108,8 @@ internal sealed class ModuleParts : IDisposable
     public QuorumGate Gate { get; }
 
     public KeyRing Ring { get; }
+
+    public KeyHistory History { get; }
 
     public FipsGuard Fips { get; }
 

@@ -45,7 +45,7 @@ cluster rotate-key --end-logins
 kms rotate-key
 app create mine --out mine.bundle
 END
-for setting in approve-rights=off wrap-with-trusted=off short-wrap-tags=on auto-join=on; do
+for setting in approve-rights=off wrap-with-trusted=off trusted-gcm-unwrap=on short-wrap-tags=on auto-join=on; do
     CLOUDHSM_ROLE=admin CLOUDHSM_PIN="alice:$(cat alice.secret)" refused '[Qq]uorum|approv' cloudhsm-cli cluster setting set "--${setting%=*}" "${setting#*=}"
 done
 refused 'waits for 2' strongroom iam key create --user web

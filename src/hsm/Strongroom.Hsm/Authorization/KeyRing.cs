@@ -43,7 +43,7 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
             return cause;
         }
 
-        if (gate.Pass(caller, login, rule.Service, item, judgeOnly, out TakenApproval? approval) is { IsOk: false } unapproved)
+        if (gate.Pass(caller, login, rule.ServiceFor(item), item, judgeOnly, out TakenApproval? approval) is { IsOk: false } unapproved)
         {
             return unapproved.Cause;
         }
@@ -106,6 +106,9 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
 
     /// <summary>Checks whether the owner may change an object in this way.</summary>
     public Outcome<HsmObject> Changed(HsmObject item, HsmObject changed) => trusted.RefuseChange(item, changed) is { } refusal ? refusal : changed;
+
+    /// <summary>Checks whether an admin may change an object's mark as trusted in this way.</summary>
+    public Outcome<HsmObject> Marked(HsmObject item, HsmObject changed) => trusted.RefuseMark(item, changed) is { } refusal ? refusal : changed;
 
     /// <summary>Checks whether the owner may destroy an object.</summary>
     public Outcome<HsmObject> Destroyed(HsmObject item) => trusted.RefuseDestruction(item) is { } refusal ? refusal : item;
@@ -259,7 +262,7 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
     public Outcome<KeyLease> UseWith(ObjectHandle handle, Use use, CallingInstance caller, in MechanismCall call)
     {
         Outcome<KeyLease> lease = Use(handle, use, caller, call.Number);
-        if (!lease.IsOk || trusted.RefuseTag(lease.Value.Object, use, call) is not { } cause)
+        if (!lease.IsOk || trusted.RefuseTag(lease.Value.Object, call) is not { } cause)
         {
             return lease;
         }

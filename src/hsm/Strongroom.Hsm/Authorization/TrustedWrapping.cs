@@ -13,6 +13,8 @@ namespace Strongroom.Hsm.Authorization;
 /// </summary>
 internal sealed class TrustedWrapping(Func<ClusterSettings> settings, TokenObjects tokenObjects, SealedKeys sealedKeys)
 {
+    public KeyHistory History { get; } = new(tokenObjects, settings);
+
     /// <summary>Returns why a key can't be wrapped with this wrapping key, or null if it can.</summary>
     public Cause? RefuseExport(HsmObject item, HsmObject wrapping) =>
         !settings().WrapWithTrusted ? null
@@ -23,25 +25,48 @@ internal sealed class TrustedWrapping(Func<ClusterSettings> settings, TokenObjec
     /// <summary>Returns why a key can't be used in this way, or null if it can.</summary>
     /// <param name="mechanism">The mechanism. Null for digesting the value of a key, which is refused because a dictionary attack could
     /// find the key from its digest.</param>
-    public Cause? RefuseUse(HsmObject item, Use use, ulong? mechanism) =>
-        !settings().WrapWithTrusted ? null
-        : IsPrivateHalf(item)
-            ? use == Use.Unwrap && mechanism == Pkcs11.Ckm.RsaAesKeyWrap ? null
-                : Refusals.TrustedPairOnlyUnwraps
-        : mechanism is not { } number
-            ? item.Has(ObjectFlags.Sensitive) ? Refusals.SensitiveNotDigested
-                : null
-        : use is not (Use.Wrap or Use.Unwrap) ? RefuseTrustedValue(item, Refusals.TrustedKeyOnlyWraps)
-        : MechanismCatalog.Find(number, use) is { HidesWrappedKeys: true } ? null
-        : item.Has(ObjectFlags.Trusted) ? Refusals.TrustedKeyWrapsSafely
-        : RefuseTrustedValue(item, Refusals.TrustedKeyWrapsSafely);
+    public Cause? RefuseUse(HsmObject item, Use use, ulong? mechanism)
+    {
+        if (!settings().WrapWithTrusted)
+        {
+            return null;
+        }
 
-    /// <summary>Returns why a key can't wrap or unwrap with this tag, or null if it can. Forging short tags reveals the hash key (SP 800-38D, appendix C).</summary>
-    public Cause? RefuseTag(HsmObject item, Use use, in MechanismCall call) =>
-        settings() is { WrapWithTrusted: true } present
-        && call.Number == Pkcs11.Ckm.CloudhsmAesGcm
-        && call.Bits < 128
-        && !(use == Use.Unwrap && present.ShortWrapTags)
+        if (IsPrivateHalf(item))
+        {
+            return use == Use.Unwrap && mechanism == Pkcs11.Ckm.RsaAesKeyWrap ? null : Refusals.TrustedPairOnlyUnwraps;
+        }
+
+        if (mechanism is not { } number)
+        {
+            return item.Has(ObjectFlags.Sensitive) ? Refusals.SensitiveNotDigested : RefuseTrustedValue(item, Refusals.TrustedKeyOnlyWraps);
+        }
+
+        if (use is not (Use.Wrap or Use.Unwrap))
+        {
+            return RefuseTrustedValue(item, Refusals.TrustedKeyOnlyWraps);
+        }
+
+        if (MechanismCatalog.Find(number, use) is { HidesWrappedKeys: true })
+        {
+            return null;
+        }
+
+        // A user who has ever encrypted a block of zeros with the key knows GCM's hash key, and can shorten a wrapped key to guess its bytes.
+        if (use == Use.Unwrap && number == Pkcs11.Ckm.CloudhsmAesGcm)
+        {
+            return settings().TrustedGcmUnwrap ? null : RefuseTrustedValue(item, Refusals.TrustedGcmUnwrapOff);
+        }
+
+        return item.Has(ObjectFlags.Trusted) ? Refusals.TrustedKeyWrapsSafely : RefuseTrustedValue(item, Refusals.TrustedKeyWrapsSafely);
+    }
+
+    /// <summary>Returns why an admin can't change an object's mark in this way, or null. A key that is already trusted keeps its mark.</summary>
+    public Cause? RefuseMark(HsmObject item, HsmObject changed) => item.Has(ObjectFlags.Trusted) ? null : History.RefuseMark(changed);
+
+    /// <summary>Returns why a key can't unwrap with this tag, or null if it can. Forging short tags reveals the hash key (SP 800-38D, appendix C).</summary>
+    public Cause? RefuseTag(HsmObject item, in MechanismCall call) =>
+        settings() is { WrapWithTrusted: true, ShortWrapTags: false } && call.Number == Pkcs11.Ckm.CloudhsmAesGcm && call.Bits < 128
             ? RefuseTrustedValue(item, Refusals.TrustedKeyNeedsFullTag)
             : null;
 
@@ -60,13 +85,8 @@ internal sealed class TrustedWrapping(Func<ClusterSettings> settings, TokenObjec
     public Cause? RefuseDestruction(HsmObject item) =>
         settings().WrapWithTrusted && item.Has(ObjectFlags.Trusted) && item.KeyType is KeyType.Aes or KeyType.Rsa ? Refusals.TrustedKeyNotDestroyed : null;
 
-    private static ReadOnlySpan<byte> ModulusOf(HsmObject item) =>
-        item.Attributes.TryGet(AttributeType.Modulus, out ReadOnlyMemory<byte> modulus) ? modulus.Span.TrimStart((byte)0) : default;
-
     // Such a key must not unwrap with OAEP. That would give its owner the temporary AES key of a blob of CKM_RSA_AES_KEY_WRAP.
-    private bool IsPrivateHalf(HsmObject item) =>
-        item is { Class: ObjectClass.PrivateKey, KeyType: KeyType.Rsa }
-        && Array.Exists(tokenObjects.TrustedKeys, trusted => trusted.KeyType == KeyType.Rsa && ModulusOf(trusted).SequenceEqual(ModulusOf(item)));
+    private bool IsPrivateHalf(HsmObject item) => Array.Exists(tokenObjects.TrustedKeys, item.IsPrivateHalfOf);
 
     // Other uses of a public key reveal nothing about the keys that it wraps.
     // Values are compared, because a copy has no link to its original. It can also be a session object, or an unwrapped or imported key.

@@ -8,4 +8,15 @@ namespace Strongroom.Hsm.Authorization;
 /// <param name="Unknown">The refusal if the key does not exist.</param>
 /// <param name="Least">The minimum relation of the caller to the key.</param>
 /// <param name="Service">The service whose approvals are needed, if the key needs approvals.</param>
-internal sealed record UseRule(Use Use, ObjectFlags Flag, Cause Unknown, Standing Least, QuorumService Service);
+internal sealed record UseRule(Use Use, ObjectFlags Flag, Cause Unknown, Standing Least, QuorumService Service)
+{
+    /// <summary>
+    /// Returns the service that must approve this use of a key. A hash or derivation of a secret key can replace that key: HMAC hashes long
+    /// keys, and HKDF needs only its extracted key. So these uses need as many approvals as an export.
+    /// </summary>
+    public QuorumService ServiceFor(HsmObject key)
+    {
+        bool canCopy = key.Class == ObjectClass.SecretKey && Use is Use.Derive or Use.Digest;
+        return canCopy && key.UseQuorum < key.HighestQuorum ? QuorumService.KeyManagement : Service;
+    }
+}

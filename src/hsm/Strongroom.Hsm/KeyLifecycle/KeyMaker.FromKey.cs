@@ -233,6 +233,11 @@ internal sealed partial class KeyMaker
             return Refusals.MechanismUnknown;
         }
 
+        if (oracles.Admit(mechanism, use, caller.Subject.User) is { IsOk: false } refusal)
+        {
+            return refusal.Cause;
+        }
+
         Outcome<KeyLease> lease = ring.UseWith(handle, use, caller, call);
         if (!lease.IsOk)
         {

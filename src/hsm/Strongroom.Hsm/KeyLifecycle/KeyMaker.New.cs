@@ -67,7 +67,11 @@ internal sealed partial class KeyMaker
                     ? CheckedTemplate.From(given, Origin.Generate, (ObjectClass.SecretKey, keyType))
                     : Refusals.AttributeMissing.On(AttributeType.KeyType)
             )
-            .Then(template => mechanism.GenerateKey(call, raw, mode).Then(material => NewObject.Generated(template, material, mechanism)));
+            .Then(template =>
+                mechanism
+                    .GenerateKey(call, raw, mode)
+                    .Then(material => mechanism.GeneratesFromPassword ? NewObject.Of(template, material) : NewObject.Generated(template, material, mechanism))
+            );
     }
 
     private Outcome<NewObject[]> GeneratePair(MechanismCall call, RawAttribute[] rawPublic, RawAttribute[] rawPrivate)

@@ -15,6 +15,7 @@ internal sealed partial class KeyMaker(
     KeySharing sharing,
     SealedKeys sealedKeys,
     Logins logins,
+    OracleGuard oracles,
     FipsGuard fips,
     ClusterMode mode
 )

@@ -29,7 +29,7 @@ internal sealed class KeySharing(KeyRing ring, UserTable users, Committer commit
 
         // A key's record may still have the id of a deleted user; it is ignored.
         string[] shared = [.. item.Value.SharedWith.Select(users.Find).OfType<UserRecord>().Select(user => user.Name).Order(StringComparer.Ordinal)];
-        return new KeyInfo(users.Find(item.Value.Owner)?.Name ?? "", shared, item.Value.ManageQuorum, item.Value.UseQuorum)
+        return new KeyInfo(users.Find(item.Value.Owner)?.Name ?? "", shared, item.Value.HighestQuorum, item.Value.UseQuorum)
         {
             Created = item.Value.Created,
             UnusedFor = ring.UnusedFor(item.Value),
@@ -125,7 +125,7 @@ internal sealed class KeySharing(KeyRing ring, UserTable users, Committer commit
 
     private static Outcome<HsmObject> Unshare(HsmObject item, UserRecord user) =>
         !item.SharedWith.Contains(user.Id) ? Refusals.NotShared
-        : item.SharedWith.Length < Math.Max(item.ManageQuorum, item.UseQuorum) ? Refusals.QuorumNeedsUser
+        : item.SharedWith.Length < item.HighestQuorum ? Refusals.QuorumNeedsUser
         : item with { SharedWith = [.. item.SharedWith.Where(other => other != user.Id)] };
 
     private UserRecord? Find(string name)

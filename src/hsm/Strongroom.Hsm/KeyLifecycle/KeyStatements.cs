@@ -24,7 +24,7 @@ internal sealed class KeyStatements(KeyRing ring)
     /// <summary>The cluster, HSM and time that a statement names.</summary>
     public sealed record Setting(string Cluster, string Hsm, ClusterMode Mode, string Version, DateTimeOffset Now);
 
-    /// <summary>Returns the statement. Admins can't get one, because they may not read attributes of keys.</summary>
+    /// <summary>Returns the statement. Only the key's users can get one.</summary>
     public Outcome<byte[]> Write(CallingInstance caller, ObjectHandle handle, Setting setting, ReadOnlySpan<byte> nonce)
     {
         Outcome<(HsmObject Object, Standing Standing)> seen = ring.See(handle, caller);

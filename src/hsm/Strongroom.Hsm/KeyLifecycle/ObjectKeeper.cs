@@ -275,7 +275,9 @@ internal sealed class ObjectKeeper(
             return Refusals.SessionReadOnly;
         }
 
-        return admin ? Alteration.SetByAdmin(item.Value, template) : Alteration.Set(item.Value, template).Then(changed => ring.Changed(item.Value, changed));
+        return admin
+            ? Alteration.SetByAdmin(item.Value, template).Then(changed => ring.Marked(item.Value, changed))
+            : Alteration.Set(item.Value, template).Then(changed => ring.Changed(item.Value, changed));
     }
 
     private ObjectHandle FreeHandle(CreationId creationId, int part)

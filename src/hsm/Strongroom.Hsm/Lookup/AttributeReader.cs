@@ -11,7 +11,7 @@ internal sealed class AttributeReader(KeyRing ring, Journal journal)
     // About 80 keys. The reply is written on the reading loop, so it must be short.
     private const int MaxPrefetchBytes = 160 << 10;
 
-    /// <summary>The attributes that an admin may read of other users' objects. They are sufficient to decide which key to trust.</summary>
+    /// <summary>The attributes that an admin may read of private data objects and certificates. Of a key, an admin reads all that are not secret.</summary>
     private static readonly AttributeType[] Naming =
     [
         AttributeType.Class,
@@ -74,7 +74,7 @@ internal sealed class AttributeReader(KeyRing ring, Journal journal)
         {
             readings[i] =
                 (ulong)types[i] == Pkcs11.Cka.SrOwned ? new(types[i], Rv.Ok, new[] { standing == Standing.Owner ? (byte)1 : (byte)0 }, null)
-                : standing == Standing.Admin && !Naming.Contains(types[i]) ? Refuse(types[i], Rv.AttributeSensitive)
+                : standing == Standing.Admin && !item.IsKey && !Naming.Contains(types[i]) ? Refuse(types[i], Rv.AttributeSensitive)
                 : ReadOne(caller, item, types[i]);
         }
 

@@ -12,12 +12,24 @@ public readonly record struct KeyTarget(ObjectClass Class, KeyType Type, int? Le
 
     /// <summary>Returns the length of the secret key in bytes. Refuses if a key of this type can't have that length.</summary>
     /// <param name="natural">The default length if the template does not contain one; null if there is no default.</param>
-    internal Outcome<int> LengthOr(int? natural)
+    internal Outcome<int> LengthOr(int? natural, ClusterMode mode)
     {
-        var length = Length ?? (Type == KeyType.Des3 ? Des3Length : natural);
-        return Class != ObjectClass.SecretKey || !KeyImport.IsSecretType(Type) ? KeyRefusals.TypeUnknown
-            : length is not { } wanted ? KeyRefusals.ComponentMissing.On(AttributeType.ValueLen)
-            : SecretKey.IsLengthValid(Type, wanted) ? wanted
-            : KeyRefusals.LengthInvalid.On(AttributeType.ValueLen);
+        if (Class != ObjectClass.SecretKey || !KeyImport.IsSecretType(Type))
+        {
+            return KeyRefusals.TypeUnknown;
+        }
+
+        // SP 800-131A r2, 2: triple DES only decrypts old data, so FIPS mode computes no new key for it.
+        if (Type == KeyType.Des3 && mode == ClusterMode.Fips)
+        {
+            return MechanismRefusals.NoNewDes3Key;
+        }
+
+        if ((Length ?? (Type == KeyType.Des3 ? Des3Length : natural)) is not { } length)
+        {
+            return KeyRefusals.ComponentMissing.On(AttributeType.ValueLen);
+        }
+
+        return SecretKey.IsLengthValid(Type, length) ? length : KeyRefusals.LengthInvalid.On(AttributeType.ValueLen);
     }
 }

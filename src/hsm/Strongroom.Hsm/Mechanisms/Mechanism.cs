@@ -174,7 +174,7 @@ public abstract class Mechanism : MechanismDescription
             return judged.Cause;
         }
 
-        var wanted = target.LengthOr(NaturalLength(call, baseKey));
+        var wanted = target.LengthOr(NaturalLength(call, baseKey), mode);
         if (!wanted.IsOk)
         {
             return wanted.Cause;
@@ -295,7 +295,7 @@ public abstract class Mechanism : MechanismDescription
         }
 
         var natural = NaturalLength(call, key);
-        var wanted = target.LengthOr(natural);
+        var wanted = target.LengthOr(natural, mode);
         return wanted.IsOk && wanted.Value > natural ? KeyRefusals.LengthInvalid.On(AttributeType.ValueLen) : wanted;
     }
 

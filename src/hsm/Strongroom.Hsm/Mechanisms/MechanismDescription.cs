@@ -92,6 +92,9 @@ public abstract class MechanismDescription
     /// <summary>Whether a derivation creates a data object instead of a key.</summary>
     public virtual bool DerivesData => false;
 
+    /// <summary>Whether the caller can compute the generated key. Such a key has the history of an imported one.</summary>
+    public virtual bool GeneratesFromPassword => false;
+
     /// <summary>
     /// Whether wrapped keys stay secret from a caller who may wrap and unwrap any number of times, with any IVs and with changed bytes.
     /// </summary>

@@ -87,6 +87,10 @@ public static class MechanismRefusals
         Rv.MechanismParamInvalid,
         "the number of iterations must be 1 to 16,777,216; in FIPS mode at least 1000, and the salt must have at least 16 bytes"
     );
+    public static readonly Cause NoNewDes3Key = new(
+        Rv.TemplateInconsistent,
+        "FIPS mode does not generate or derive triple DES keys. To decrypt old data, import or unwrap its key"
+    );
     public static readonly Cause CiphertextLength = new(Rv.MechanismParamInvalid, "the ciphertext has the wrong length for the key's parameter set");
     public static readonly Cause KeyNeeded = new(Rv.KeyHandleInvalid, "the operation needs a key");
     public static readonly Cause KeyType = new(Rv.KeyTypeInconsistent, "the mechanism does not support keys of this class or type for this use");

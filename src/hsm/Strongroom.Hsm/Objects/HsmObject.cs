@@ -23,7 +23,7 @@ internal sealed record HsmObject
     /// <summary>Other users who may use it.</summary>
     public UserId[] SharedWith { get; init; } = [];
 
-    /// <summary>Number of approvals needed to manage it (wrap, unwrap, share, unshare, set attributes); 0: none.</summary>
+    /// <summary>The approvals that its creator set for managing it (wrap, unwrap, share, set attributes). See <see cref="HighestQuorum"/>.</summary>
     public int ManageQuorum { get; init; }
 
     /// <summary>Number of approvals needed to use it; 0: none.</summary>
@@ -63,12 +63,23 @@ internal sealed record HsmObject
     /// Whether approvals are needed to use or manage it. Then operations that would bypass the approvals are refused, for example copying
     /// it or reading its value.
     /// </summary>
-    public bool TakesApprovals => ManageQuorum > 0 || UseQuorum > 0;
+    public bool TakesApprovals => HighestQuorum > 0;
+
+    /// <summary>
+    /// The approvals that managing it really needs. A user who can manage a key can also use it: by exporting it, by unwrapping instead of
+    /// decrypting, or by choosing its approvers.
+    /// </summary>
+    public int HighestQuorum => Math.Max(ManageQuorum, UseQuorum);
 
     /// <summary>Whether its attributes allow its owner to read its secret values.</summary>
     public bool IsRevealable => !Has(ObjectFlags.Sensitive) && Has(ObjectFlags.Extractable) && !TakesApprovals;
 
     public bool Has(ObjectFlags flag) => (Flags & flag) != 0;
+
+    /// <summary>Whether this is a private RSA key with the modulus of another key.</summary>
+    public bool IsPrivateHalfOf(HsmObject other) =>
+        this is { Class: ObjectClass.PrivateKey, KeyType: Objects.KeyType.Rsa }
+        && Attributes.Get(AttributeType.Modulus).TrimStart((byte)0).SequenceEqual(other.Attributes.Get(AttributeType.Modulus).TrimStart((byte)0));
 
     public ulong? Number(AttributeType type) =>
         Attributes.TryGet(type, out ReadOnlyMemory<byte> value) && value.Length == sizeof(ulong) ? BinaryPrimitives.ReadUInt64LittleEndian(value.Span) : null;

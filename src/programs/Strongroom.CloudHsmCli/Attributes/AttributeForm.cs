@@ -33,6 +33,9 @@ internal enum AttributeForm
     /// <summary>A name from <see cref="MlDsaParameters"/>.</summary>
     ParameterSet,
 
+    /// <summary>See <see cref="MechanismList"/>.</summary>
+    Mechanisms,
+
     /// <summary>Attributes that another key must have.</summary>
     Template,
 }

@@ -38,6 +38,7 @@ internal static class AttributeValue
             AttributeForm.KeyType => JsonValue.Create(NameOf(KeyKind.Of(ReadNumber(value))?.Name, value)),
             AttributeForm.Curve => JsonValue.Create(Curve.Of(value)?.Names[0] ?? Hex(value)),
             AttributeForm.Point => JsonValue.Create(Hex(WithoutOctetString(value))),
+            AttributeForm.Mechanisms => JsonValue.Create(MechanismList.Print(value)),
             AttributeForm.Date => JsonValue.Create(Encoding.ASCII.GetString(value)),
             AttributeForm.ParameterSet => JsonValue.Create(NameOf(MlDsaParameters.All.FirstOrDefault(Is(value, (MlDsaParameters p) => p.Number))?.Name, value)),
             _ => throw new ArgumentOutOfRangeException(nameof(attribute)),
@@ -117,6 +118,7 @@ internal static class AttributeValue
             ),
             AttributeForm.Curve => Curve.Named(text).Parameters,
             AttributeForm.Point => WithOctetString(ParseHex(attribute.Name, text)),
+            AttributeForm.Mechanisms => [.. MechanismList.Parse(text).SelectMany(number => Encode(number))],
             AttributeForm.Date => ParseDate(attribute.Name, text),
             AttributeForm.ParameterSet => Encode(
                 MlDsaParameters.All.FirstOrDefault(p => p.Name == text)?.Number ?? throw Unknown(attribute, text, MlDsaParameters.All.Select(p => p.Name))

@@ -38,6 +38,7 @@ internal sealed partial record KeyAttribute
         new("ec-point", Cka.EcPoint, AttributeForm.Point),
         new("curve", Cka.EcParams, AttributeForm.Curve),
         // These are printed only if they are not empty.
+        new("allowed-mechanisms", Cka.AllowedMechanisms, AttributeForm.Mechanisms, MayBeAbsent: true),
         new("wrap-template", Cka.WrapTemplate, AttributeForm.Template, MayBeAbsent: true),
         new("unwrap-template", Cka.UnwrapTemplate, AttributeForm.Template, MayBeAbsent: true),
         new("start-date", Cka.StartDate, AttributeForm.Date, MayBeAbsent: true),

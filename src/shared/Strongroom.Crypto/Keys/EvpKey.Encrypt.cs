@@ -59,6 +59,29 @@ public sealed unsafe partial class EvpKey
         return SecretBuffer.CopyOf(message.Span[..((length & right) | (substituteLength & ~right))]);
     }
 
+    /// <summary>Decrypts RSAES-PKCS1-v1_5. Neither the result nor the time shows whether the padding was right.</summary>
+    /// <param name="input">The ciphertext.</param>
+    /// <param name="output">As long as the modulus. It begins with a substitute, which the message replaces if the padding is right.</param>
+    /// <param name="substituteLength">The substitute's length in bytes.</param>
+    /// <returns>The length of the message or of the substitute.</returns>
+    public int DecryptPkcs1OrSubstitute(ReadOnlySpan<byte> input, Span<byte> output, int substituteLength)
+    {
+        var size = SignatureSize;
+        ArgumentOutOfRangeException.ThrowIfNotEqual(output.Length, size);
+        using var message = SecretBuffer.Allocate(size);
+        // False if the ciphertext is not a number below the modulus. This is not secret, because everybody can check it.
+        var isRead = ReadPkcs1(input, message, out var length);
+
+        // All bits are 1 if everything is correct, else 0. There must be no branch that depends on the plaintext.
+        var right = ~(length >> 31) & (isRead ? -1 : 0);
+        for (var index = 0; index < size; index++)
+        {
+            output[index] = (byte)((message.Span[index] & right) | (output[index] & ~right));
+        }
+
+        return (length & right) | (substituteLength & ~right);
+    }
+
     private bool TryDecryptPkcs1(ReadOnlySpan<byte> input, Span<byte> output, out int written)
     {
         using var message = SecretBuffer.Allocate(SignatureSize);

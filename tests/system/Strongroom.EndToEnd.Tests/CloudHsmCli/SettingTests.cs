@@ -57,6 +57,17 @@ public sealed class SettingTests(QuickstartDeployment deployment) : Suite(deploy
         try
         {
             Assert.Equal(KeyNotWrappable, Token.Wrap(new Mechanism(Ckm.AesKeyWrap), own, secret).Rv);
+            _cli.AsUser(
+                "key generate-symmetric aes --label setting-escrow --key-length-bytes 32 --attributes wrap=true extractable=false allowed-mechanisms=aes-key-wrap".Split(
+                    ' '
+                )
+            );
+            Assert.Contains(
+                "aes-key-wrap",
+                _cli.AsAdmin("key", "list", "--filter", "attr.label=setting-escrow", "--verbose").ToString(),
+                StringComparison.Ordinal
+            );
+            _cli.AsAdmin("key", "set-attribute", "--filter", "attr.label=setting-escrow", "--name", "trusted", "--value", "true");
             Assert.DoesNotContain(
                 "--wrap-with-trusted on",
                 _cli.AsUser("cluster", "health").GetProperty("recommendations").ToString(),

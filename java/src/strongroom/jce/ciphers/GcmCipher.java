@@ -94,7 +94,7 @@ public final class GcmCipher extends HsmCipher {
 
     @Override
     HsmKey unwrap(byte[] wrapped, Template template) {
-        // With the setting wrap-with-trusted, trusted keys accept only CloudHSM's mechanism.
+        // With the setting trusted-gcm-unwrap, older trusted keys accept only CloudHSM's mechanism.
         try {
             return iv.length == IV_SIZE
                     ? key.unwrap(Mechanism.gcmWithIvInFront(associated.take(), tagBits), Bytes.join(iv, wrapped), template)

@@ -17,8 +17,6 @@ public sealed class CloudHsmAesGcm : CipherMechanism
 
     public override MechanismFlags Flags => MechanismFlags.Encrypt | MechanismFlags.Decrypt | MechanismFlags.Wrap | MechanismFlags.Unwrap;
 
-    public override bool HidesWrappedKeys => true;
-
     public override KeySizes KeySizes => KeySizes.Aes;
 
     public override ParameterShape Shape => ParameterShape.Gcm;

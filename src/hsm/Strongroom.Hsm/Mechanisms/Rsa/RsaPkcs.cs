@@ -6,10 +6,11 @@ namespace Strongroom.Hsm.Mechanisms.Rsa;
 
 // CKM_RSA_PKCS, PKCS#11 3.2, 6.1.6. For signatures it is RFC 8017 8.2 without hashing: the input is the DigestInfo from the caller, at
 // least 11 bytes shorter than the modulus.
-// For encryption and wrapping it is RFC 8017 7.2, only in NON_FIPS clusters (SP 800-131A 6). If padding or length are wrong, unwrapping
-// continues with a substitute key, so that nobody can find out which ciphertexts are valid (Bleichenbacher's attack). The substitute is
-// derived from the ciphertext and the private exponent, so the same ciphertext always gives the same key. It has a length that the template
-// allows. C_Decrypt reports wrong padding, as programs expect. So its failures are limited (OracleGuard), and an admin can turn it off.
+// For encryption and wrapping it is RFC 8017 7.2, only in NON_FIPS clusters (SP 800-131A 6). Unwrapping must not show which
+// ciphertexts are valid (Bleichenbacher's attack). So it first decrypts with implicit rejection, which does not depend on the template.
+// Later steps see only that message, so comparing the results of several templates reveals no more than the message itself. If the
+// template does not allow the message's length, a substitute key replaces it.
+// C_Decrypt reports wrong padding, as programs expect. So its failures are limited (OracleGuard), and an admin can turn it off.
 public sealed class RsaPkcs : RsaPkcsMechanism
 {
     public override ulong Number => Ckm.RsaPkcs;
@@ -25,7 +26,7 @@ public sealed class RsaPkcs : RsaPkcsMechanism
 
     public override bool IsOracle(Use use) => use == Use.Decrypt;
 
-    public override bool IsPkcs1Decryption(Use use) => use == Use.Decrypt;
+    public override bool IsPkcs1Decryption(Use use) => use is Use.Decrypt or Use.Unwrap;
 
     protected override bool AcceptsKey(Use use, ObjectClass objectClass, KeyType type) =>
         use switch
@@ -100,10 +101,28 @@ public sealed class RsaPkcs : RsaPkcsMechanism
         }
 
         lengths.ForEach(length => isAllowed[length] = 0xFF);
-        using var derived = SecretBuffer.Allocate(key.Size + sizeof(uint));
+        using var substitute = SecretBuffer.Allocate(key.Size);
+        var substituteLength = DeriveSubstitute(key, wrapped, lengths, substitute.Span);
+        using var message = SecretBuffer.Allocate(key.Size);
+        var messageLength = RsaPkcsImplicitRejection.Decrypt(key, wrapped, message.Span);
+
+        // All bits are 1 if the message fits, else 0. There must be no branch that depends on it.
+        int fits = (sbyte)isAllowed[messageLength];
+        for (var index = 0; index < key.Size; index++)
+        {
+            message.Span[index] = (byte)((message.Span[index] & fits) | (substitute.Span[index] & ~fits));
+        }
+
+        return SecretBuffer.CopyOf(message.Span[..((messageLength & fits) | (substituteLength & ~fits))]);
+    }
+
+    // Returns the substitute's length. Like a real key, a substitute is the same for all templates of its length, and unrelated to other lengths.
+    private static int DeriveSubstitute(RsaKey key, ReadOnlySpan<byte> wrapped, List<int> lengths, Span<byte> output)
+    {
         using var exponent = key.Evp.ReadNumber("d");
-        Hkdf.Derive(exponent.Span, wrapped, "strongroom pkcs1 v1.5 unwrap"u8, derived.Span);
-        var substituteLength = lengths[(int)(BitConverter.ToUInt32(derived.Span[key.Size..]) % (uint)lengths.Count)];
-        return key.Evp.DecryptPkcs1OrSubstitute(wrapped, isAllowed, derived.Span[..key.Size], substituteLength);
+        Hkdf.Derive(exponent.Span, wrapped, "strongroom pkcs1 v1.5 unwrap length"u8, output[..sizeof(uint)]);
+        var length = lengths[(int)(BitConverter.ToUInt32(output) % (uint)lengths.Count)];
+        Hkdf.Derive(exponent.Span, wrapped, [.. "strongroom pkcs1 v1.5 unwrap key"u8, (byte)(length >> 8), (byte)length], output);
+        return length;
     }
 }

@@ -53,18 +53,21 @@ public sealed class RsaPkcsImplicitRejection : Mechanism
             return MechanismRefusals.DecryptionFailed;
         }
 
-        using var derivationKey = SecretBuffer.Allocate(HashSize);
-        using var substitute = SecretBuffer.Allocate(rsa.Size);
-        DeriveKey(rsa, data, derivationKey.Span);
-        Expand(derivationKey.Span, "message"u8, substitute.Span);
-        var length = ChooseLength(derivationKey.Span, RsaEncryption.Pkcs1.LongestInput(rsa.Size));
-        ShiftLeft(substitute.Span, rsa.Size - length);
-
-        Span<byte> anyLength = stackalloc byte[rsa.Size + 1];
-        anyLength.Fill(0xFF);
-        using var message = rsa.Evp.DecryptPkcs1OrSubstitute(data, anyLength, substitute.Span, length);
-        output.Write(message.Span);
+        using var message = SecretBuffer.Allocate(rsa.Size);
+        output.Write(message.Span[..Decrypt(rsa, data, message.Span)]);
         return DrawnIv.None;
+    }
+
+    /// <summary>Writes the message or its substitute, in constant time, and returns its length.</summary>
+    /// <param name="message">As long as the modulus.</param>
+    internal static int Decrypt(RsaKey key, ReadOnlySpan<byte> ciphertext, Span<byte> message)
+    {
+        using var derivationKey = SecretBuffer.Allocate(HashSize);
+        DeriveKey(key, ciphertext, derivationKey.Span);
+        Expand(derivationKey.Span, "message"u8, message);
+        var length = ChooseLength(derivationKey.Span, RsaEncryption.Pkcs1.LongestInput(key.Size));
+        ShiftLeft(message, key.Size - length);
+        return key.Evp.DecryptPkcs1OrSubstitute(ciphertext, message, length);
     }
 
     private static void DeriveKey(RsaKey key, ReadOnlySpan<byte> ciphertext, Span<byte> output)

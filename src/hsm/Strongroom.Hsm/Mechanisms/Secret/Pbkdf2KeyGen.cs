@@ -26,6 +26,8 @@ public sealed class Pbkdf2KeyGen : Mechanism
 
     public override bool GeneratesTypeOfTemplate => true;
 
+    public override bool GeneratesFromPassword => true;
+
     protected override Outcome<KeyMaterial> GenerateKeyChecked(in MechanismCall call, ReadOnlySpan<RawAttribute> template, ClusterMode mode)
     {
         var isFips = mode == ClusterMode.Fips;
@@ -53,9 +55,13 @@ public sealed class Pbkdf2KeyGen : Mechanism
             return length.Cause;
         }
 
-        return !KeyImport.IsSecretType(type) ? KeyRefusals.TypeUnknown
-            : SecretKey.IsLengthValid(type, length.Value) && (!isFips || length.Value >= MinApprovedLength)
-                ? new SecretKey(type, Pbkdf2.DeriveKey(hash, call.Aad.GetValueOrDefault().Span, salt, call.Bits.Value, length.Value))
+        if (new KeyTarget(ObjectClass.SecretKey, type).LengthOr(length.Value, mode) is { IsOk: false } refusal)
+        {
+            return refusal.Cause;
+        }
+
+        return !isFips || length.Value >= MinApprovedLength
+            ? new SecretKey(type, Pbkdf2.DeriveKey(hash, call.Aad.GetValueOrDefault().Span, salt, call.Bits.Value, length.Value))
             : KeyRefusals.LengthInvalid.On(AttributeType.ValueLen);
     }
 

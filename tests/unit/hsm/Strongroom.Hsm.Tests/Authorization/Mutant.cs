@@ -36,6 +36,7 @@ internal sealed partial record Mutant(string File, int Line, int Start, int End,
 
     private static readonly string[] Checks =
     [
+        "Authorization/KeyHistory.cs",
         "Authorization/KeyRing.cs",
         "Authorization/QuorumGate.cs",
         "Authorization/Standings.cs",

@@ -118,7 +118,11 @@ public sealed class OracleGuardTests
         Assert.Equal(Refusals.Pkcs1Off, hsm.Perform(alice, Use.Decrypt, ImplicitRejection, pair.Private, good).Cause);
         Assert.Equal(Refusals.Pkcs1Off, hsm.Module.Crypto.Prepare(alice.Caller, alice.ReadWrite, Use.Decrypt, Pkcs1, pair.Private).Cause);
         Assert.Equal(Rv.Ok, hsm.Perform(alice, Use.Encrypt, Pkcs1, pair.Public, [1]).Rv);
-        Assert.Equal(0UL, FlagsOf(hsm) & (ulong)MechanismFlags.Decrypt);
+        Assert.Equal(
+            Refusals.Pkcs1Off,
+            (await hsm.Module.Keys.UnwrapAsync(alice.Caller, alice.ReadWrite, alice.NextCreation(), Pkcs1, pair.Private, good, [], TestHsm.Cancel)).Cause
+        );
+        Assert.Equal(0UL, FlagsOf(hsm) & (ulong)(MechanismFlags.Decrypt | MechanismFlags.Unwrap));
 
         Assert.Equal(Outcome.Ok, await hsm.Module.Cluster.ChangeSettingsAsync((await hsm.AdminAsync()).Caller, [(Setting, "on")], TestHsm.Cancel));
         Assert.Equal(Rv.Ok, hsm.Perform(alice, Use.Decrypt, Pkcs1, pair.Private, good).Rv);

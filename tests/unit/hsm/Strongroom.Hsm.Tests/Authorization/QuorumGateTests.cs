@@ -1,3 +1,4 @@
+using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Quorum;
@@ -57,12 +58,30 @@ public sealed class QuorumGateTests
         Assert.Equal(Refusals.NotLoggedIn, world.Gate.Generate(world["nobody"], QuorumService.KeyUsage, key).Cause);
         Assert.Equal(Refusals.RoleMayNot, world.Gate.Generate(world["admin"], QuorumService.KeyUsage, key).Cause);
         Assert.Equal(Refusals.RoleMayNot, world.Gate.Generate(world["owner"], QuorumService.User, null).Cause);
-        Assert.Equal(Refusals.QuorumOff, world.Gate.Generate(world["owner"], QuorumService.KeyManagement, key).Cause);
+        Assert.Equal(Refusals.QuorumOff, world.Gate.Generate(world["owner"], QuorumService.KeyManagement, key with { UseQuorum = 0 }).Cause);
         Assert.Equal(Refusals.NotLoggedIn, world.Gate.Approve(world["nobody"], default, []).Cause);
         ReadOnlyMemory<byte> token = world.Gate.Generate(world["owner"], QuorumService.KeyUsage, key).Value;
         Assert.Equal(Refusals.QuorumTokenUnknown, world.Gate.Approve(world["shared"], token, []).Cause);
         world.Destroy(key);
         Assert.Equal(Refusals.KeyUnknown, world.Gate.Approve(world["owner"], token, []).Cause);
+    }
+
+    [Theory]
+    [InlineData(0, 2, true)]
+    [InlineData(2, 0, true)]
+    [InlineData(2, 3, false)]
+    [InlineData(3, 2, false)]
+    public void Export_and_change_need_the_higher_quorum_value(int manage, int use, bool areTwoEnough)
+    {
+        using var world = new PolicyWorld();
+        Dictionary<string, TestSigner> signers = Register(world, "owner", "shared");
+        HsmObject key = world.Put(world.AddKey(ObjectClass.PrivateKey, ObjectFlags.Extractable) with { ManageQuorum = manage, UseQuorum = use });
+        Assert.Equal(Refusals.QuorumNeeded, world.Ring.Export(key.Handle, world.AddKey(ObjectClass.SecretKey, ObjectFlags.Wrap), world["owner"]).Cause);
+        Assert.Equal(Refusals.QuorumNeeded, world.Ring.Manage(key, world["owner"]).Cause);
+
+        ReadOnlyMemory<byte> token = world.Gate.Generate(world["owner"], QuorumService.KeyManagement, key).Value;
+        world.Gate.Approve(world["owner"], token, [.. signers.Select(one => new ApprovalSignature(one.Key, Role.CryptoUser, one.Value.Approve(token)))]);
+        Assert.Equal(areTwoEnough, world.Ring.Manage(key, world["owner"]).IsOk);
     }
 
     private static HsmObject Key(PolicyWorld world) => world.Put(world.AddKey(ObjectClass.SecretKey, ObjectFlags.Sign) with { UseQuorum = 2 });

@@ -49,7 +49,9 @@ public sealed class TrustedWrappingTests
         (ObjectClass.SecretKey, Everything, Use.Wrap, KeyWrap, null),
         (ObjectClass.SecretKey, Everything, Use.Wrap, KeyWrapPad, null),
         (ObjectClass.SecretKey, Everything, Use.Unwrap, KeyWrapKwp, null),
-        (ObjectClass.SecretKey, Everything, Use.Unwrap, CloudHsmGcm, null),
+        (ObjectClass.SecretKey, Everything, Use.Unwrap, CloudHsmGcm, Refusals.TrustedGcmUnwrapOff),
+        (ObjectClass.SecretKey, Everything, Use.Wrap, CloudHsmGcm, Refusals.TrustedKeyWrapsSafely),
+        (ObjectClass.SecretKey, Free | ObjectFlags.Trusted, Use.Digest, null, Refusals.TrustedKeyOnlyWraps),
         (ObjectClass.SecretKey, Everything, Use.Wrap, Gcm, Refusals.TrustedKeyWrapsSafely),
         (ObjectClass.SecretKey, Everything, Use.Wrap, CbcPad, Refusals.TrustedKeyWrapsSafely),
         (ObjectClass.SecretKey, Everything, Use.Unwrap, CbcPad, Refusals.TrustedKeyWrapsSafely),
@@ -99,7 +101,7 @@ public sealed class TrustedWrappingTests
     }
 
     [Theory]
-    [InlineData(Use.Wrap, 128, false, true)]
+    [InlineData(Use.Wrap, 128, false, false)]
     [InlineData(Use.Unwrap, 128, false, true)]
     [InlineData(Use.Wrap, 96, false, false)]
     [InlineData(Use.Unwrap, 120, false, false)]
@@ -108,12 +110,16 @@ public sealed class TrustedWrappingTests
     [InlineData(Use.Wrap, 96, true, false)]
     public void Trusted_key_takes_short_tags_only_to_unwrap_and_only_if_admins_permit_it(Use use, ulong bits, bool arePermitted, bool isTaken)
     {
-        using var world = new PolicyWorld { Settings = ClusterSettings.Default with { WrapWithTrusted = true, ShortWrapTags = arePermitted } };
+        using var world = new PolicyWorld
+        {
+            Settings = ClusterSettings.Default with { WrapWithTrusted = true, TrustedGcmUnwrap = true, ShortWrapTags = arePermitted },
+        };
         Cause? Ask(ObjectFlags flags) =>
             Release(world.Ring.UseWith(world.AddKey(ObjectClass.SecretKey, flags).Handle, use, world["owner"], new MechanismCall(CloudHsmGcm, Bits: bits)));
 
         Assert.Null(Ask(Untrusted));
-        Assert.Equal(isTaken ? null : Refusals.TrustedKeyNeedsFullTag, Ask(Everything));
+        Cause refusal = use == Use.Wrap ? Refusals.TrustedKeyWrapsSafely : Refusals.TrustedKeyNeedsFullTag;
+        Assert.Equal(isTaken ? null : refusal, Ask(Everything));
     }
 
     [Fact]
@@ -268,7 +274,14 @@ public sealed class TrustedWrappingTests
         TestInstance admin = await hsm.AdminAsync();
         TestInstance alice = await hsm.UserAsync("alice");
         ObjectHandle secret = await hsm.AesAsync(alice, AttributeType.Token.Is(true));
-        ObjectHandle own = await hsm.AesAsync(alice, AttributeType.Token.Is(true), AttributeType.Wrap.Is(true), AttributeType.Unwrap.Is(true));
+        ObjectHandle own = await hsm.AesAsync(
+            alice,
+            AttributeType.Token.Is(true),
+            AttributeType.Wrap.Is(true),
+            AttributeType.Unwrap.Is(true),
+            AttributeType.Extractable.Is(false),
+            Templates.OnlyKeyWrap
+        );
 
         byte[] wrapped = hsm.Module.Keys.Wrap(alice.Caller, alice.ReadWrite, TestCalls.AesKeyWrap, own, secret).Value.Bytes.ToArray();
         ObjectHandle open = (await UnwrapAsync(isSensitive: false)).Value;

@@ -82,17 +82,17 @@ public sealed class UseTableTests
     }
 
     [Fact]
-    public void Wrap_and_unwrap_need_approvals_for_management_and_other_uses_need_those_for_use()
+    public void Every_use_needs_the_approvals_for_use_and_those_that_can_copy_a_key_also_those_for_management()
     {
         using var world = new PolicyWorld();
         foreach ((ObjectClass objectClass, Use use, ObjectFlags flag, _) in Table.Append((ObjectClass.SecretKey, Use.Digest, ObjectFlags.Extractable, [])))
         {
             HsmObject key = world.AddKey(objectClass, flag);
-            bool isManagement = use is Use.Wrap or Use.Unwrap;
+            bool isManagement = use is Use.Wrap or Use.Unwrap || (objectClass == ObjectClass.SecretKey && use is Use.Derive or Use.Digest);
             world.Put(key with { ManageQuorum = 2 });
             Assert.Equal(isManagement ? Rv.FunctionRejected : Ok, TryAny(use));
             world.Put(key with { UseQuorum = 2 });
-            Assert.Equal(isManagement ? Ok : Rv.FunctionRejected, TryAny(use));
+            Assert.Equal(Rv.FunctionRejected, TryAny(use));
 
             Rv TryAny(Use use) => Release(world.Ring.Use(key.Handle, use, world["owner"], use == Use.Digest ? null : 1));
         }

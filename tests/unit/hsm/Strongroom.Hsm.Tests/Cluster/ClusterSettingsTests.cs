@@ -1,3 +1,4 @@
+using System.Formats.Cbor;
 using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Settings;
@@ -42,6 +43,22 @@ public sealed class ClusterSettingsTests
     public void Unknown_record_format_is_refused(string record) => Assert.Throws<FormatException>(() => ClusterSettings.Read(Convert.FromHexString(record)));
 
     [Fact]
+    public void Ignorable_setting_follows_the_array_that_earlier_releases_read()
+    {
+        ClusterSettings off = ClusterSettings.Default with { WrapWithTrusted = true };
+        ClusterSettings on = off with { TrustedGcmUnwrap = true };
+        Assert.Equal(off.Write(), on.Write()[..off.Write().Length]);
+        Assert.All([on, on with { WrapWithTrusted = false }], settings => Assert.Equal(settings, ClusterSettings.Read(settings.Write())));
+
+        // These are the calls of 0.9.0.
+        var reader = new CborReader(on.Write(), CborConformanceMode.Canonical);
+        Assert.True(
+            (reader.ReadStartArray(), reader.ReadInt32(), reader.ReadStartMap(), reader.ReadTextString(), reader.ReadTextString())
+                is (2, 2, 1, "wrap-with-trusted", "on")
+        );
+    }
+
+    [Fact]
     public async Task Settings_are_changed_all_together_or_not_at_all()
     {
         await using TestHsm hsm = await TestHsm.StartAsync("alice");
@@ -62,6 +79,7 @@ public sealed class ClusterSettingsTests
                 ("revocation-within", "1s"),
                 ("auto-join", "off"),
                 ("kms-retention", "30d"),
+                ("trusted-gcm-unwrap", "off"),
                 ("short-wrap-tags", "off"),
                 ("approve-rights", "off"),
                 ("local-socket", "on"),

@@ -1,6 +1,7 @@
 using System.Text;
 using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Objects;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Tests.Cluster;
 
@@ -31,4 +32,10 @@ internal static class Templates
     /// <summary>The template that imports an AES key.</summary>
     public static RawAttribute[] ImportedAes(byte[] value, params RawAttribute[] more) =>
         [AttributeType.Class.Is(ObjectClass.SecretKey), AttributeType.KeyType.Is(KeyType.Aes), AttributeType.Value.Is(value), .. more];
+
+    /// <summary>A key needs this attribute to become trusted under wrap-with-trusted.</summary>
+    public static RawAttribute OnlyKeyWrap => Allowing(Ckm.AesKeyWrap, Ckm.AesKeyWrapPad, Ckm.AesKeyWrapKwp);
+
+    public static RawAttribute Allowing(params ulong[] mechanisms) =>
+        AttributeType.AllowedMechanisms.Is(mechanisms.SelectMany(BitConverter.GetBytes).ToArray());
 }

@@ -131,6 +131,21 @@ public sealed class FipsSweepTests
     [Fact]
     public void Triple_DES_key_has_a_check_value_only_without_a_provider() => Assert.Equal(FipsProvider.IsLoaded, TestKeys.Des3.CheckValue() is null);
 
+    [Fact]
+    public void No_mechanism_computes_a_triple_DES_key_in_FIPS_mode()
+    {
+        var target = new KeyTarget(ObjectClass.SecretKey, KeyType.Des3);
+        foreach (Mechanism one in MechanismCatalog.All.Where(one => one.Supports(MechanismFlags.Derive) && one.IsApproved(Use.Derive)))
+        {
+            Assert.Equal(MechanismRefusals.NoNewDes3Key, one.Derive(TestKeys.Call(one), TestKeys.For(one, Use.Derive)!, target, ClusterMode.Fips).Cause);
+        }
+
+        (Mechanism password, Mechanism kem) = (MechanismCatalog.Find(Ckm.Pkcs5Pbkd2)!, MechanismCatalog.Find(Ckm.MlKem)!);
+        RawAttribute type = new(AttributeType.KeyType, BitConverter.GetBytes((ulong)KeyType.Des3));
+        Assert.Equal(MechanismRefusals.NoNewDes3Key, password.GenerateKey(TestKeys.Call(password), [type], ClusterMode.Fips).Cause);
+        Assert.False(kem.Encapsulate(TestKeys.Call(kem), TestKeys.MlKem768.Public, target, ClusterMode.Fips, out _).IsOk);
+    }
+
     private static KeyPair Ec(EcCurve curve) => TestKeys.Pair(Ckm.EcKeyPairGen, new RawAttribute(AttributeType.EcParams, curve.Oid));
 
     // Changes one field of a valid parameter at a time.

@@ -3,6 +3,7 @@ using Strongroom.Crypto;
 using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Mechanisms.Rsa;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Outcomes;
 
@@ -26,6 +27,8 @@ public sealed class RsaUnwrappingTests
             { "length of no key", Block(0, 2, 256 - 20, 32) },
             { "empty", Block(0, 2, 255, 32) },
         };
+
+    public static TheoryData<string, byte[]> WellFormed => new() { { "16 bytes", Block(0, 2, 255 - 16, 32) }, { "32 bytes", Block(0, 2, 255 - 32, 32) } };
 
     [Theory]
     [InlineData(16)]
@@ -93,6 +96,30 @@ public sealed class RsaUnwrappingTests
             .Select(_ => Unwrap(Encrypt(Block(1, 2, 11, 32)), new KeyTarget(ObjectClass.SecretKey, KeyType.Aes)).Length)
             .Distinct();
         Assert.Equal([16, 24, 32], lengths.Order());
+    }
+
+    [Theory]
+    [MemberData(nameof(Malformed))]
+    [MemberData(nameof(WellFormed))]
+    public void Results_of_several_templates_agree_in_the_same_way_for_any_padding(string what, byte[] block)
+    {
+        FipsProvider.SkipUnless(isApproved: false);
+        var wrapped = Encrypt(block);
+        var decryption = new RsaPkcsImplicitRejection();
+        var message = TestKeys.Must(decryption, Use.Decrypt, new(decryption.Number), TestKeys.Rsa.Private, wrapped);
+        byte[][] results =
+        [
+            message,
+            .. from type in new[] { KeyType.Aes, KeyType.GenericSecret }
+            from length in new int?[] { null, 16, 24, 32 }
+            select Unwrap(wrapped, new(ObjectClass.SecretKey, type, length)),
+        ];
+
+        Assert.True(message.Length == 0 || message.SequenceEqual(Unwrap(wrapped, new(ObjectClass.SecretKey, KeyType.GenericSecret))), what);
+        foreach (var one in results)
+        {
+            Assert.All(results, other => Assert.Equal(one.Length == other.Length, one.Take(16).SequenceEqual(other.Take(16))));
+        }
     }
 
     private static byte[] Unwrap(byte[] wrapped, KeyTarget target)

@@ -33,6 +33,10 @@ internal static class TestKeys
 
     public static KeyPair X25519 => Montgomery.Value;
 
+    /// <summary>The attributes that import the public half of <see cref="Rsa"/>.</summary>
+    public static IEnumerable<RawAttribute> RsaNumbers =>
+        Rsa.Public.PublicAttributes().Where(one => one.Type is AttributeType.Modulus or AttributeType.PublicExponent);
+
     public static SecretKey Secret(KeyType type, byte[] value) => new(type, SecretBuffer.CopyOf(value));
 
     public static KeyPair Pair(ulong mechanism, params RawAttribute[] template) =>

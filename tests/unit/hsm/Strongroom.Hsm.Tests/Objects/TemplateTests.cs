@@ -263,7 +263,8 @@ public sealed class TemplateTests
         ObjectHandle key = await hsm.AesAsync(alice, AttributeType.Token.Is(true), AttributeType.Label.Is("wrapping"));
         Assert.Equal([key], hsm.Find(admin, AttributeType.Label.Is("wrapping")));
         Assert.Equal("wrapping"u8.ToArray(), hsm.Read(admin, key, AttributeType.Label).Value);
-        Assert.Equal(Rv.AttributeSensitive, hsm.Read(admin, key, AttributeType.Sign).Rv);
+        Assert.True(hsm.IsSet(admin, key, AttributeType.Sign));
+        Assert.Equal(Rv.AttributeSensitive, hsm.Read(admin, key, AttributeType.Value).Rv);
         Assert.Equal(Rv.AttributeReadOnly, (await hsm.SetAsync(admin, key, AttributeType.Label.Is("mine"))).Rv);
         Assert.Equal(Rv.UserNotLoggedIn, (await hsm.DestroyAsync(admin, key)).Rv);
         Assert.Equal(Rv.UserNotLoggedIn, (await hsm.GenerateAesAsync(admin)).Rv);

@@ -79,6 +79,17 @@ public sealed class ReplicaRequestsTests : IAsyncLifetime
         Assert.Empty(Waiting);
     }
 
+    [Fact]
+    public async Task Replica_of_a_key_needs_the_same_approvals()
+    {
+        await _world.ApproveAsync(_world.Admin, QuorumService.Cluster, ObjectHandle.None, "admin2", "admin3");
+        Replica sent = (await _world.Module.Replicas.SendKeyAsync(_world.Admin.Caller, _world.Key, TestHsm.Cancel)).Value;
+        Assert.Equal(Outcome.Ok, await _world.Hsm.DestroyAsync(_world.Alice, _world.Key));
+        await _world.ApproveAsync(_world.Admin, QuorumService.Cluster, ObjectHandle.None, "admin2", "admin3");
+        Assert.Equal(Rv.Ok, await ReceiveAsync(sent));
+        Assert.True(_world.Module.Keys.GetInfo(_world.Alice.Caller, _world.Key).Value is { ManageQuorum: 2, UseQuorum: 2, SharedWith: ["bob", "dave"] });
+    }
+
     private ValueTask<Outcome<Replica>> SendAsync(string kind, TestInstance by) =>
         kind == "key"
             ? _world.Module.Replicas.SendKeyAsync(by.Caller, _world.FreeKey, TestHsm.Cancel)

@@ -50,6 +50,7 @@ public sealed class DiagnosisTests
         ["full log that continues"] = (Counting(("audit_full", 1)), FindingKind.AuditLogSkipping, true),
         ["filling log"] = (Counting(("audit_used_bytes", 81), ("audit_capacity_bytes", 100)), FindingKind.AuditLogFilling, true),
         ["old root"] = (Counting(("former_root_opens_store", 1)), FindingKind.OldRootStillOpens, true),
+        ["older trusted key"] = (Counting(("older_trusted_key{key=\"0x0000000000000001\"}", 1)), FindingKind.OlderTrustedKey, true),
         ["two of two approvers"] = (Counting(("approvers", 2), ("approvals_needed", 2)), FindingKind.FewApprovers, true),
         ["server of a lost site"] = (Counting(("kms_server_lag_seconds{server=\"x\"}", 9999)), FindingKind.KmsServerWithoutMachine, true),
         ["lagging server"] = (Counting(("kms_server_lag_seconds{server=\"b\"}", 9999)), FindingKind.KmsServerLagging, true),

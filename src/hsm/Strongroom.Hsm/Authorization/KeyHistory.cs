@@ -1,0 +1,61 @@
+using System.Runtime.CompilerServices;
+using Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Mechanisms.Aes;
+using Strongroom.Hsm.Settings;
+using Strongroom.Metrics;
+
+namespace Strongroom.Hsm.Authorization;
+
+/// <summary>
+/// Decides whether a key's past lets it protect other keys, under the setting wrap-with-trusted. It reads only attributes that never change,
+/// and that earlier releases enforce too. So it does not matter when or where the key was generated, copied or restored.
+/// </summary>
+internal sealed class KeyHistory(TokenObjects objects, Func<ClusterSettings> settings)
+{
+    // Metrics are read often, and finding a private half scans all objects.
+    private readonly ConditionalWeakTable<HsmObject, Cause?> _reported = [];
+
+    /// <summary>Returns why a key can't get its mark as trusted in this cluster, or null.</summary>
+    /// <param name="item">The object as it would be stored.</param>
+    public Cause? RefuseMark(HsmObject item) => settings().WrapWithTrusted && item.Has(ObjectFlags.Trusted) ? FindFlaw(item) : null;
+
+    /// <summary>Names each trusted key that could not become trusted now.</summary>
+    public IEnumerable<Counter> ReadCounters() =>
+        from key in objects.TrustedKeys
+        where settings().WrapWithTrusted && _reported.GetValue(key, FindFlaw) is not null
+        select new Counter($"strongroom_older_trusted_key{{key=\"0x{key.Handle.Value:x16}\"}}", 1, IsGauge: true);
+
+    private Cause? FindFlaw(HsmObject item)
+    {
+        if (item.Class == ObjectClass.SecretKey)
+        {
+            return FindFlawOfSecret(item);
+        }
+
+        // The HSM knows nothing about an imported public key. The admins who approve the mark vouch for its holder.
+        if (item.KeyType == KeyType.Rsa && item.Has(ObjectFlags.Local) && !HasHiddenPrivateHalf(item))
+        {
+            return Refusals.TrustNeedsHiddenHalf;
+        }
+
+        return null;
+    }
+
+    private static Cause? FindFlawOfSecret(HsmObject key)
+    {
+        // CKA_LOCAL is not enough, because earlier releases set it for keys from a password.
+        if (key.Number(AttributeType.KeyGenMechanism) != Pkcs11.Ckm.AesKeyGen || !key.Has(ObjectFlags.NeverExtractable))
+        {
+            return Refusals.TrustNeedsRandomKey;
+        }
+
+        // CKA_ENCRYPT and the other uses prove nothing, because the owner can turn them on and off again.
+        bool onlyWraps = MechanismCatalog.All.Where(mechanism => key.Allows(mechanism.Number)).All(mechanism => mechanism is AesKeyWrapMechanism);
+        return onlyWraps ? null : Refusals.TrustNeedsWrappingKey;
+    }
+
+    private bool HasHiddenPrivateHalf(HsmObject publicKey) =>
+        objects.Handles.Any(handle =>
+            objects.TryGet(handle, out HsmObject? other) && other.Has(ObjectFlags.NeverExtractable) && other.IsPrivateHalfOf(publicKey)
+        );
+}

@@ -1,0 +1,18 @@
+namespace Strongroom.Deployment.Health.Rules;
+
+/// <summary>Names the trusted keys whose past the HSMs would not accept now.</summary>
+internal static class TrustedKeyRules
+{
+    private const string Counter = "strongroom_older_trusted_key{";
+
+    public static IEnumerable<Finding> Find(DeploymentStatus status) =>
+        from hsm in status.Hsms
+        from name in hsm.Counters.Keys
+        where name.StartsWith(Counter, StringComparison.Ordinal)
+        group name.Split('"')[1] by hsm.Cluster into keys
+        select new Finding(
+            FindingKind.OlderTrustedKey,
+            keys.Key,
+            $"{keys.Key} has trusted keys that somebody may know, or may have used for more than key wrap: {string.Join(", ", keys.Distinct().Order(StringComparer.Ordinal))}"
+        );
+}
