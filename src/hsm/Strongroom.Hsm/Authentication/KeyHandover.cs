@@ -131,6 +131,6 @@ internal sealed class KeyHandover(ClusterView state, Committer committer, Accoun
     private Outcome<HsmObject> HandOver(HsmObject item, UserRecord heir)
     {
         HsmObject given = item with { Owner = heir.Id, SharedWith = [.. item.SharedWith.Where(other => other != heir.Id && _users.Find(other) is not null)] };
-        return Math.Max(given.ManageQuorum, given.UseQuorum) is >= 2 and var needed && Approvers.Of(given, _users) < needed ? Refusals.QuorumNeedsUser : given;
+        return given.HighestQuorum is >= 2 and var needed && Approvers.Of(given, _users) < needed ? Refusals.QuorumNeedsUser : given;
     }
 }

@@ -239,7 +239,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
         {
             QuorumService.None => 0,
             QuorumService.KeyUsage => key!.UseQuorum,
-            QuorumService.KeyManagement => key!.ManageQuorum,
+            QuorumService.KeyManagement => key!.HighestQuorum,
             _ => state.Quorum.Of(service),
         };
 

@@ -52,11 +52,7 @@ internal static class Approvers
             count = index.Next(everything, after, handles);
             foreach (ObjectHandle handle in handles[..count])
             {
-                if (
-                    state.Objects.TryGet(handle, out HsmObject? key)
-                    && Math.Max(key.ManageQuorum, key.UseQuorum) is >= 2 and var needed
-                    && Of(key, state.Users) <= needed
-                )
+                if (state.Objects.TryGet(handle, out HsmObject? key) && key.HighestQuorum is >= 2 and var needed && Of(key, state.Users) <= needed)
                 {
                     return true;
                 }

@@ -174,7 +174,7 @@ public sealed class CryptoRequests
         mechanism.IsPkcs1Decryption(Use.Decrypt) && !_state.Settings.Pkcs1Decryption
             ? mechanism.Detail with
             {
-                Flags = mechanism.Detail.Flags & ~(ulong)MechanismFlags.Decrypt,
+                Flags = mechanism.Detail.Flags & ~(ulong)(MechanismFlags.Decrypt | MechanismFlags.Unwrap),
             }
             : mechanism.Detail;
 

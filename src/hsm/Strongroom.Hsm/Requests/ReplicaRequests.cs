@@ -25,11 +25,13 @@ public sealed class ReplicaRequests
     private readonly QuorumGate _gate;
     private readonly Journal _journal;
     private readonly ReplicaNames _names;
+    private readonly KeyHistory _history;
 
     internal ReplicaRequests(ClusterView state, LastingKeys keys, SealedKeys sealedKeys, Committer committer, QuorumGate gate, Journal journal)
     {
         (_state, _keys, _sealedKeys, _committer, _gate, _journal) = (state, keys, sealedKeys, committer, gate, journal);
         _names = new(state.Users, keys);
+        _history = new(state.Objects, () => state.Settings);
     }
 
     /// <summary>Exports a user with the password. For admins.</summary>
@@ -162,7 +164,7 @@ public sealed class ReplicaRequests
             return Refusals.ReplicaThere;
         }
 
-        return item.SharedWith.Append(item.Owner).Any(user => _state.Users.Find(user) is null) ? Refusals.ReplicaUserMissing : null;
+        return item.SharedWith.Append(item.Owner).Any(user => _state.Users.Find(user) is null) ? Refusals.ReplicaUserMissing : _history.RefuseMark(item);
     }
 
     private async ValueTask<Outcome<ObjectHandle>> PutAsync(CallingInstance caller, string path, Import import, CancellationToken cancel)

@@ -37,6 +37,7 @@ public sealed record HealthFacts(DeploymentStatus Status, DateTimeOffset Now)
             .. CertificateRules.Find(Layout, Certificates, Now),
             .. BackupFindings.Of(Status.Directory, Status.Backups),
             .. RootRules.Find(this),
+            .. TrustedKeyRules.Find(Status),
             .. FipsRules.Find(this),
             .. VersionRules.Find(Status, InstalledPrograms.Version),
             .. Status.Settings,
