@@ -511,6 +511,18 @@ public sealed partial record FindingKind
             "A key comes from a seed file, so it is not secret.",
             "Use seeded keys only for tests. Before production, re-encrypt their data under new keys, and delete them."
         );
+    public static FindingKind IssuerFailing { get; } =
+        Warning(
+            "issuer-failing",
+            "An OpenID Connect issuer's keys can't be fetched.",
+            "Check the issuer, and the provider's URL and CA. See docs/use/web-identity.md."
+        );
+    public static FindingKind OutdatedPolicy { get; } =
+        Advice(
+            "outdated-policy",
+            "A stored policy would be refused now, or an earlier release read it differently.",
+            "Check that it means what you want. Correct it if necessary, and store it again."
+        );
     public static FindingKind IdleStatement { get; } =
         Advice("idle-statement", "A statement of a policy never applies.", "Correct or delete the statement. If it is a Deny, check who can do what it names.");
 }
