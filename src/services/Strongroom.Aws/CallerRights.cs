@@ -109,10 +109,6 @@ public sealed class CallerRights
     /// <summary>Returns the same caller's rights without the values that an API has added, to decide about another resource.</summary>
     public CallerRights ForOtherResource() => Origin is { } origin ? new(_identities!, _caller!, origin, _now, _service!) : this;
 
-    /// <summary>Whether a principal in a policy exists in this deployment.</summary>
-    /// <param name="name">An account, its root, or the ARN of a user, a role or a role's session.</param>
-    public bool Knows(string name) => _identities?.Record.HasPrincipal(name) == true;
-
     /// <summary>
     /// Returns the unique id of a user, a role or a role's session. Returns null if it does not exist or is an account. A later user with
     /// the same name has another id.
@@ -123,12 +119,19 @@ public sealed class CallerRights
     public User? FindUser(string account, string name) =>
         Array.Find(_identities?.Record.Users ?? [], user => user.Account == account && user.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
 
-    /// <summary>Returns the unique ids of the users and roles in a resource's policy, by ARN. For <see cref="ResourcePolicy.With"/>.</summary>
-    public Dictionary<string, string> IdsOf(ResourcePolicy policy) => _identities?.Record.IdsOf(policy) ?? [];
+    /// <inheritdoc cref="PrincipalBinding.Bind"/>
+    public Dictionary<string, string> Bind(IEnumerable<string> principals) => _identities!.Record.Bind(principals);
+
+    /// <inheritdoc cref="PrincipalBinding.FindDeleted"/>
+    public IEnumerable<(string Written, string Id)> FindDeleted(ResourcePolicy stored, IReadOnlyDictionary<string, string>? ids) =>
+        _identities?.Record.FindDeleted(stored, ids) ?? [];
+
+    /// <summary>Returns a principal as clients in a region see it. A deleted user or role is shown by its unique id.</summary>
+    public string ShowPrincipal(string arn, string? boundId, string region) => _identities?.Record.IdIfDeleted(arn, boundId) ?? Partitions.Shown(arn, region);
 
     /// <summary>Returns a resource's policy as clients see it. Deleted users and roles are shown by their unique id.</summary>
     /// <param name="policy">The policy as it was stored, in JSON.</param>
-    /// <param name="ids">The result of <see cref="IdsOf"/> when the policy was stored.</param>
+    /// <param name="ids">The result of <see cref="Bind"/> when the policy was stored.</param>
     public string Show(string policy, IReadOnlyDictionary<string, string>? ids) => _identities?.Record.Show(policy, ids, Origin?.Region ?? "") ?? policy;
 
     /// <exception cref="AwsException">AccessDeniedException: a policy denies the action, or no policy allows it.</exception>

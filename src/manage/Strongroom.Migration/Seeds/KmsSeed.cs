@@ -58,7 +58,7 @@ internal sealed class KmsSeed(string path, SeedKey[] keys, SeedRole[] roles, End
             .Except(all.Accounts)
             .Aggregate(all, (next, account) => next.WithAccount(account));
 
-    private IdentityRecord WithRoles(IdentityRecord all) => roles.Aggregate(WithAccounts(all), (next, role) => role.AddTo(next));
+    private IdentityRecord WithRoles(IdentityRecord all) => SeedRole.AddAll(roles, WithAccounts(all));
 
     private void ChangeIf(bool isNeeded, Func<IdentityRecord, IdentityRecord> change)
     {

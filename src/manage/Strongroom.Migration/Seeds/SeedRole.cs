@@ -5,6 +5,10 @@ internal sealed record SeedRole(string Name, string? Account = null, string? Pat
 {
     private const int SessionSeconds = 3600;
 
+    /// <summary>Creates all roles before it sets their policies, because a role can trust one that is listed later.</summary>
+    public static IdentityRecord AddAll(SeedRole[] roles, IdentityRecord all) =>
+        roles.Select(role => role with { Trust = null, Policy = null }).Concat(roles).Aggregate(all, (next, role) => role.AddTo(next));
+
     /// <summary>Adds the role, or gives the existing one the seed's policies.</summary>
     public IdentityRecord AddTo(IdentityRecord all)
     {

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws.Identities;
+using Strongroom.Aws.WebIdentity;
 
 namespace Strongroom.AdminCli.Iam;
 
@@ -90,6 +91,14 @@ internal static class ProviderCommands
             ("Authorities", await ReadAsync(parsed.GetValue(Authorities), IssuerFiles.CheckAuthorities, cancel))
         );
         Screen.Done($"trust policies can name {provider["Arn"]}");
+
+        // The issuer may start later, or the servers may use another proxy. So a failure does not undo the change.
+        var stored = Array.Find(IamCommand.Open(parsed).Read().Record.AllProviders(), one => one.Arn == provider["Arn"]);
+        if (stored is not null && await IssuerKeys.TestAsync(stored).WaitAsync(cancel) is { } fault)
+        {
+            Screen.Warning($"The issuer's keys can't be fetched: {Printable.Text(fault).TrimEnd('.')}. Check --issuer and --ca, or use --keys.");
+        }
+
         return 0;
     }
 

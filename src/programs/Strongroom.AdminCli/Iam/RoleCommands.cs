@@ -114,7 +114,7 @@ internal static class RoleCommands
         return 0;
     }
 
-    // Changes a role and returns its ARN. Warns of principals that do not exist.
+    // Changes a role and returns its ARN. Warns of providers that are not registered.
     private static async Task<string> ChangeAsync(ParseResult parsed, string operation, string? trust, int? seconds, string? path, CancellationToken cancel)
     {
         var longest = seconds?.ToString(CultureInfo.InvariantCulture);
@@ -129,7 +129,7 @@ internal static class RoleCommands
         );
         foreach (var principal in role["UnknownPrincipals"].Split('\n', StringSplitOptions.RemoveEmptyEntries))
         {
-            Screen.Warning($"The trust policy names {principal}, who does not exist here.");
+            Screen.Warning($"The trust policy names {principal}, which is not registered. Run: strongroom iam provider put");
         }
 
         return role["Arn"];

@@ -6,7 +6,8 @@ namespace Strongroom.Aws.Iam;
 
 /// <summary>The output of each operation of the IAM API.</summary>
 /// <param name="found">Has the identities after the operation.</param>
-internal sealed class IamAnswers(AwsCall call, IdentityCall found)
+/// <param name="folder">Has this machine's <see cref="AccessKeyUses"/>.</param>
+internal sealed class IamAnswers(AwsCall call, IdentityCall found, string folder)
 {
     private const int DefaultPage = 100;
 
@@ -44,6 +45,7 @@ internal sealed class IamAnswers(AwsCall call, IdentityCall found)
             {
                 ["AccessKey"] = With(IamShapes.Of(found.User, found.User.Keys[^1]), "SecretAccessKey", found.Output["SecretAccessKey"]),
             },
+            "GetAccessKeyLastUsed" => LastUse(found["AccessKeyId"]),
             "ListAccessKeys" => Page("AccessKeyMetadata", found.User.Keys, key => key.Id, key => IamShapes.Of(found.User, key)),
 
             "GetUserPolicy" or "GetGroupPolicy" or "GetRolePolicy" => IamShapes.InlinePolicy(Holder, found["PolicyName"]),
@@ -93,6 +95,22 @@ internal sealed class IamAnswers(AwsCall call, IdentityCall found)
 
     private static string NewestFirst(PolicyVersion version) =>
         $"{int.MaxValue - int.Parse(version.Id[1..], System.Globalization.CultureInfo.InvariantCulture):D10}";
+
+    private JsonObject LastUse(string keyId)
+    {
+        var owner = _all.FindOwner(found.Account, keyId) ?? throw IdentityException.Missing($"The Access Key with id {keyId} cannot be found.");
+        var use = AccessKeyUses.Read(folder).GetValueOrDefault(keyId);
+        return new()
+        {
+            ["UserName"] = owner.Name,
+            ["AccessKeyLastUsed"] = new JsonObject
+            {
+                ["LastUsedDate"] = use?.Time.ToUnixTimeSeconds(),
+                ["ServiceName"] = use?.Service ?? "N/A",
+                ["Region"] = use?.Region ?? "N/A",
+            },
+        };
+    }
 
     private bool IsWanted(ManagedPolicy policy) =>
         found.Optional("Scope") != "AWS"

@@ -71,7 +71,7 @@ internal sealed class IamProtocol(IdentityStore identities, Authentication authe
             : ServiceModel.Iam.Operations.GetValueOrDefault(action)
                 ?? throw new AwsException(
                     "InvalidAction",
-                    $"Strongroom's IAM API does not have the operation {action}. The manual's page \"IAM API\" lists its operations."
+                    $"Strongroom's IAM API does not have the operation {action}. The manual's page \"IAM API\" says what it covers."
                 );
 
     private static JsonObject InputOf(Dictionary<string, string> parameters, Shape shape, Caller caller)

@@ -17,12 +17,15 @@ internal sealed record IamTarget(string Arn, IIamEntity? Entity)
             ?? ByName("Policy", "policy", [])
             ?? ByArn("PolicyArn", record.AllManagedPolicies())
             ?? ByArn("OpenIDConnectProviderArn", record.AllProviders())
+            ?? ByAccessKey()
             ?? new(input.OptionalText("Url") is { } url ? OidcProvider.ArnOf(account, url) : "*", null);
 
         IamTarget? ByName(string kind, string type, IEnumerable<IIamEntity> all) =>
             input.OptionalText($"{kind}Name") is not { } name ? null
             : call.Operation != $"Create{kind}" && all.FirstOrDefault(one => one.Account == account && one.Name == name) is { } found ? new(found.Arn, found)
             : new($"arn:aws:iam::{account}:{type}{input.OptionalText("Path") ?? "/"}{name}", null);
+
+        IamTarget? ByAccessKey() => input.OptionalText("AccessKeyId") is { } id && record.FindOwner(account, id) is { } owner ? new(owner.Arn, owner) : null;
 
         IamTarget? ByArn(string member, IEnumerable<IIamEntity> all) =>
             input.OptionalText(member) is { } arn ? new(arn, all.FirstOrDefault(one => one.Account == account && one.Arn == Partitions.Stored(arn))) : null;

@@ -50,7 +50,7 @@ public static partial class IdentityChanges
 
         return record.Users.Any(user => user.Account == account && user.Name.Equals(name, StringComparison.OrdinalIgnoreCase))
             ? throw IdentityException.Exists($"User with name {name} already exists.")
-            : record with
+            : record.EndVacantTrust() with
             {
                 Users = [.. record.Users, new User(account, name, UniqueId.Of("AIDA"), now, [], []) { Path = CheckPath(path) }],
             };
@@ -154,6 +154,9 @@ public static partial class IdentityChanges
         : throw IdentityException.Invalid(
             $"'{path}' is not a valid path. Begin and end it with /, and use up to 510 letters, digits and +=,.@-_/ between them."
         );
+
+    internal static User? FindOwner(this IdentityRecord record, string account, string keyId) =>
+        Array.Find(record.Users, user => user.Account == account && user.Keys.Any(key => key.Id == keyId));
 
     private static User OwnerOfKey(this IdentityRecord record, string id) =>
         Array.Find(record.Users, user => user.Keys.Any(key => key.Id == id))

@@ -54,6 +54,7 @@ public static class IdentityMerge
             HasCurrentTrust = trusting.HasCurrentTrust,
             Trust = trusting.Trust,
             TrustedIds = trusting.TrustedIds,
+            NoLongerTrusted = trusting.NoLongerTrusted,
             Policies = Join(old?.Policies, first.Policies, second.Policies, policy => policy.Name, Newer),
             LongestSession = old?.LongestSession == second.LongestSession ? first.LongestSession : second.LongestSession,
         };

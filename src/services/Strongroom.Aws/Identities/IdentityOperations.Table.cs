@@ -1,5 +1,3 @@
-using Strongroom.Aws.Policies;
-
 namespace Strongroom.Aws.Identities;
 
 /// <summary>Every change of accounts, users, roles and groups, with the names of AWS IAM. Commands, the console and the IAM API use this table.</summary>
@@ -115,6 +113,13 @@ public static class IdentityOperations
             provider = existing with { Audiences = provider.Audiences };
         }
 
+        // Thumbprints have no effect beside stored keys. They stay, because Terraform would put them back.
+        if (existing is not null && provider is { Keys: not null, Thumbprints: [] })
+        {
+            provider = provider with { Thumbprints = existing.Thumbprints };
+        }
+
+        provider = provider with { ChecksAzp = true };
         call.Output["Arn"] = provider.Arn;
         return call.Then(call.All.WithProvider(provider), made => made.Tag(provider));
     }
@@ -134,13 +139,11 @@ public static class IdentityOperations
         return call.All.WithKey(call.User, key);
     }
 
-    // UnknownPrincipals has one line for each principal of the trust policy that does not exist.
+    // UnknownPrincipals has one line for each provider of the trust policy that is not registered.
     private static IdentityRecord DescribeRole(IdentityCall call)
     {
         call.Output["Arn"] = call.Role.Arn;
-        var trust = ResourcePolicy.ParseTrust(call.Role.Trust);
-        var unregistered = trust.Providers.Except(call.All.AllProviders().Select(provider => provider.Arn));
-        call.Output["UnknownPrincipals"] = string.Join('\n', trust.Principals.Where(name => !call.All.HasPrincipal(name)).Concat(unregistered));
+        call.Output["UnknownPrincipals"] = string.Join('\n', call.All.FindUnregistered(call.Role.ReadTrust()));
         return call.All;
     }
 }

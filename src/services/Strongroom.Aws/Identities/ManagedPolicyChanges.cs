@@ -1,3 +1,5 @@
+using Strongroom.Aws.Policies;
+
 namespace Strongroom.Aws.Identities;
 
 /// <summary>The changes of managed policies, their versions and their attachments. The limits are AWS's.</summary>
@@ -5,6 +7,7 @@ public static class ManagedPolicyChanges
 {
     private const int MaxPolicies = 1500,
         MaxVersions = 5,
+        MaxLength = 6144,
         MaxAttached = 20;
 
     public static ManagedPolicy[] AllManagedPolicies(this IdentityRecord record) => record.ManagedPolicies ?? [];
@@ -41,6 +44,11 @@ public static class ManagedPolicyChanges
 
     internal static ManagedPolicy WithVersion(this ManagedPolicy policy, string document, bool isDefault, DateTimeOffset now)
     {
+        if (ResourcePolicy.LengthOf(document) > MaxLength)
+        {
+            throw IdentityException.Limit($"A managed policy can have up to {MaxLength} characters, white space not counted. Split it.");
+        }
+
         IdentityChanges.Check(new UserPolicy(policy.Name, document));
         var version = new PolicyVersion($"v{policy.LastVersion + 1}", document, now);
         return policy.Versions.Length < MaxVersions

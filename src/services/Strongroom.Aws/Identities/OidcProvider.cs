@@ -17,6 +17,10 @@ public sealed record OidcProvider(string Account, string Url, string Id, DateTim
     /// <summary>The CAs for connections to the issuer, in PEM. Null: those that the machine trusts.</summary>
     public string? Authorities { get; init; }
 
+    /// <summary>Whether a token's claim azp replaces its audience, as in AWS. False if a release before 0.10 stored it, so that an upgrade admits no new tokens.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool ChecksAzp { get; init; }
+
     public Dictionary<string, string>? Tags { get; init; }
 
     /// <summary>Also the prefix of its condition keys.</summary>

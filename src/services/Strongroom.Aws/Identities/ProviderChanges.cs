@@ -36,8 +36,8 @@ public static partial class ProviderChanges
             ? throw IdentityException.Invalid($"An audience must have 1 to {MaxText} printable characters.")
         : provider.Thumbprints.Length > MaxThumbprints || provider.Thumbprints.Any(hash => hash.Length != 40 || !hash.All(char.IsAsciiHexDigit))
             ? throw IdentityException.Invalid($"A provider can have up to {MaxThumbprints} thumbprints, each of 40 hexadecimal digits.")
-        : provider is { Keys: not null } and ({ Authorities: not null } or { Thumbprints: not [] })
-            ? throw IdentityException.Invalid("A provider with keys from a file is never contacted, so it can't have a CA or thumbprints.")
+        : provider is { Keys: not null, Authorities: not null }
+            ? throw IdentityException.Invalid("A provider with keys from a file is never contacted, so it can't have a CA.")
         : record.With(provider);
 
     internal static IdentityRecord WithoutProvider(this IdentityRecord record, OidcProvider provider) =>

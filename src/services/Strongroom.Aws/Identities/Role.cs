@@ -37,6 +37,10 @@ public sealed record Role(string Account, string Name, string Id, DateTimeOffset
     /// </summary>
     public Dictionary<string, string>? TrustedIds { get; init; }
 
+    /// <summary>The principals that a release before 0.10 has stored without an id, and that were later found missing. No Allow applies to them.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string[]? NoLongerTrusted { get; init; }
+
     /// <summary>
     /// Whether the trust policy was set by a release that has web identities and session tags. Otherwise it allows neither, because its author could not
     /// expect them. An earlier server that changes the role drops this mark.
@@ -47,8 +51,8 @@ public sealed record Role(string Account, string Name, string Id, DateTimeOffset
     /// <inheritdoc cref="StatementCheck.FindIdle"/>
     public IEnumerable<string> FindIdleTrust() =>
         StatementCheck
-            .FindIdle([.. ReadTrust().Statements], admitsProviders: true)
+            .FindIdle([.. ResourcePolicy.ParseTrust(Trust).Statements], admitsProviders: true)
             .Concat(!HasCurrentTrust && ReadTrust().Providers.Any() ? [$"its Federated principals are not admitted, because {EarlierTrust}"] : []);
 
-    internal ResourcePolicy ReadTrust() => ResourcePolicy.ParseTrust(Trust) is var trust && TrustedIds is { } ids ? trust.With(ids) : trust;
+    internal ResourcePolicy ReadTrust() => ResourcePolicy.ParseTrust(Trust).WithoutAllowing(NoLongerTrusted ?? []).With(TrustedIds ?? []);
 }

@@ -16,33 +16,6 @@ public static class RoleChanges
     /// <summary>Returns all groups of the deployment.</summary>
     public static Group[] AllGroups(this IdentityRecord record) => record.Groups ?? [];
 
-    /// <summary>Whether a principal in a policy exists.</summary>
-    /// <param name="name">An account, its root, or the ARN of a user, a role or a role's session.</param>
-    public static bool HasPrincipal(this IdentityRecord record, string name) =>
-        record.Accounts.Any(account => name == account || Partitions.Stored(name) == $"arn:aws:iam::{account}:root") || record.IdOf(name) is not null;
-
-    /// <summary>
-    /// Returns the unique id that callers have as a user, a role or a role's session. Returns null if it does not exist or is an account.
-    /// Every session name is accepted if its role exists.
-    /// </summary>
-    /// <param name="arn">ARN of the user, role or session.</param>
-    public static string? IdOf(this IdentityRecord record, string arn)
-    {
-        var stored = Partitions.Stored(arn);
-        return record.Users.FirstOrDefault(user => user.Arn == stored)?.Id
-            ?? record.AllRoles().FirstOrDefault(role => role.Arn == stored)?.Id
-            ?? (
-                stored.Split('/') is [var type, var name, { Length: > 0 } session]
-                && record.AllRoles().FirstOrDefault(role => role.Name == name && type == $"arn:aws:sts::{role.Account}:assumed-role") is { } taken
-                    ? $"{taken.Id}:{session}"
-                    : null
-            );
-    }
-
-    /// <summary>Returns the unique ids of the users and roles in a policy, by ARN. For <see cref="ResourcePolicy.With"/>.</summary>
-    public static Dictionary<string, string> IdsOf(this IdentityRecord record, ResourcePolicy policy) =>
-        policy.Principals.Select(name => (name, Id: record.IdOf(name))).Where(one => one.Id is not null).ToDictionary(one => one.name, one => one.Id!);
-
     public static Role FindRole(this IdentityRecord record, string account, string name) =>
         Array.Find(record.AllRoles(), role => role.Account == account && role.Name == name)
         ?? throw IdentityException.Missing($"The role with name {name} cannot be found in account {account}.");
@@ -75,14 +48,9 @@ public static class RoleChanges
             throw IdentityException.Limit($"There are already {MaxRoles} roles, which is the maximum.");
         }
 
-        return record with
-        {
-            Roles =
-            [
-                .. record.AllRoles(),
-                record.Trusting(new Role(account, name, UniqueId.Of("AROA"), now, trust, [], maxSession) { Path = IdentityChanges.CheckPath(path) }),
-            ],
-        };
+        // A role may trust itself.
+        var created = new Role(account, name, UniqueId.Of("AROA"), now, trust, [], maxSession) { Path = IdentityChanges.CheckPath(path) };
+        return record.EndVacantTrust().With(record.With(created).Trusting(created, kept: []));
     }
 
     /// <summary>Changes a role's trust policy and the maximum duration of its sessions. Existing sessions continue.</summary>
@@ -91,18 +59,28 @@ public static class RoleChanges
     public static IdentityRecord WithTrust(this IdentityRecord record, Role role, string? trust, int? maxSession)
     {
         var changed = role with { LongestSession = maxSession ?? role.LongestSession };
-        changed = trust is null ? Checked(changed) : record.Trusting(changed with { Trust = trust });
+        var kept = record.FindDeleted(ResourcePolicy.ParseTrust(role.Trust), role.TrustedIds).Select(deleted => deleted.Id);
+        changed = trust is null ? Checked(changed) : record.Trusting(changed with { Trust = trust }, kept);
         return record with { Roles = [.. record.AllRoles().Select(other => other == role ? changed : other)] };
     }
 
-    /// <summary>Returns a policy with principals as it is shown to users. Deleted users and roles are shown by their unique id.</summary>
-    /// <param name="policy">The policy in JSON, as it was given.</param>
-    /// <param name="ids">The unique ids when the policy was set, by ARN.</param>
-    /// <param name="region">The region of the client that reads the policy. An account's number is shown as the ARN of its root there.</param>
-    public static string Show(this IdentityRecord record, string policy, IReadOnlyDictionary<string, string>? ids, string region = "") =>
-        PrincipalText.Replace(policy, name => IdentityChanges.IsAccount(name) ? Partitions.Shown($"arn:aws:iam::{name}:root", region)
-            : ids?.GetValueOrDefault(Partitions.Stored(name)) is { } id && id != record.IdOf(name) ? id
-            : null);
+    /// <inheritdoc cref="StatementCheck.FindOutdated" path="/summary"/>
+    public static IEnumerable<string> FindOutdatedTrust(this IdentityRecord record, Role role)
+    {
+        var trust = ResourcePolicy.ParseTrust(role.Trust);
+        var unbound =
+            from name in PrincipalBinding.FindUnbound(trust, role.TrustedIds)
+            let isAdmitted = record.HasPrincipal(name) && role.NoLongerTrusted?.Contains(name) != true
+            select isAdmitted
+                ? $"{name} was stored without its unique id, so it may not be the principal that was meant"
+                : $"{name} did not exist, so no Allow for it applies, and a Deny may miss the principal that was meant";
+        return unbound.Concat(
+            StatementCheck.FindOutdated(trust.Statements, () => record.BindTrust(role, kept: trust.Principals.Where(name => !PrincipalBinding.IsAccount(name))))
+        );
+    }
+
+    internal static IEnumerable<string> FindUnregistered(this IdentityRecord record, ResourcePolicy trust) =>
+        trust.Providers.Except(record.AllProviders().Select(provider => provider.Arn));
 
     public static IdentityRecord WithoutRole(this IdentityRecord record, Role role) =>
         record with
@@ -139,22 +117,35 @@ public static class RoleChanges
         };
 
     // Returns the role with the unique ids of the principals in its new trust policy.
-    private static Role Trusting(this IdentityRecord record, Role role)
+    private static Role Trusting(this IdentityRecord record, Role role, IEnumerable<string> kept)
     {
         try
         {
-            var trust = ResourcePolicy.ParseNewTrust(role.Trust);
-            return trust.Providers.FirstOrDefault(arn => arn.Split(':')[4] != role.Account) is { } foreign
-                ? throw new PolicyException($"{foreign} is in another account. Register the issuer in the role's account, {role.Account}.")
-                : Checked(role) with
-                {
-                    TrustedIds = record.IdsOf(trust),
-                    HasCurrentTrust = true,
-                };
+            return Checked(role) with { TrustedIds = record.BindTrust(role, kept), HasCurrentTrust = true, NoLongerTrusted = null };
         }
         catch (PolicyException malformed)
         {
             throw IdentityException.Malformed($"The trust policy is not valid: {malformed.Message}", malformed);
+        }
+    }
+
+    private static Dictionary<string, string> BindTrust(this IdentityRecord record, Role role, IEnumerable<string> kept)
+    {
+        var trust = ResourcePolicy.ParseNewTrust(role.Trust);
+        if (trust.Providers.FirstOrDefault(arn => arn.Split(':')[4] != role.Account) is { } foreign)
+        {
+            throw new PolicyException($"{foreign} is in another account. Register the issuer in the role's account, {role.Account}.");
+        }
+
+        try
+        {
+            // A provider's name is its URL, which means the same issuer later. So an Allow may name one before it is registered.
+            return record.Bind(trust.Principals.Except(kept).Concat(record.FindUnregistered(trust).Intersect(trust.Denied)));
+        }
+        catch (PolicyException unknown)
+        {
+            // Terraform repeats a call that fails with AWS's words, until it has created the principal.
+            throw new PolicyException($"Invalid principal in policy. {unknown.Message}", unknown);
         }
     }
 

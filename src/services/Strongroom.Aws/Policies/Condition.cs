@@ -1,3 +1,4 @@
+using System.Text;
 using Strongroom.Files;
 
 namespace Strongroom.Aws.Policies;
@@ -15,7 +16,7 @@ internal sealed class Condition
     private readonly string[] _wanted;
     private readonly (string Name, string Key, string[] Wanted) _given;
 
-    // The same condition without normalising; null unless it is about an encryption context.
+    // The same condition without normalising; null if that changes none of its texts.
     private readonly Condition? _exact;
 
     private enum Quantifier
@@ -28,7 +29,7 @@ internal sealed class Condition
     /// <exception cref="PolicyException">The operator, the key or a value is not supported.</exception>
     public Condition(string name, string key, string[] wanted)
         : this(name, key, wanted, TypedText.Normalize) =>
-        _exact = key.StartsWith("kms:EncryptionContext", StringComparison.OrdinalIgnoreCase) ? new(name, key, wanted, text => text) : null;
+        _exact = wanted.Append(key).All(text => TypedText.Normalize(text) == text) ? null : new(name, key, wanted, text => text);
 
     private Condition(string name, string key, string[] wanted, Converter<string, string> normalize)
     {
@@ -78,6 +79,8 @@ internal sealed class Condition
 
     public string Key => _key;
 
+    private bool NeedsNoMatch => _operator is { IsNegated: true } && _quantifier == Quantifier.OneValue;
+
     /// <summary>The request's value must match one of these. Empty for negated operators, and for those that don't compare texts.</summary>
     public string[] RequiredPatterns => _needsMatch ? _wanted : [];
 
@@ -111,12 +114,35 @@ internal sealed class Condition
             _ => false,
         };
 
+    /// <summary>Says how an Allow with this condition admits fewer requests than before release 0.10. Null if it admits the same.</summary>
+    public string? DescribeNarrowing()
+    {
+        if (NeedsNoMatch && ConditionKeys.CanBeList(_key))
+        {
+            return $"it no longer applies if only some values of {_key} are excluded. Write ForAllValues:{_given.Name} to confirm that";
+        }
+
+        var wasExact = _key.StartsWith("kms:EncryptionContext", StringComparison.OrdinalIgnoreCase);
+        return wasExact || _given.Wanted.Append(_given.Key).All(text => Ascii.IsValid(text))
+            ? null
+            : $"its condition on {_key} matches only the Unicode form in which it is written";
+    }
+
     /// <summary>
-    /// Texts that look the same are different encryption contexts. So a Deny also applies to the other forms, and an Allow only to the form that it names.
+    /// Texts that look the same can name different things, such as two branches. So a Deny or an exclusion also applies to the other Unicode forms, and an
+    /// Allow only to the form that it names.
     /// </summary>
     /// <param name="isDenial">Whether the condition belongs to a Deny statement.</param>
-    public bool Holds(PolicyRequest request, bool isDenial) =>
-        isDenial ? Holds(request.ContextOfDenials, isDenial) : Holds(request.Context, isDenial) && _exact?.Holds(request.ExactContext, isDenial) != false;
+    public bool Holds(PolicyRequest request, bool isDenial)
+    {
+        if (isDenial)
+        {
+            return Holds(request.ContextOfDenials, isDenial);
+        }
+
+        var hasOneForm = _exact is null && request.Context == request.ExactContext;
+        return Holds(request.Context, isDenial) && (hasOneForm || (_exact ?? this).Holds(request.ExactContext, isDenial));
+    }
 
     private bool Holds(IReadOnlyDictionary<string, string[]> context, bool isDenial)
     {
@@ -138,8 +164,8 @@ internal sealed class Condition
     }
 
     // Names that differ only in upper and lower case are one key, so a client could try to hide a value behind another one. Therefore one
-    // matching value is enough to deny a request, but all values must match to allow it.
-    private bool NeedsAll(bool isDenial) => _isNamedByClient ? !isDenial : _quantifier == Quantifier.AllValues;
+    // matching value is enough to deny a request, but all values must match to allow it. The same holds for a list and an operator such as StringNotEquals.
+    private bool NeedsAll(bool isDenial) => _isNamedByClient || NeedsNoMatch ? !isDenial : _quantifier == Quantifier.AllValues;
 
     // An ARN also matches with the partition aws, see Statement.
     private bool Accepts(string value, IReadOnlyDictionary<string, string[]> context) =>

@@ -115,6 +115,14 @@ public static class ConditionKeys
 
     private static readonly FrozenSet<string> OwnServices = Names("aws", "cloudhsm", "kms", "sts");
 
+    private static readonly FrozenSet<string> Lists = Names(
+        "aws:TagKeys",
+        "kms:EncryptionContextKeys",
+        "kms:GrantOperations",
+        "kms:ResourceAliases",
+        "sts:TransitiveTagKeys"
+    );
+
     private static readonly string[] False = ["false"];
 
     // Keys that end with a name from the request.
@@ -141,6 +149,11 @@ public static class ConditionKeys
 
     /// <summary>Whether no request to this server has a value for the key.</summary>
     internal static bool IsAlwaysAbsent(string key) => Absent.Contains(key);
+
+    /// <summary>Whether a request can have several values for the key. Any claim of a token except its subject can be a list.</summary>
+    internal static bool CanBeList(string key) =>
+        Lists.Contains(key)
+        || (IsOfOtherService(key) && !key.StartsWith("iam:", StringComparison.OrdinalIgnoreCase) && !key.EndsWith(":sub", StringComparison.OrdinalIgnoreCase));
 
     /// <summary>All keys in alphabetical order, for messages.</summary>
     public static string All => string.Join(", ", Given.Concat(Absent).Concat(Families.Select(family => family + "…")).Order(StringComparer.OrdinalIgnoreCase));

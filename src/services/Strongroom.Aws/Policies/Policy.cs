@@ -3,8 +3,8 @@ namespace Strongroom.Aws.Policies;
 /// <summary>An IAM policy of a user, role or group.</summary>
 public sealed class Policy
 {
-    /// <summary>Maximum length of a document in characters.</summary>
-    public const int MaxDocumentLength = 6144;
+    /// <summary>Maximum length of an inline policy in characters, without white space.</summary>
+    public const int MaxDocumentLength = 10_240;
 
     private readonly Statement[] _statements;
     private readonly string? _document;
@@ -23,12 +23,16 @@ public sealed class Policy
     public Policy RequireNew()
     {
         PolicyText.RequireUnicode(_document);
+        PolicyText.RequireLabels(_document);
         StatementCheck.RequireNew(_statements);
         return this;
     }
 
     /// <inheritdoc cref="StatementCheck.FindIdle"/>
     public IEnumerable<string> FindIdleStatements() => StatementCheck.FindIdle(_statements);
+
+    /// <inheritdoc cref="StatementCheck.FindOutdated" path="/summary"/>
+    public IEnumerable<string> FindOutdated() => StatementCheck.FindOutdated(_statements, RequireNew);
 
     /// <summary>Whether it has a Deny statement, or else an Allow statement.</summary>
     internal bool Has(bool denial) => Array.Exists(_statements, statement => statement.IsDenial == denial);

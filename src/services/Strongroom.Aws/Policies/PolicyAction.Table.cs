@@ -67,9 +67,11 @@ public sealed record PolicyAction(string Name, string[] Resources, string[] Keys
         ("cloudhsm", "ListTags TagResource UntagResource GetResourcePolicy PutResourcePolicy DeleteResourcePolicy", $"cluster/ backup/ {None}", ""),
     ];
 
-    // AWS has these too, but no call here is checked as one of them. The first CloudHSM service shares its prefix with the present one.
-    private static readonly (string Service, string Operations)[] Unserved =
+    // The console's own permissions, and AWS's actions as which no call here is checked. The first CloudHSM service shares its prefix with the present one.
+    private static readonly (string Service, string Operations)[] NamesOnly =
     [
+        ("strongroom", "CreateSessionCredentials DescribeDeployment EndSession ListSessions VerifyTrail"),
+        ("cloudhsm", "ClusterLogin"),
         ("sts", "AssumeRoleWithSAML AssumeRoot DecodeAuthorizationMessage GetAccessKeyInfo GetCallerIdentity GetFederationToken"),
         ("sts", "GetServiceBearerToken GetSessionToken SetContext SetSourceIdentity GetDelegatedAccessToken GetWebIdentityToken TagGetWebIdentityToken"),
         ("cloudhsm", "AddTagsToResource RemoveTagsFromResource ListTagsForResource GetConfig ListAvailableZones DescribeHsm ListHsms ModifyHsm"),
@@ -96,15 +98,18 @@ public sealed record PolicyAction(string Name, string[] Resources, string[] Keys
         : "iam";
 
     /// <summary>Whether the table has every action that AWS has for the service of this action or pattern.</summary>
-    internal static bool IsComplete(string action) =>
-        action.StartsWith("kms:", StringComparison.OrdinalIgnoreCase) || action.StartsWith("kmip:", StringComparison.OrdinalIgnoreCase);
+    internal static bool IsComplete(string action) => action.Split(':')[0].ToUpperInvariant() is "KMS" or "KMIP" or "IAM";
 
     /// <summary>Whether a pattern names one of the table's services, but none of its actions.</summary>
     internal static bool IsUnknown(string pattern) =>
-        pattern.Split(':')[0].ToUpperInvariant() is "KMS" or "KMIP" or "STS" or "CLOUDHSM" or "CLOUDHSMV2"
-        && !All
-            .Keys.Concat(Unserved.SelectMany(row => row.Operations.Split(' '), (row, name) => $"{row.Service}:{name}"))
-            .Any(action => Wildcards.Match(pattern, action, context: null, ignoreCase: true));
+        pattern.Split(':')[0].ToUpperInvariant() is "KMS" or "KMIP" or "IAM" or "STS" or "STRONGROOM" or "CLOUDHSM" or "CLOUDHSMV2"
+        && !ListNames().Any(action => Wildcards.Match(pattern, action, context: null, ignoreCase: true));
+
+    internal static IEnumerable<string> ListNames() =>
+        Matching("*").Select(action => action.Name).Concat(NamesOnly.SelectMany(row => row.Operations.Split(' '), (row, name) => $"{row.Service}:{name}"));
+
+    internal static IEnumerable<PolicyAction> Matching(string pattern) =>
+        All.Values.Concat(IamActions.All).Where(action => Wildcards.Match(pattern, action.Name, context: null, ignoreCase: true));
 
     /// <summary>Whether a request for this action can have a value for a condition key.</summary>
     internal bool CanHave(string key)

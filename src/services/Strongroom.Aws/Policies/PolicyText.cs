@@ -19,6 +19,24 @@ public static class PolicyText
         }
     }
 
+    /// <summary>Applies IAM's rules for Id and Sid. Key policies may repeat a Sid.</summary>
+    /// <exception cref="PolicyException">One of them is not a string, or two statements have the same Sid.</exception>
+    internal static void RequireLabels(string? document)
+    {
+        var root = JsonNode.Parse(document ?? "{}")!;
+        JsonNode?[] statements = root["Statement"] is JsonArray list ? [.. list] : [root["Statement"]];
+        var labels = Array.ConvertAll(statements, statement => statement?["Sid"]);
+        if (labels.Append(root["Id"]).Any(label => label is JsonObject or JsonArray))
+        {
+            throw new PolicyException("Id and Sid must be strings.");
+        }
+
+        if (labels.CountBy(label => $"{label}").FirstOrDefault(same => same is { Key: not "", Value: > 1 }).Key is { } repeated)
+        {
+            throw new PolicyException($"Statement IDs (SID) in a single policy must be unique. Rename one of the statements {repeated}.");
+        }
+    }
+
     private static string? TryFormat(string document, JsonSerializerOptions? layout)
     {
         try

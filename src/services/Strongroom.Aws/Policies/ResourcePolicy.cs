@@ -20,6 +20,9 @@ public sealed class ResourcePolicy
     /// <summary>All accounts and users in the policy.</summary>
     public IEnumerable<string> Principals => _statements.SelectMany(statement => statement.Principals!.Names).Where(name => name != "*").Distinct();
 
+    /// <summary>The principals that Deny statements name.</summary>
+    public IEnumerable<string> Denied => _statements.Where(one => one.IsDenial).SelectMany(one => one.Principals!.Names.Concat(one.Principals.Federated));
+
     internal IEnumerable<string> Providers => _statements.SelectMany(statement => statement.Principals!.Federated);
 
     internal IReadOnlyList<Statement> Statements => _statements;
@@ -67,12 +70,31 @@ public sealed class ResourcePolicy
     /// <summary>Parses and checks a role's new trust policy.</summary>
     /// <exception cref="PolicyException">The policy is malformed or has a rule that this server does not support, or AWS would refuse
     /// it.</exception>
-    public static ResourcePolicy ParseNewTrust(string document) =>
-        ParseTrust(document) is var trust && trust._statements.Any(statement => statement.Principals!.Except)
-            ? throw new PolicyException("A trust policy can't have NotPrincipal.")
-        : trust._statements.SelectMany(statement => statement.Principals!.OtherKinds).FirstOrDefault(kind => kind is "CanonicalUser") is { } kind
-            ? throw new PolicyException($"No caller is a principal of the kind {kind}. Name a user, role or account under AWS.")
-        : WebTrust.RequireNew(trust.RequireNew());
+    public static ResourcePolicy ParseNewTrust(string document)
+    {
+        var trust = ParseTrust(document);
+        if (trust._statements.Any(statement => statement.Principals!.Except))
+        {
+            throw new PolicyException("A trust policy can't have NotPrincipal.");
+        }
+
+        if (trust._statements.Any(statement => statement.Principals!.OtherKinds.Contains("CanonicalUser")))
+        {
+            throw new PolicyException("No caller is a principal of the kind CanonicalUser. Name a user, role or account under AWS.");
+        }
+
+        PolicyText.RequireUnicode(document);
+        StatementCheck.RequireNew(trust._statements, admitsProviders: true);
+        return WebTrust.RequireNew(trust);
+    }
+
+    /// <summary>Returns the policy without these principals in its Allow statements.</summary>
+    internal ResourcePolicy WithoutAllowing(string[] names) =>
+        new(
+            Array.ConvertAll(_statements, one =>
+                one.IsDenial ? one : one with { Principals = one.Principals! with { Names = [.. one.Principals.Names.Except(names)] } }
+            )
+        );
 
     /// <summary>
     /// Parses a role's trust policy, which lists the principals that may assume the role. Its statements have no resource, because they
@@ -89,6 +111,9 @@ public sealed class ResourcePolicy
 
     /// <inheritdoc cref="StatementCheck.FindIdle"/>
     public IEnumerable<string> FindIdleStatements() => StatementCheck.FindIdle(_statements);
+
+    /// <inheritdoc cref="StatementCheck.FindOutdated" path="/summary"/>
+    public IEnumerable<string> FindOutdated() => StatementCheck.FindOutdated(_statements, RequireNew);
 
     /// <summary>Returns the policy without the conditions that a forecast can't decide.</summary>
     public ResourcePolicy For(Outlook outlook) => NeedsValues ? new(UnknownValues.Rewrite(_statements, outlook)) : this;

@@ -43,12 +43,14 @@ internal sealed record Statement(bool IsDenial, string[] Actions, bool ExceptAct
             return false;
         }
 
-        // Policies stored by earlier releases have ARNs with the partition aws in every region. They must still apply.
         var variables = HasVariables ? request.Context : null;
-        var isNamed =
-            Matches(Resources, request.Resource, variables)
-            || (Partitions.Stored(request.Resource) is var stored && stored != request.Resource && Matches(Resources, stored, variables));
-        if (ExceptResources == isNamed && !(IsDenial && variables is not null && IsAmbiguous(variables)))
+        if (!Covers(request.Resource, variables) && !(IsDenial && variables is not null && IsAmbiguous(variables)))
+        {
+            return false;
+        }
+
+        // An Allow compares exactly, see Condition.Holds.
+        if (!IsDenial && variables is not null && variables != request.ExactContext && !Covers(request.Resource, request.ExactContext))
         {
             return false;
         }
@@ -62,6 +64,13 @@ internal sealed record Statement(bool IsDenial, string[] Actions, bool ExceptAct
         }
 
         return true;
+    }
+
+    // Policies stored by earlier releases have ARNs with the partition aws in every region. They must still apply.
+    private bool Covers(string resource, IReadOnlyDictionary<string, string[]>? variables)
+    {
+        var stored = Partitions.Stored(resource);
+        return ExceptResources != (Matches(Resources, resource, variables) || (stored != resource && Matches(Resources, stored, variables)));
     }
 
     private bool IsAmbiguous(IReadOnlyDictionary<string, string[]> context) => Array.Exists(Resources, pattern => Wildcards.IsAmbiguous(pattern, context));

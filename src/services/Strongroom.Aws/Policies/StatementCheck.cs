@@ -4,7 +4,7 @@ namespace Strongroom.Aws.Policies;
 internal static class StatementCheck
 {
     /// <exception cref="PolicyException">AWS refuses a statement, or it would allow more than it seems to.</exception>
-    public static void RequireNew(Statement[] statements)
+    public static void RequireNew(Statement[] statements, bool admitsProviders = false)
     {
         Statement.RequireVersion(statements);
         foreach (var (statement, number) in statements.Select((statement, at) => (statement, at + 1)))
@@ -25,6 +25,11 @@ internal static class StatementCheck
             {
                 throw new PolicyException($"Statement {number}: {empty}.");
             }
+
+            if (statement.IsDenial && FindEmptyDenial(statement, admitsProviders) is { } cause)
+            {
+                throw new PolicyException($"Statement {number}: it would deny nothing, because {cause}.");
+            }
         }
     }
 
@@ -34,11 +39,52 @@ internal static class StatementCheck
         where numbered.Cause is not null
         select $"statement {numbered.Number} never applies, because {numbered.Cause}";
 
+    /// <summary>Says why a stored policy could not be stored again, and which of its statements allow less than before release 0.10.</summary>
+    /// <param name="requireNew">The check of new policies of its kind.</param>
+    public static List<string> FindOutdated(IEnumerable<Statement> statements, Func<object> requireNew)
+    {
+        List<string> found =
+        [
+            .. from one in statements.Index()
+            where !one.Item.IsDenial
+            from condition in one.Item.Conditions
+            let change = condition.DescribeNarrowing()
+            where change is not null
+            select $"statement {one.Index + 1} is read more strictly since release 0.10: {change}",
+        ];
+        try
+        {
+            requireNew();
+        }
+        catch (PolicyException refusal)
+        {
+            found.Add($"it still applies, but would be refused as a new policy: {refusal.Message.TrimEnd('.')}");
+        }
+
+        return found;
+    }
+
+    private static string? FirstFault(IEnumerable<string> names, Func<string, string?> check) => names.Select(check).FirstOrDefault(fault => fault is not null);
+
     private static string? FindWrongName(Statement statement)
     {
-        if (Array.Find(statement.Resources, IsNoArn) is { } resource)
+        if (FirstFault(statement.Resources, ResourceCheck.FindMalformed) is { } malformed)
         {
-            return $"Resource {resource} must be in ARN format or \"*\"";
+            return malformed;
+        }
+
+        if (Array.Find(statement.Actions, action => action.Split(':')[0].Any(char.IsWhiteSpace)) is { } spaced)
+        {
+            return $"the service of the action '{spaced}' contains a space";
+        }
+
+        // An issuer can have any name, so WebTrust checks the keys of its claims.
+        if (
+            statement.Principals is not { Federated: not [] }
+            && FirstFault(statement.Conditions.SelectMany(one => one.Keys), ServiceNames.FindTypo) is { } typo
+        )
+        {
+            return $"a condition key is misspelt: {typo}";
         }
 
         var unknown = statement.Principals?.OtherKinds.FirstOrDefault(kind => kind is not ("Service" or "Federated" or "CanonicalUser"));
@@ -53,9 +99,14 @@ internal static class StatementCheck
             return $"there is no action {action}, so the statement would not keep anybody from it{Suggest(action)}";
         }
 
-        if (statement is { IsDenial: true, Resources: not [] } && Actions(statement) is [_, ..] named && !named.Any(one => IsAbout(statement, one)))
+        if (statement.IsDenial != statement.ExceptActions && FirstFault(statement.Actions, ServiceNames.FindTypo) is { } typo)
         {
-            return $"it would deny nothing, because {OtherResources(named[0])}";
+            return typo;
+        }
+
+        if (statement.IsDenial != statement.ExceptResources && FirstFault(statement.Resources, ResourceCheck.FindUnmatchable) is { } unmatchable)
+        {
+            return unmatchable;
         }
 
         if (
@@ -70,24 +121,66 @@ internal static class StatementCheck
         return null;
     }
 
+    // A Deny that is only about AWS's services, networks or organisations is accepted, because no such request gets past it here.
+    private static string? FindEmptyDenial(Statement statement, bool admitsProviders) =>
+        !admitsProviders && statement.Principals is { Names: [], Federated: not [], Except: false }
+            ? "a web identity calls as its role. Name the role, or test aws:FederatedProvider"
+            : FindContradiction(statement);
+
     private static string? FindIdleCause(Statement statement, bool admitsProviders)
     {
-        var named = Actions(statement);
-        var fitting = named?.Where(action => IsAbout(statement, action)).ToArray();
-        return statement.Principals is { Names: [], Except: false } others && !(admitsProviders && others.Federated is not [])
-                ? $"no caller is a principal of the kind {string.Join(" or ", others.OtherKinds)}"
-            : statement is { Actions: [], ExceptActions: false } or { Resources: [], ExceptResources: false } ? "it lacks Action or Resource"
-            : !statement.ExceptResources && Array.TrueForAll(statement.Resources, IsNoArn) ? $"{statement.Resources[0]} is not an ARN"
-            : named is [] ? $"there is no action {statement.Actions[0]}"
-            : fitting is [] ? OtherResources(named![0])
-            : Array.Find(statement.Conditions, one =>
-                one.NeedsValue
-                && (ConditionKeys.IsAlwaysAbsent(one.Key) || (fitting?.Any(action => action.CanHave(one.Key)) == false && !IsKeptForDenials(statement, one)))
-            )
-                is { } condition
-                ? $"its requests have no value for {condition.Key}"
-            : null;
+        if (statement.Principals is { Names: [], Except: false } others && !(admitsProviders && others.Federated is not []))
+        {
+            return $"no caller is a principal of the kind {string.Join(" or ", others.OtherKinds)}";
+        }
+
+        return FindContradiction(statement) ?? FindMissingValue(statement, one => ConditionKeys.IsAlwaysAbsent(one.Key));
     }
+
+    private static string? FindContradiction(Statement statement)
+    {
+        if (statement is { Actions: [], ExceptActions: false } or { Resources: [], ExceptResources: false })
+        {
+            return "it lacks Action or Resource";
+        }
+
+        if (statement.Principals is { Names: [], OtherKinds: [], Except: false })
+        {
+            return "its Principal is empty";
+        }
+
+        if (
+            (statement.ExceptActions && statement.Actions.Contains("*"))
+            || (statement.ExceptResources && statement.Resources.Contains("*"))
+            || (statement.Principals is { Except: true } excepted && excepted.Names.Contains("*"))
+        )
+        {
+            return "it excepts everything";
+        }
+
+        if (!statement.ExceptResources && Array.TrueForAll(statement.Resources, ResourceCheck.IsNoArn))
+        {
+            return $"{statement.Resources[0]} is not an ARN";
+        }
+
+        if (Actions(statement) is not { } named)
+        {
+            return statement.ExceptActions || statement.Actions.Length > 1 ? null : ServiceNames.FindTypo(statement.Actions[0]);
+        }
+
+        if (named is [])
+        {
+            return $"there is no action {statement.Actions[0]}";
+        }
+
+        var fitting = Array.FindAll(named, action => IsAbout(statement, action));
+        return fitting is []
+            ? OtherResources(named[0])
+            : FindMissingValue(statement, one => !fitting.Any(action => action.CanHave(one.Key)) && !IsKeptForDenials(statement, one));
+    }
+
+    private static string? FindMissingValue(Statement statement, Predicate<Condition> isMissing) =>
+        Array.Find(statement.Conditions, one => one.NeedsValue && isMissing(one)) is { } condition ? $"its requests have no value for {condition.Key}" : null;
 
     // See PolicyRequest.ContextOfDenials.
     private static bool IsKeptForDenials(Statement statement, Condition condition) =>
@@ -97,22 +190,17 @@ internal static class StatementCheck
     private static PolicyAction[]? Actions(Statement statement) =>
         statement.ExceptActions || !Array.TrueForAll(statement.Actions, action => PolicyAction.IsComplete(action) || PolicyAction.All.ContainsKey(action))
             ? null
-            : [.. statement.Actions.SelectMany(Matching)];
-
-    private static IEnumerable<PolicyAction> Matching(string pattern) =>
-        PolicyAction.All.Values.Where(action => Wildcards.Match(pattern, action.Name, context: null, ignoreCase: true));
+            : [.. statement.Actions.SelectMany(PolicyAction.Matching)];
 
     private static string Suggest(string action) =>
         action.Equals("kms:ReEncrypt", StringComparison.OrdinalIgnoreCase) ? ". Write kms:ReEncrypt*"
-        : Files.Spelling.Nearest(action, PolicyAction.All.Keys) is { } nearest ? $". The nearest action is {nearest}"
+        : Files.Spelling.Nearest(action, PolicyAction.ListNames()) is { } nearest ? $". The nearest action is {nearest}"
         : "";
 
     private static bool IsAbout(Statement statement, PolicyAction action) => statement.ExceptResources || Array.Exists(statement.Resources, action.CanBeAbout);
 
-    private static bool IsNoArn(string resource) => resource != "*" && !resource.StartsWith("arn:", StringComparison.Ordinal);
-
     private static string OtherResources(PolicyAction action) =>
         action.Resources is ["*"]
             ? $"{action.Name} has no resource, and needs \"Resource\": \"*\""
-            : $"{action.Name} is checked on other resources, such as arn:aws:{action.OwnerOfResources}:REGION:ACCOUNT:{action.Resources[0]}…";
+            : $"{action.Name} is checked on other resources, such as arn:aws:{action.OwnerOfResources}:{(action.OwnerOfResources == "iam" ? "" : "REGION")}:ACCOUNT:{action.Resources[0]}…";
 }

@@ -7,21 +7,32 @@ internal static class WebTrust
 
     private const string Type = "oidc-provider/";
 
-    // All subjects of GitHub and of GitLab begin with these.
-    private static readonly string[] CommonBeginnings = ["repo:", "project_path:"];
-
-    /// <summary>Checks a new trust policy. Public issuers sign tokens for all their customers, so each Allow must test the subject.</summary>
-    /// <exception cref="PolicyException">A statement does not do so, or names something other than a provider.</exception>
+    /// <summary>Checks a new trust policy. Public issuers sign tokens for all their customers, so each Allow must name a token's owner.</summary>
+    /// <exception cref="PolicyException">A statement does not do so, denies nothing, or names something other than a provider.</exception>
     public static ResourcePolicy RequireNew(ResourcePolicy trust)
     {
-        foreach (var statement in trust.Statements)
+        foreach (var (at, statement) in trust.Statements.Index())
         {
+            if (statement.IsDenial && !CanApply(statement))
+            {
+                throw new PolicyException(
+                    $"Statement {at + 1}: it would deny nothing, because its principals never call its actions. "
+                        + $"Users and roles call sts:AssumeRole, and Federated principals call {Action}."
+                );
+            }
+
+            if (FindForeignClaim(statement, trust) is { } key)
+            {
+                throw new PolicyException($"Statement {at + 1}: no token has a value for {key}. Begin the key with the provider's URL, without https://.");
+            }
+
             foreach (var issuer in statement.Principals!.Federated.Select(IssuerOf))
             {
-                if (!statement.IsDenial && statement.Names(Action) && !statement.Conditions.Any(condition => TestsSubject(condition, issuer)))
+                if (!statement.IsDenial && statement.Names(Action) && !statement.Conditions.Any(condition => TokenOwners.IsNamedBy(condition, issuer)))
                 {
                     throw new PolicyException(
-                        $"It would admit too many tokens of {issuer}. Add a condition StringEquals or StringLike on {issuer}:sub. "
+                        $"It would admit too many tokens of {issuer}. Add a condition StringEquals or StringLike on {issuer}:sub, "
+                            + "or on a claim that names the owner, such as repository_id or a private issuer's groups. "
                             + "Its values must have a complete name before their first wildcard or variable, as in repo:OWNER/*."
                     );
                 }
@@ -51,27 +62,33 @@ internal static class WebTrust
             : string.Join("; ", failed.DefaultIfEmpty($"no statement of the trust policy allows it to {providerArn}"));
     }
 
+    private static bool CanApply(Statement denial)
+    {
+        var (names, providers) = (denial.Principals!.Names, denial.Principals.Federated);
+        var isOnlyForAws = (names is [] && providers is []) || denial.Names("sts:SetSourceIdentity") || denial.Names("sts:SetContext");
+        return isOnlyForAws
+            || denial.Names("sts:TagSession")
+            || (names is not [] && denial.Names("sts:AssumeRole"))
+            || ((providers is not [] || names.Contains("*")) && denial.Names(Action));
+    }
+
+    // Finds a mistyped issuer where the missing value would admit a token: in a Deny that needs it, or in an Allow that doesn't.
+    private static string? FindForeignClaim(Statement statement, ResourcePolicy trust)
+    {
+        var isForTokens =
+            statement.Principals is { Names: [], Federated: not [] }
+            || (statement.Principals!.Names is ["*"] && !trust.Principals.Any() && trust.Providers.Any());
+        string[] prefixes = ["aws", "sts", "iam", .. trust.Providers.Select(IssuerOf)];
+        return statement
+            .Conditions.Where(condition => isForTokens && condition.NeedsValue == statement.IsDenial)
+            .Select(condition => condition.Key)
+            .FirstOrDefault(key => !prefixes.Any(prefix => key.StartsWith($"{prefix}:", StringComparison.OrdinalIgnoreCase)));
+    }
+
     private static string IssuerOf(string arn) =>
         arn.Split(':', 6) is ["arn", "aws", "iam", "", { Length: 12 }, var resource]
         && resource.StartsWith(Type, StringComparison.Ordinal)
         && !resource.AsSpan().ContainsAny('*', '?')
             ? resource[Type.Length..]
             : throw new PolicyException($"The Federated principal {arn} is not an OpenID Connect provider. Write arn:aws:iam::ACCOUNT:{Type}HOST/PATH.");
-
-    // Every token has a subject, but the other claim can be missing.
-    private static bool TestsSubject(Condition condition, string issuer) =>
-        (
-            condition.Key.Equals($"{issuer}:sub", StringComparison.OrdinalIgnoreCase)
-            || (condition.Key.Equals($"{issuer}:job_workflow_ref", StringComparison.OrdinalIgnoreCase) && condition.NeedsValue)
-        )
-        && condition.RequiredPatterns is [_, ..] patterns
-        && patterns.All(pattern => pattern.IndexOfAny(['*', '?', '$']) is var at && (at < 0 || NamesOwner(condition.Key, pattern[..at])));
-
-    // Anybody can register acme-2, which repo:acme* would admit. An owner's name ends with a slash, or with @ and its id.
-    private static bool NamesOwner(string key, string beginning) =>
-        beginning.AsSpan().ContainsAny('/', '@')
-        || (
-            key.EndsWith(":sub", StringComparison.OrdinalIgnoreCase)
-            && !CommonBeginnings.Any(common => common.StartsWith(beginning, StringComparison.Ordinal) || beginning.StartsWith(common, StringComparison.Ordinal))
-        );
 }

@@ -4,6 +4,7 @@ using Strongroom.Aws.Iam;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Logging;
 using Strongroom.Aws.Sts;
+using Strongroom.Aws.WebIdentity;
 
 namespace Strongroom.Aws.Serving;
 
@@ -25,7 +26,8 @@ public sealed class ApiHandler : IDisposable
         CallCounters? calls,
         Func<IReadOnlyList<string>>? origins,
         UnknownCallers? unknown,
-        CallLog? logged = null
+        CallLog? logged = null,
+        IssuerKeys? issuers = null
     )
     {
         _uses = new AccessKeyUses(identities.Records.Folder, time);
@@ -34,7 +36,7 @@ public sealed class ApiHandler : IDisposable
         var services = new ServedServices(apis, () => iam.IsOn);
         var (json, sts, log) = (
             new JsonProtocol(apis, services, authentication, time),
-            new StsProtocol(identities, services, authentication, time),
+            new StsProtocol(identities, services, authentication, issuers ?? new(identities, time), time),
             loggers.CreateLogger("api")
         );
         var cbor = new CborProtocol(apis, sts, services, authentication, time);

@@ -2,6 +2,7 @@ using System.Net;
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Tls;
+using Strongroom.Aws.WebIdentity;
 
 namespace Strongroom.Aws.Serving;
 
@@ -39,7 +40,8 @@ public sealed class ApiServer : IAsyncDisposable
         TimeProvider time,
         CallCounters? calls = null,
         Func<IReadOnlyList<string>>? origins = null,
-        Logging.CallLog? logged = null
+        Logging.CallLog? logged = null,
+        IssuerKeys? issuers = null
     )
     {
         if (certificate is null && !IPAddress.IsLoopback(endPoint.Address))
@@ -48,7 +50,7 @@ public sealed class ApiServer : IAsyncDisposable
         }
 
         var tls = certificate is null ? null : new TlsServer(() => certificate.Current);
-        var handler = new ApiHandler(identities, apis, loggers, time, calls, origins, unknown: null, logged);
+        var handler = new ApiHandler(identities, apis, loggers, time, calls, origins, unknown: null, logged, issuers);
         var proxies = new ListedProxies(identities.Records, loggers.CreateLogger("api"));
         var server = LazyWebServer.Start(endPoint, tls, handler.AnswerAsync, loggers, proxies, calls?.Watch(new("endpoint")));
         return new ApiServer(server, handler, certificate is null ? "http" : "https");

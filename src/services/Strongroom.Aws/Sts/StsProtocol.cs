@@ -13,7 +13,7 @@ namespace Strongroom.Aws.Sts;
 /// STS with AWS's query protocol: parameters are in a form or in the query string. Requests are signed in a header,
 /// or presigned. Vault and Kubernetes forward presigned requests.
 /// </summary>
-internal sealed class StsProtocol(IdentityStore identities, ServedServices services, Authentication authentication, TimeProvider time)
+internal sealed class StsProtocol(IdentityStore identities, ServedServices services, Authentication authentication, IssuerKeys issuers, TimeProvider time)
 {
     public const string Version = "2011-06-15";
     private const int MinSession = 900;
@@ -26,7 +26,7 @@ internal sealed class StsProtocol(IdentityStore identities, ServedServices servi
     private static readonly string[] Logged = ["RoleArn", "RoleSessionName", "DurationSeconds", "Policy"];
 
     private readonly RoleSessions _roles = new(authentication.Sessions, time);
-    private readonly WebSessions _web = new(identities, authentication.Sessions, time);
+    private readonly WebSessions _web = new(identities, authentication.Sessions, issuers, time);
 
     public UnsignedRequests Unsigned { get; } = new(time);
 

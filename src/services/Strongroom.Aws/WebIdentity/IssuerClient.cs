@@ -2,8 +2,8 @@ using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using Microsoft.IdentityModel.Protocols.OpenIdConnect;
-using Microsoft.IdentityModel.Tokens;
 using Strongroom.Aws.Identities;
 using Strongroom.Files;
 
@@ -15,8 +15,9 @@ internal static class IssuerClient
     // Both requests must end within the minute for which SDKs wait.
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(25);
 
-    /// <exception cref="IdentityException">The issuer can't be reached, or its answers can't be used.</exception>
-    public static async Task<JsonWebKey[]> FetchAsync(OidcProvider provider)
+    /// <summary>Returns the issuer's key set, which may have no usable key.</summary>
+    /// <exception cref="IdentityException">The issuer can't be reached, or does not answer with a key set.</exception>
+    public static async Task<string> FetchAsync(OidcProvider provider)
     {
         var address = new Uri(provider.Url.TrimEnd('/') + "/.well-known/openid-configuration");
         using var handler = new Outgoing().CreateHandler();
@@ -37,7 +38,10 @@ internal static class IssuerClient
                 found.Issuer != provider.Url ? throw new IdentityException($"It names another issuer: {found.Issuer}")
                 : Uri.TryCreate(found.JwksUri, UriKind.Absolute, out var keys) && keys.Scheme == Uri.UriSchemeHttps ? keys
                 : throw new IdentityException("Its jwks_uri is missing, or is not an https URL.");
-            return IssuerFiles.ReadKeys(Encoding.UTF8.GetString(await http.GetByteArrayAsync(address)));
+            var published = Encoding.UTF8.GetString(await http.GetByteArrayAsync(address));
+            return JsonNode.Parse(published) is JsonObject set && set.TryGetPropertyValue("keys", out var list) && list is null or JsonArray
+                ? published
+                : throw new IdentityException("The answer is not a JSON Web Key Set.");
         }
         catch (Exception failed)
             when (failed

@@ -1,81 +1,183 @@
 using Microsoft.AspNetCore.Http;
 using Microsoft.IdentityModel.Tokens;
 using Strongroom.Aws.Identities;
+using Strongroom.Aws.Records;
 using Strongroom.Aws.Sts;
+using Strongroom.Files;
 
 namespace Strongroom.Aws.WebIdentity;
 
-/// <summary>This server's cache of the providers' keys. Strangers can't make it ask an issuer more than once in <see cref="MinPause"/>. Thread-safe.</summary>
-internal sealed class IssuerKeys(TimeProvider time)
+/// <summary>
+/// Fetches the providers' keys, and shares them with the other servers. Strangers can't make it ask an issuer more than once in <see cref="MinPause"/>.
+/// Thread-safe.
+/// </summary>
+public sealed class IssuerKeys(IdentityStore identities, TimeProvider time)
 {
-    public static readonly TimeSpan MinPause = TimeSpan.FromSeconds(5),
-        RefreshAfter = TimeSpan.FromMinutes(5),
+    internal static readonly TimeSpan MinPause = TimeSpan.FromSeconds(5),
+        RefreshAfter = TimeSpan.FromMinutes(1),
+        ConfirmAfter = TimeSpan.FromMinutes(10),
         MaxAge = TimeSpan.FromHours(1);
 
-    private const int MaxKept = 1000;
+    // How far another server's clock may be ahead.
+    private static readonly TimeSpan Skew = TimeSpan.FromMinutes(5);
 
-    // By the provider's id. The dictionary is its own lock.
+    // By PublishedKeys.Source. The dictionary is its own lock.
     private readonly Dictionary<string, Entry> _entries = [];
 
-    /// <param name="keyId">The key that a token names. If it is unknown, the issuer may have rotated its keys.</param>
-    /// <exception cref="StsException">The issuer does not answer, and the cache lacks the key.</exception>
-    public async Task<JsonWebKey[]> FindAsync(OidcProvider provider, string keyId, CancellationToken cancel)
+    /// <summary>Whether one of the deployment's records has an issuer's keys. Any server can fetch these again, so no restore needs them.</summary>
+    public static bool IsRecord(string path) => path.StartsWith($"{PublishedKeys.Kind.Folder}/", StringComparison.Ordinal);
+
+    /// <summary>Asks an issuer once. Returns why its keys can't be used, or null.</summary>
+    public static async Task<string?> TestAsync(OidcProvider provider) =>
+        provider.Keys is null ? (await FetchAsync(provider, null, TimeProvider.System)).Fault : null;
+
+    /// <summary>Describes each provider whose last fetch on this server has failed.</summary>
+    public (string Arn, string Text)[] ListFailures()
     {
-        var found = await Find(provider, keyId).WaitAsync(cancel);
-        return found.Fault is null || Has(found, keyId, MaxAge)
-            ? found.Keys
+        lock (_entries)
+        {
+            return
+            [
+                .. from entry in _entries.Values
+                let fault = entry.Last?.Fault
+                where fault is not null
+                select (entry.Provider.Arn, $"this server gets no keys from {entry.Provider.Url}: {fault.TrimEnd('.')}"),
+            ];
+        }
+    }
+
+    /// <summary>Keeps the keys current. An issuer that hangs delays no other.</summary>
+    /// <param name="canShare">Whether the KMS serves. Otherwise each write would wait in this machine's queue.</param>
+    public Task RunAsync(Func<bool> canShare, CancellationToken stop) =>
+        Background.RepeatAsync(
+            MinPause,
+            time,
+            cancel =>
+            {
+                _ = BeginDue();
+                return canShare() ? Task.Run(Share, cancel) : Task.CompletedTask;
+            },
+            // Records that are missing or can't be changed have findings of their own.
+            failed => failed is IdentityException or IOException or UnauthorizedAccessException,
+            _ => { },
+            stop
+        );
+
+    /// <summary>Begins the fetches that are due, and forgets deleted providers. The task ends with the last fetch.</summary>
+    internal Task BeginDue()
+    {
+        var providers = Array.FindAll(identities.Read().Record.AllProviders(), provider => provider.Keys is null);
+        lock (_entries)
+        {
+            foreach (var source in _entries.Keys.Except(providers.Select(PublishedKeys.SourceOf)).ToArray())
+            {
+                _entries.Remove(source);
+            }
+        }
+
+        return Task.WhenAll(providers.Select(provider => Begin(provider, RefreshAfter).Next));
+    }
+
+    /// <summary>Stores keys that have changed, and confirms the others from time to time.</summary>
+    internal void Share()
+    {
+        PublishedKeys[] own;
+        lock (_entries)
+        {
+            own = [.. _entries.Values.Select(entry => entry.Last?.Published).OfType<PublishedKeys>().Where(IsCurrent)];
+        }
+
+        var before = identities.Records.Read();
+        if (before.WritesTo(Merge(before)) is not [])
+        {
+            identities.Records.Change(Merge);
+        }
+
+        RecordSet Merge(RecordSet records) =>
+            own.Where(keys => Replaces(keys, records.Find(PublishedKeys.Kind, keys.Source)))
+                .Aggregate(records.Without(PublishedKeys.Kind, keys => time.GetUtcNow() - keys.At > 2 * MaxAge), (next, keys) =>
+                    next.With(PublishedKeys.Kind, keys)
+                );
+    }
+
+    /// <param name="keyId">The key that a token names. Only an unknown key makes the caller wait for the issuer.</param>
+    /// <exception cref="StsException">The issuer does not answer, and the key is not known.</exception>
+    internal async Task<JsonWebKey[]> FindAsync(OidcProvider provider, string keyId, CancellationToken cancel)
+    {
+        if (provider.Keys is not null)
+        {
+            return PublishedKeys.Parse(provider.Keys);
+        }
+
+        var known = KeysOf(provider, Begin(provider, RefreshAfter).Last);
+        if (known.Any(key => keyId.Length == 0 || key.Kid == keyId))
+        {
+            return known;
+        }
+
+        var attempt = await Begin(provider, MinPause).Next.WaitAsync(cancel);
+        return attempt.IsAnswered
+            ? PublishedKeys.Parse(attempt.Published!.Keys)
             : throw StsException.WithHiddenCause(
                 "IDPCommunicationError",
                 StatusCodes.Status400BadRequest,
                 $"The keys of {provider.Url} can't be fetched",
-                found.Fault
+                attempt.Fault!
             );
     }
 
-    private Task<Fetched> Find(OidcProvider provider, string keyId)
+    private static async Task<Attempt> FetchAsync(OidcProvider provider, PublishedKeys? earlier, TimeProvider time)
     {
-        var source = provider.KeySource;
-        lock (_entries)
-        {
-            var entry = _entries.GetValueOrDefault(provider.Id) is { } known && known.Source == source ? known : null;
-            var last = entry is { Next.IsCompletedSuccessfully: true } ? entry.Next.Result : entry?.Last;
-            if (last is not null && (Has(last, keyId, RefreshAfter) || time.GetElapsedTime(last.TriedAt) < MinPause))
-            {
-                return Task.FromResult(last);
-            }
-
-            if (entry is not { Next.IsCompleted: false })
-            {
-                if (_entries.Count >= MaxKept)
-                {
-                    _entries.Clear();
-                }
-
-                _entries[provider.Id] = entry = new(source, last, Task.Run(() => FetchAsync(provider, last)));
-            }
-
-            // During an outage of the issuer, callers with a known key don't wait for each further attempt.
-            return last is { Fault: not null } && Has(last, keyId, MaxAge) ? Task.FromResult(last) : entry.Next;
-        }
-    }
-
-    private bool Has(Fetched fetched, string keyId, TimeSpan maxAge) =>
-        fetched.Keys.Any(key => keyId.Length == 0 || key.Kid == keyId) && time.GetElapsedTime(fetched.At) < maxAge;
-
-    private async Task<Fetched> FetchAsync(OidcProvider provider, Fetched? last)
-    {
+        var none = new PublishedKeys(PublishedKeys.SourceOf(provider), null, time.GetUtcNow());
+        string? answer = null;
         try
         {
-            var keys = provider.Keys is { } stored ? IssuerFiles.ReadKeys(stored) : await IssuerClient.FetchAsync(provider);
-            return new(keys, time.GetTimestamp(), time.GetTimestamp(), null);
+            answer = await IssuerClient.FetchAsync(provider);
+            return new(none with { Keys = IssuerFiles.CheckKeys(answer) }, IsAnswered: true, time.GetTimestamp(), null);
         }
-        catch (IdentityException failed)
+#pragma warning disable CA1031 // The loop does not wait for this task, so each failure must become a finding.
+        catch (Exception failed)
+#pragma warning restore CA1031
         {
-            return new(last?.Keys ?? [], last?.At ?? 0, time.GetTimestamp(), failed.Message);
+            // A key set without a usable key is not an outage: the issuer has withdrawn its keys.
+            return new(answer is null ? earlier : none, IsAnswered: answer is not null, time.GetTimestamp(), failed.Message);
         }
     }
 
-    private sealed record Fetched(JsonWebKey[] Keys, long At, long TriedAt, string? Fault);
+    private Entry Begin(OidcProvider provider, TimeSpan pause)
+    {
+        var source = PublishedKeys.SourceOf(provider);
+        lock (_entries)
+        {
+            var entry = _entries.GetValueOrDefault(source);
+            if (entry is null || (entry.Next.IsCompleted && time.GetElapsedTime(entry.Last!.Ended) >= pause))
+            {
+                var last = entry?.Last;
+                _entries[source] = entry = new(provider, last, Task.Run(() => FetchAsync(provider, last?.Published, time)));
+            }
 
-    private sealed record Entry(string Source, Fetched? Last, Task<Fetched> Next);
+            return entry;
+        }
+    }
+
+    // While the issuer answers this server, no other server can add a key here.
+    private JsonWebKey[] KeysOf(OidcProvider provider, Attempt? last)
+    {
+        var shared = last is { IsAnswered: true } ? null : identities.Records.Read().Find(PublishedKeys.Kind, PublishedKeys.SourceOf(provider));
+        PublishedKeys?[] both = [last?.Published, shared];
+        return PublishedKeys.Parse(both.OfType<PublishedKeys>().Where(IsCurrent).MaxBy(keys => keys.At)?.Keys);
+    }
+
+    private bool IsCurrent(PublishedKeys keys) => keys.At > time.GetUtcNow() - MaxAge && keys.At < time.GetUtcNow() + Skew;
+
+    private bool Replaces(PublishedKeys own, PublishedKeys? stored) =>
+        stored is null || !IsCurrent(stored) || own.At - stored.At >= ConfirmAfter || (own.At > stored.At && !own.HasSameKeys(stored));
+
+    // Published is the last answer, also if this attempt got none.
+    private sealed record Attempt(PublishedKeys? Published, bool IsAnswered, long Ended, string? Fault);
+
+    private sealed record Entry(OidcProvider Provider, Attempt? Earlier, Task<Attempt> Next)
+    {
+        public Attempt? Last => Next.IsCompleted ? Next.Result : Earlier;
+    }
 }

@@ -10,11 +10,9 @@ using Strongroom.Aws.Sts;
 namespace Strongroom.Aws.WebIdentity;
 
 /// <summary>The operation AssumeRoleWithWebIdentity. Only the token and the role's trust policy decide.</summary>
-internal sealed class WebSessions(IdentityStore identities, SessionTokens sessions, TimeProvider time)
+internal sealed class WebSessions(IdentityStore identities, SessionTokens sessions, IssuerKeys issuers, TimeProvider time)
 {
     public const string Operation = "AssumeRoleWithWebIdentity";
-
-    private readonly IssuerKeys _keys = new(time);
 
     public async Task<JsonObject> BeginAsync(HttpContext http, ServedCall call, Dictionary<string, string> parameters)
     {
@@ -54,7 +52,7 @@ internal sealed class WebSessions(IdentityStore identities, SessionTokens sessio
     private async Task<(IdentityRecord, OidcProvider)> ValidateAsync(WebToken token, string account, CancellationToken cancel)
     {
         var (_, before) = await FindAsync();
-        var keys = await _keys.FindAsync(before, token.KeyId, cancel);
+        var keys = await issuers.FindAsync(before, token.KeyId, cancel);
 
         // An admin may have withdrawn something while the keys were fetched.
         var (record, provider) = await FindAsync();

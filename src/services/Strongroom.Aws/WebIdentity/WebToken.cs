@@ -94,7 +94,9 @@ internal sealed class WebToken
                     $"Token expired at {end:s}Z. Get a new one from its issuer."
                 ),
                 SecurityTokenInvalidLifetimeException => Invalid("The token is not valid yet. Check the clocks of its issuer and of this server."),
-                SecurityTokenInvalidAudienceException => Invalid("Incorrect token audience. Request a token for one of the provider's audiences."),
+                SecurityTokenInvalidAudienceException => Invalid(
+                    "Incorrect token audience. Request a token for one of the provider's audiences. If the token has the claim azp, register that value too."
+                ),
                 _ => Invalid($"The token is not signed with a key of the provider {provider.Url}."),
             };
         }
@@ -106,7 +108,8 @@ internal sealed class WebToken
     }
 
     /// <summary>Returns the token's audiences that are registered.</summary>
-    public string[] AudiencesOf(OidcProvider provider) => [.. Texts(_claims["aud"]).Intersect(provider.Audiences)];
+    public string[] AudiencesOf(OidcProvider provider) =>
+        [.. Texts(_claims[provider.ChecksAzp && Texts(_claims["azp"]) is not [] ? "azp" : "aud"]).Intersect(provider.Audiences)];
 
     /// <summary>Returns the condition keys that the session keeps.</summary>
     public Dictionary<string, string[]> SessionKeys(OidcProvider provider) =>

@@ -8,7 +8,7 @@ internal sealed class ResourcePolicyOperations(ApiFile records)
     public Task<JsonObject> PutAsync(AwsCall call, CancellationToken cancel)
     {
         var policy = call.Input.OptionalText("Policy") ?? throw Refusal.Invalid("Policy is required.");
-        var ids = call.Rights.IdsOf(Read(policy));
+        var ids = Bind(call, policy);
         var backup = Change(call, found => BackupOperations.Require(found, BackupState.Ready) with { Policy = policy, PolicyIds = ids });
         return Task.FromResult(new JsonObject { ["ResourceArn"] = backup.Arn, ["Policy"] = policy });
     }
@@ -29,11 +29,16 @@ internal sealed class ResourcePolicyOperations(ApiFile records)
 
     private static string? Show(AwsCall call, BackupEntry backup) => backup.Policy is null ? null : call.Rights.Show(backup.Policy, backup.PolicyIds);
 
-    private static ResourcePolicy Read(string policy)
+    private Dictionary<string, string> Bind(AwsCall call, string document)
     {
         try
         {
-            return SharedBackups.ReadPolicy(policy).RequireNew();
+            var (policy, backup) = (SharedBackups.ReadPolicy(document).RequireNew(), Find(records.Current, call));
+            var deleted = backup.Policy is null ? [] : call.Rights.FindDeleted(SharedBackups.ReadPolicy(backup.Policy), backup.PolicyIds);
+
+            // A backup can be shared with an account before that is created.
+            var invited = policy.Principals.Where(PrincipalBinding.IsAccount).Except(policy.Denied);
+            return call.Rights.Bind(policy.Principals.Except(invited).Except(deleted.Select(one => one.Id)));
         }
         catch (PolicyException malformed)
         {

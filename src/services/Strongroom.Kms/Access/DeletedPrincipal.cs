@@ -8,10 +8,9 @@ namespace Strongroom.Kms.Access;
 internal sealed record DeletedPrincipal(string Written, string Id)
 {
     public static IEnumerable<DeletedPrincipal> AllIn(AwsCall call, KeyRecord key) =>
-        from name in ResourcePolicy.Parse(key.Policy, ResourcePolicy.MaxKeyPolicyLength).Principals
-        let id = name is ['A', 'I', 'D', 'A', ..] or ['A', 'R', 'O', 'A', ..] ? name : key.PrincipalIds?.GetValueOrDefault(name)
-        where id is not null && id != call.Rights.IdOf(name)
-        select new DeletedPrincipal(name, id);
+        call
+            .Rights.FindDeleted(ResourcePolicy.Parse(key.Policy, ResourcePolicy.MaxKeyPolicyLength), key.PrincipalIds)
+            .Select(one => new DeletedPrincipal(one.Written, one.Id));
 
     public JsonObject Show(string region) => Members.Compact(new() { ["UniqueId"] = Id, ["Arn"] = Written == Id ? null : Partitions.Shown(Written, region) });
 }

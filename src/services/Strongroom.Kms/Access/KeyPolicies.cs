@@ -1,3 +1,4 @@
+using Strongroom.Aws.Identities;
 using Strongroom.Aws.Policies;
 
 namespace Strongroom.Kms.Access;
@@ -12,63 +13,33 @@ internal static class KeyPolicies
     /// <exception cref="AwsException">The policy is not valid, names a principal that does not exist, or would lock the caller out.</exception>
     public static KeyRecord Apply(AwsCall call, KeyRecord key)
     {
-        var document = Read(call, key);
-        return key with { Policy = document, PrincipalIds = call.Rights.IdsOf(ResourcePolicy.Parse(document, ResourcePolicy.MaxKeyPolicyLength)) };
+        if (call.Input.OptionalText("Policy") is not { } document)
+        {
+            return key with { Policy = DefaultKeyPolicy.Of(key.Account, key.Region), PrincipalIds = [] };
+        }
+
+        var policy = Read(document);
+        var ids = Bind(call, key, policy);
+        return call.Input.Flag("BypassPolicyLockoutSafetyCheck") || CanChange(call, key, policy)
+            ? key with
+            {
+                Policy = document,
+                PrincipalIds = ids,
+            }
+            : throw KmsErrors.Policy("The new key policy will not allow you to update the key policy in the future.");
     }
 
     /// <summary>Describes the first statements that can never apply. Policies that many keys have are named once.</summary>
-    public static string[] FindIdleStatements(KmsState state) =>
-        [
-            .. state
-                .Keys.Where(key => key.Record.Service is null)
-                .DistinctBy(key => key.Record.Policy)
-                .SelectMany(key => key.Policy.FindIdleStatements().Select(idle => $"the policy of {key.Arn}: {idle}"))
-                .Take(100),
-        ];
+    public static string[] FindIdleStatements(KmsState state) => Describe(state, key => key.Policy.FindIdleStatements());
+
+    /// <summary>Describes the first policies that would be refused as new ones, or that an earlier release read differently.</summary>
+    public static string[] FindOutdated(KmsState state) =>
+        Describe(state, key =>
+            PrincipalBinding.FindUnbound(key.Policy, null).Select(name => $"{name} was stored without its unique id").Concat(key.Policy.FindOutdated())
+        );
 
     /// <summary>Returns the policy as clients see it. It names principals that no longer exist by their unique ids.</summary>
     public static string Show(AwsCall call, KeyRecord key) => call.Rights.Show(key.Policy, key.PrincipalIds);
-
-    /// <summary>Returns the request's policy, or the default policy.</summary>
-    /// <exception cref="AwsException">The policy is not valid, names a principal that does not exist, or would lock the caller out.</exception>
-    private static string Read(AwsCall call, KeyRecord key)
-    {
-        if (call.Input.OptionalText("Policy") is not { } document)
-        {
-            return DefaultKeyPolicy.Of(key.Account, key.Region);
-        }
-
-        if (ResourcePolicy.LengthOf(document) > ResourcePolicy.MaxKeyPolicyLength)
-        {
-            throw KmsErrors.Limit($"The key policy has more than {ResourcePolicy.MaxKeyPolicyLength} characters, white space not counted.");
-        }
-
-        ResourcePolicy policy;
-        try
-        {
-            policy = ResourcePolicy.Parse(document, ResourcePolicy.MaxKeyPolicyLength).RequireNew();
-        }
-        catch (PolicyException malformed)
-        {
-            throw KmsErrors.Policy(malformed.Message);
-        }
-
-        // GetKeyPolicy shows a deleted principal by its unique id. That id may stay, so that people can save the policy that they have read.
-        var kept = call.Operation is "PutKeyPolicy" or "ReplaceKeyPolicy" or "DescribeKeyAccess" ? DeletedPrincipal.AllIn(call, key) : [];
-        if (policy.Principals.Where(principal => !call.Rights.Knows(principal)).Except(kept.Select(one => one.Id)).ToArray() is [_, ..] unknown)
-        {
-            // Programs compare AWS's message, so only the preview names the principals.
-            throw KmsErrors.Policy(
-                call.Operation == "DescribeKeyAccess"
-                    ? $"These principals do not exist: {string.Join(", ", unknown)}"
-                    : "Policy contains a statement with one or more invalid principals."
-            );
-        }
-
-        return call.Input.Flag("BypassPolicyLockoutSafetyCheck") || CanChange(call, key, policy)
-            ? document
-            : throw KmsErrors.Policy("The new key policy will not allow you to update the key policy in the future.");
-    }
 
     /// <summary>Whether the caller could change a policy again. The values of the request's condition keys must already be set.</summary>
     public static bool CanChange(AwsCall call, KeyRecord key, ResourcePolicy policy)
@@ -76,5 +47,45 @@ internal static class KeyPolicies
         const string Action = "kms:PutKeyPolicy";
         var decision = policy.Decide(call.Caller, new PolicyRequest(Action, key.Arn, call.Rights.Context));
         return !decision.IsDenied && (decision.AllowsCaller || (decision.AllowsAccount && call.Rights.Decide(Action, key.Arn) == Decision.Allowed));
+    }
+
+    private static string[] Describe(KmsState state, Func<KnownKey, IEnumerable<string>> find) =>
+        [
+            .. state
+                .Keys.Where(key => key.Record.Service is null)
+                .DistinctBy(key => key.Record.Policy)
+                .SelectMany(find, (key, found) => $"the policy of {key.Arn}: {found}")
+                .Take(100),
+        ];
+
+    private static ResourcePolicy Read(string document)
+    {
+        if (ResourcePolicy.LengthOf(document) > ResourcePolicy.MaxKeyPolicyLength)
+        {
+            throw KmsErrors.Limit($"The key policy has more than {ResourcePolicy.MaxKeyPolicyLength} characters, white space not counted.");
+        }
+
+        try
+        {
+            return ResourcePolicy.Parse(document, ResourcePolicy.MaxKeyPolicyLength).RequireNew();
+        }
+        catch (PolicyException malformed)
+        {
+            throw KmsErrors.Policy(malformed.Message);
+        }
+    }
+
+    private static Dictionary<string, string> Bind(AwsCall call, KeyRecord key, ResourcePolicy policy)
+    {
+        var kept = call.Operation is "PutKeyPolicy" or "ReplaceKeyPolicy" or "DescribeKeyAccess" ? DeletedPrincipal.AllIn(call, key) : [];
+        try
+        {
+            return call.Rights.Bind(policy.Principals.Except(kept.Select(one => one.Id)));
+        }
+        catch (PolicyException unknown)
+        {
+            // Programs search for AWS's sentence.
+            throw KmsErrors.Policy($"Policy contains a statement with one or more invalid principals. {unknown.Message}");
+        }
     }
 }

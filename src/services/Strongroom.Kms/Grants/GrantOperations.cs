@@ -55,7 +55,7 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
                     : []
             : grantee is null ? grants.ById.Values
             : grants.Of(grantee).OrderBy(grant => grant.Id, StringComparer.Ordinal);
-        return Task.FromResult(Paging.Of(call, "Grants", 50, all, grant => grant.Id, Show, most: 100));
+        return Task.FromResult(Paging.Of(call, "Grants", 50, all, grant => grant.Id, grant => Show(call, grant), most: 100));
     }
 
     public Task<JsonObject> ListRetirableAsync(AwsCall call, CancellationToken cancel)
@@ -75,7 +75,7 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
                 state.RetirableBy(call.Region, principal).Next,
                 name =>
                     name.Split('/') is [var key, var id] && state.GrantsOf(new KeyName(call.Region, key)).ById.GetValueOrDefault(id) is { } grant
-                        ? Show(grant)
+                        ? Show(call, grant)
                         : null,
                 most: 100
             )
@@ -158,15 +158,7 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
 
         var grantee = PrincipalIn(input, "GranteePrincipal") ?? throw KmsErrors.Invalid("GranteePrincipal is required.");
         var retirer = PrincipalIn(input, "RetiringPrincipal");
-        if (
-            ((string?[])[grantee, retirer]).FirstOrDefault(principal =>
-                principal is not null && !(principal.StartsWith("arn:", StringComparison.Ordinal) && call.Rights.Knows(principal))
-            ) is
-            { } unknown
-        )
-        {
-            throw new AwsException("InvalidArnException", $"{unknown} is not the ARN of a user, role or account of this deployment.");
-        }
+        var (granteeId, retirerId) = (Bind(call, grantee), retirer is null ? null : Bind(call, retirer));
 
         var operations = input.Texts("Operations").Distinct().ToArray();
         if (operations.FirstOrDefault(operation => !Everywhere.Contains(operation) && !Suits(operation, key)) is { } wrong)
@@ -196,13 +188,28 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
             time.GetUtcNow()
         )
         {
-            GranteeId = call.Rights.IdOf(grantee),
+            GranteeId = granteeId,
             Retirer = retirer,
-            RetirerId = retirer is null ? null : call.Rights.IdOf(retirer),
+            RetirerId = retirerId,
             Name = input.OptionalText("Name"),
             ContextEquals = equal,
             ContextSubset = subset,
         };
+    }
+
+    // Returns null for an account.
+    private static string? Bind(AwsCall call, string arn)
+    {
+        try
+        {
+            return arn.StartsWith("arn:", StringComparison.Ordinal) ? call.Rights.Bind([arn]).GetValueOrDefault(arn) : throw Invalid();
+        }
+        catch (Aws.Policies.PolicyException)
+        {
+            throw Invalid();
+        }
+
+        AwsException Invalid() => new("InvalidArnException", $"{arn} is not the ARN of a user, role or account of this deployment.");
     }
 
     private static bool Suits(string operation, KeyRecord key) =>
@@ -222,7 +229,7 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
 
     private static AwsException NoGrant(string id) => KmsErrors.NotFound($"Grant ID {id} not found");
 
-    private JsonObject Show(GrantRecord grant) =>
+    private JsonObject Show(AwsCall call, GrantRecord grant) =>
         Members.Compact(
             new JsonObject
             {
@@ -230,8 +237,8 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
                 ["GrantId"] = grant.Id,
                 ["Name"] = grant.Name,
                 ["CreationDate"] = Members.Seconds(grant.Created),
-                ["GranteePrincipal"] = Partitions.Shown(grant.Grantee, grant.Region),
-                ["RetiringPrincipal"] = grant.Retirer is null ? null : Partitions.Shown(grant.Retirer, grant.Region),
+                ["GranteePrincipal"] = call.Rights.ShowPrincipal(grant.Grantee, grant.GranteeId, grant.Region),
+                ["RetiringPrincipal"] = grant.Retirer is null ? null : call.Rights.ShowPrincipal(grant.Retirer, grant.RetirerId, grant.Region),
                 ["IssuingAccount"] = Partitions.Shown($"arn:aws:iam::{grant.Issuer}:root", grant.Region),
                 ["Operations"] = Members.Array(grant.Operations.Select(operation => (JsonNode)operation)),
                 ["Constraints"] = (grant.ContextEquals ?? grant.ContextSubset) is null

@@ -44,11 +44,10 @@ public sealed class EndpointTests(QuickstartDeployment deployment)
             trust,
             """{"Statement": {"Effect": "Allow", "Principal": {"AWS": "arn:aws:iam::123456789012:user/app"}, "Action": "sts:AssumeRole"}}"""
         );
-        Assert.Contains(
-            "who does not exist here",
-            deployment.Strongroom("iam", "role", "create", "--role", "backup", "--trust", trust).MustSucceed().Errors,
-            StringComparison.Ordinal
-        );
+        deployment.Strongroom("iam", "role", "create", "--role", "backup", "--trust", trust).MustFail("do not exist: arn:aws:iam::123456789012:user/app");
+        var account = Aws(credentials, "sts", "get-caller-identity", "--query", "Account", "--output", "text").MustSucceed().Output.Trim();
+        File.WriteAllText(trust, File.ReadAllText(trust).Replace("123456789012", account, StringComparison.Ordinal));
+        deployment.Strongroom("iam", "role", "create", "--role", "backup", "--trust", trust).MustSucceed();
         deployment.Strongroom("iam", "role", "update", "--role", "backup").MustFail("Nothing would change");
         deployment.Strongroom("iam", "role", "update", "--role", "backup", "--trust", trust, "--longest-session", "7200").MustSucceed();
         var role = JsonDocument.Parse(deployment.Strongroom("iam", "role", "list", "--json").MustSucceed().Output).RootElement[0];

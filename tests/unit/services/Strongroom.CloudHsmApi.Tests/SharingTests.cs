@@ -110,6 +110,7 @@ public sealed class SharingTests
 
     [Theory]
     [InlineData("", "not valid JSON")]
+    [InlineData("""{"Statement":[{"Effect":"Deny","Principal":{"AWS":"arn:aws:iam::000000000002:user/nobody"},"Action":"*"}]}""", "do not exist")]
     [InlineData("[]", "must be a JSON object")]
     [InlineData(
         """{"Statement":[{"Effect":"Allow","Principal":"*","Action":"*","Condition":{"StringEquals":{"aws:Unknown":"x"} } }]}""",

@@ -3,41 +3,38 @@ using Strongroom.Aws.Policies;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Kms.Maintenance;
 
 namespace Strongroom.Deployment.Health.Rules;
 
-/// <summary>Names the statements of stored policies that can never apply.</summary>
+/// <summary>Names the stored policies that have a statement which never applies, that would be refused now, or that are read differently now.</summary>
 internal static class PolicyChecks
 {
     private const int MaxShown = 20;
 
-    /// <param name="ofKeys">The KMS's own findings.</param>
-    public static IEnumerable<Finding> Find(Layout layout, string[] ofKeys)
+    /// <param name="kms">Has the findings about key policies. Null if the servers do not answer.</param>
+    public static IEnumerable<Finding> Find(Layout layout, MaintenanceReport? kms)
     {
-        string[] all = [.. OfIdentities(new EndpointFiles(layout)), .. ofKeys];
-        return all.Take(MaxShown)
-            .Concat(all.Length > MaxShown ? [$"at least {all.Length - MaxShown} more statements never apply"] : [])
-            .Select(text => new Finding(FindingKind.IdleStatement, "policies", Printable.Text(text)));
+        var idle = OfIdentities(layout, all => Describe(all, policy => policy.FindIdleStatements(), role => role.FindIdleTrust()));
+        var outdated = OfIdentities(layout, all => Describe(all, policy => policy.FindOutdated(), all.FindOutdatedTrust).Concat(OfProviders(all)));
+        return
+        [
+            .. Show(FindingKind.IdleStatement, [.. idle, .. kms?.IdleStatements ?? []], "statements never apply"),
+            .. Show(FindingKind.OutdatedPolicy, [.. outdated, .. kms?.OutdatedPolicies ?? []], "parts of policies need a review"),
+        ];
     }
 
-    private static string[] OfIdentities(EndpointFiles endpoint)
+    private static IEnumerable<Finding> Show(FindingKind kind, string[] all, string rest) =>
+        all.Take(MaxShown)
+            .Concat(all.Length > MaxShown ? [$"at least {all.Length - MaxShown} more {rest}"] : [])
+            .Select(text => new Finding(kind, "policies", Printable.Text(text)));
+
+    private static string[] OfIdentities(Layout layout, Func<IdentityRecord, IEnumerable<string>> find)
     {
         try
         {
-            if (!endpoint.Exist)
-            {
-                return [];
-            }
-
-            var all = endpoint.Identities.Read().Record;
-            return
-            [
-                .. all.Users.SelectMany(user => Of(user.Arn, user.Policies)),
-                .. all.AllGroups().SelectMany(group => Of($"the group {group.Name}", group.Policies)),
-                .. all.AllRoles().SelectMany(role => Of(role.Arn, role.Policies)),
-                .. all.AllManagedPolicies().SelectMany(policy => Of($"the account {policy.Account}", [new(policy.Name, policy.Document)])),
-                .. all.AllRoles().SelectMany(role => role.FindIdleTrust().Select(idle => $"the trust policy of {role.Arn}: {idle}")),
-            ];
+            var endpoint = new EndpointFiles(layout);
+            return endpoint.Exist ? [.. find(endpoint.Identities.Read().Record)] : [];
         }
         catch (Exception unreadable) when (unreadable is IdentityException or PolicyException or IOException or UnauthorizedAccessException)
         {
@@ -45,6 +42,27 @@ internal static class PolicyChecks
         }
     }
 
-    private static IEnumerable<string> Of(string owner, UserPolicy[] policies) =>
-        policies.SelectMany(policy => Policy.Parse(policy.Document).FindIdleStatements().Select(idle => $"the policy {policy.Name} of {owner}: {idle}"));
+    private static IEnumerable<string> Describe(
+        IdentityRecord all,
+        Func<Policy, IEnumerable<string>> ofPolicy,
+        Func<Aws.Identities.Role, IEnumerable<string>> ofTrust
+    )
+    {
+        return
+        [
+            .. all.Users.SelectMany(user => Of(user.Arn, user.Policies)),
+            .. all.AllGroups().SelectMany(group => Of($"the group {group.Name}", group.Policies)),
+            .. all.AllRoles().SelectMany(role => Of(role.Arn, role.Policies)),
+            .. all.AllManagedPolicies().SelectMany(policy => Of($"the account {policy.Account}", [new(policy.Name, policy.Document)])),
+            .. all.AllRoles().SelectMany(ofTrust, (role, found) => $"the trust policy of {role.Arn}: {found}"),
+        ];
+
+        IEnumerable<string> Of(string owner, UserPolicy[] policies) =>
+            policies.SelectMany(policy => ofPolicy(Policy.Parse(policy.Document)), (policy, found) => $"the policy {policy.Name} of {owner}: {found}");
+    }
+
+    private static IEnumerable<string> OfProviders(IdentityRecord all) =>
+        from provider in all.AllProviders()
+        where !provider.ChecksAzp
+        select $"{provider.Arn} does not check the claim azp until you repeat `strongroom iam provider put`. If its tokens have azp, name that value as an audience";
 }

@@ -17,5 +17,13 @@ public sealed class SeedRoleTests
         Assert.Contains("kms:Sign", Assert.Single(role.Policies).Document, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void Role_can_trust_one_that_is_listed_later()
+    {
+        const string Trust = $$"""{"Statement":{"Effect":"Allow","Principal":{"AWS":"arn:aws:iam::{{Account}}:role/ci"},"Action":"sts:AssumeRole"} }""";
+        var all = SeedRole.AddAll([new("app", Trust: Trust), new("ci")], new(IdentityRecord.CurrentFormat, [Account], []));
+        Assert.Equal(all.FindRole(Account, "ci").Id, Assert.Single(all.FindRole(Account, "app").TrustedIds!).Value);
+    }
+
     private static SeedRole Allowing(string action) => new("app", Policy: $$"""{"Statement":[{"Effect":"Allow","Action":"{{action}}","Resource":"*"}]}""");
 }

@@ -138,6 +138,28 @@ public sealed class IamApiTests(IamWorld world) : IClassFixture<IamWorld>
     }
 
     [Fact]
+    public async Task Last_use_of_an_access_key_needs_the_permission_for_its_user()
+    {
+        const string Own = "{'Statement':{'Effect':'Allow','Action':'iam:Get*','Resource':'~user/used'}}",
+            Ask = "GetAccessKeyLastUsed&AccessKeyId=";
+        var key = await world.ExpectAsync(
+            $"CreateUser&UserName=used\nPutUserPolicy&UserName=used&PolicyName=p&PolicyDocument={Own}\nCreateAccessKey&UserName=used"
+        );
+        await world.ExpectAsync($"{Ask}{key["AccessKeyId"]} > ServiceName=N/A\n{Ask}AKIAAAAAAAAAAAAAAAAA > NoSuchEntity");
+        await world.ExpectAsync($"{Ask}{key["AccessKeyId"]} > UserName=used\n{Ask}{world.Api.Admin.Id} > AccessDenied", key);
+    }
+
+    [Fact]
+    public async Task Policies_have_the_limits_of_AWS()
+    {
+        const string Put = "PutUserPolicy&UserName=long&PolicyName=p&PolicyDocument=",
+            Labelled = "{'Sid':'a','Effect':'Allow','Action':'*','Resource':'*'}";
+        var large = $"{{'Id':'{new string('x', 7800)}',{All[1..]}";
+        await world.ExpectAsync($"CreateUser&UserName=long\n{Put}{large}\nCreatePolicy&PolicyName=long&PolicyDocument={large} > LimitExceeded");
+        await world.ExpectAsync($"{Put}{{'Id':[],{All[1..]} > MalformedPolicyDocument\n{Put}{{'Statement':[{Labelled},{Labelled}]}} > MalformedPolicyDocument");
+    }
+
+    [Fact]
     public void Only_gains_need_approval()
     {
         const string Provider = "Url=https://localhost/g";

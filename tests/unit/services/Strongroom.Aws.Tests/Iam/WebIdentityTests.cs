@@ -55,7 +55,8 @@ public sealed class WebIdentityTests(IamWorld world) : IClassFixture<IamWorld>
             (Token("{'exp':9}"), "ExpiredTokenException"),
             (Token("{'sub':'other','SUB':'pod'}"), "AccessDenied"),
             (Token("{'ref':'fork'}"), "AccessDenied"),
-            (Token("{'azp':'them'}"), "AccessDenied"),
+            (Token("{'azp':'them'}"), Invalid),
+            (Token("{'azp':'us','aud':'account'}"), ""),
             (Token(Tags), "AccessDenied"),
             (Token() + "&ProviderId=a", "ValidationError"),
             (Token() + "&Tags.member.1.Key=a", "ValidationError"),
@@ -112,6 +113,27 @@ public sealed class WebIdentityTests(IamWorld world) : IClassFixture<IamWorld>
     }
 
     [Fact]
+    public async Task Provider_of_an_earlier_release_admits_the_same_audiences_until_it_is_stored_again()
+    {
+        var assume = AddRole("client", Trust("{'StringEquals':{'localhost:sub':'pod'}}"));
+        var (onlyAzp, onlyAud) = (assume + Token("{'azp':'us','aud':'account'}"), assume + Token("{'azp':'them'}"));
+        world.Api.Identities.Change(all => all.With(all.ProviderOf(world.Api.Account, "https://localhost")! with { ChecksAzp = false }));
+        await world.ExpectAsync($"{onlyAzp} > {Invalid}\n{onlyAud}");
+        Assert.NotNull(world.Run("PutOpenIDConnectProvider&Url=https://localhost&ClientIDList=['us']"));
+        await world.ExpectAsync($"{onlyAzp}\n{onlyAud} > {Invalid}");
+    }
+
+    [Fact]
+    public async Task Thumbprints_and_stored_keys_do_not_replace_each_other()
+    {
+        const string Provider = "OpenIDConnectProviderArn=~oidc-provider/localhost";
+        var assume = AddRole("pinned", Trust(Subject));
+        await world.ExpectAsync($"UpdateOpenIDConnectProviderThumbprint&{Provider}&ThumbprintList.member.1={1:D40}\n{assume}{Token()}");
+        AddRole("pinned-again", Trust(Subject));
+        await world.ExpectAsync($"GetOpenIDConnectProvider&{Provider} > ThumbprintList={1:D40}");
+    }
+
+    [Fact]
     public async Task Unsigned_requests_are_limited()
     {
         var (clock, large) = (new TestClock(), new DefaultHttpContext { Request = { ContentLength = UnsignedRequests.MaxBody + 1 } });
@@ -138,20 +160,58 @@ public sealed class WebIdentityTests(IamWorld world) : IClassFixture<IamWorld>
                         : $$"""{"issuer":"https://{{http.Request.Host}}","jwks_uri":"https://{{http.Request.Host}}/keys"}"""
                 )
         );
-        var (cache, provider) = (new IssuerKeys(clock), new OidcProvider("", $"https://127.0.0.1:{server.Port}", "", default, [], [$"{1:D40}"]));
-        await Assert.ThrowsAsync<StsException>(() => FindAsync("1", default));
-        provider = provider with { Thumbprints = [certificate.Thumbprint] };
-        Assert.Equal("1", await FindAsync("1", default));
+        var put = $"PutOpenIDConnectProvider&Url=https://127.0.0.1:{server.Port}&ThumbprintList=";
+        var identities = world.Api.Identities;
+        var first = new IssuerKeys(identities, clock);
+        world.Run($"{put}['{1:D40}']");
+        await Assert.ThrowsAsync<StsException>(() => FindAsync(first, "1"));
+        Assert.Single(first.ListFailures());
+        world.Run($"{put}['{certificate.Thumbprint}']");
+        Assert.Equal("1", await FindAsync(first, "1"));
         keys = Keys.Replace("\"1\"", "\"2\"", StringComparison.Ordinal);
-        Assert.Equal(("1", "2"), (await FindAsync("2", default), await FindAsync("2", IssuerKeys.MinPause)));
-        keys = "broken";
-        Assert.Equal("2", await FindAsync("2", IssuerKeys.RefreshAfter));
-        Assert.Equal("IDPCommunicationError", (await Assert.ThrowsAsync<StsException>(() => FindAsync("2", IssuerKeys.MaxAge))).Code);
+        Assert.Equal("1", await FindAsync(first, "2"));
+        clock.Advance(IssuerKeys.MinPause);
+        Assert.Equal("2", await FindAsync(first, "2"));
+        Assert.Equal((1, 0, 1), (await RefreshAsync(default), await RefreshAsync(IssuerKeys.RefreshAfter), await RefreshAsync(IssuerKeys.ConfirmAfter)));
+        Assert.Empty(first.ListFailures());
 
-        async Task<string> FindAsync(string id, TimeSpan after)
+        // A server that starts during an outage uses the shared keys.
+        keys = "broken";
+        await RefreshAsync(IssuerKeys.RefreshAfter);
+        var second = new IssuerKeys(identities, clock);
+        Assert.Equal(("2", "2"), (await FindAsync(first, "2"), await FindAsync(second, "2")));
+        await second.BeginDue();
+        Assert.Single(first.ListFailures());
+
+        // One server's news of a withdrawal is enough.
+        keys = """{"keys":[]}""";
+        await RefreshAsync(IssuerKeys.RefreshAfter);
+        keys = "{}";
+        Assert.Equal("", await FindAsync(first, "2"));
+        await Assert.ThrowsAsync<StsException>(() => FindAsync(second, "2"));
+
+        keys = Keys;
+        await RefreshAsync(IssuerKeys.RefreshAfter);
+        keys = "broken";
+        await RefreshAsync(IssuerKeys.MaxAge);
+        Assert.Equal("IDPCommunicationError", (await Assert.ThrowsAsync<StsException>(() => FindAsync(first, "1"))).Code);
+
+        async Task<string> FindAsync(IssuerKeys at, string id)
+        {
+            var provider = identities.Read().Record.AllProviders().Single(one => one.Keys is null);
+            return string.Concat((await at.FindAsync(provider, id, TestContext.Current.CancellationToken)).Select(key => key.Kid));
+        }
+
+        // Returns the number of writes, none of which may need an approval.
+        async Task<int> RefreshAsync(TimeSpan after)
         {
             clock.Advance(after);
-            return (await cache.FindAsync(provider, id, TestContext.Current.CancellationToken))[0].Kid;
+            var before = identities.Records.Read();
+            await first.BeginDue();
+            first.Share();
+            var writes = before.WritesTo(identities.Records.Read());
+            Assert.Null(RightsGain.Describe(before, writes));
+            return writes.Length;
         }
     }
 

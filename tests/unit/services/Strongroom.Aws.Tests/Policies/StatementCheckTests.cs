@@ -21,7 +21,7 @@ public sealed class StatementCheckTests
     [InlineData("Deny", "kms:Decrypt", "arn:aws:kms:*:*:key/alias/orders", "", "would deny nothing", "other resources")]
     [InlineData("Deny", "sts:AsumeRole", "*", "", "nearest action is sts:AssumeRole", null)]
     [InlineData("Deny", "sts:GetFederationToken", "*", "", null, null)]
-    [InlineData("Deny", "cloudhsmv2:DeleteCluster", "*", "", "no action", null)]
+    [InlineData("Deny", "cloudhsmv2:DeleteCluster", "*", "", "no action", "nearest service is cloudhsm")]
     [InlineData("Deny", "kmip:Delete", "*", "", "no action", "no action")]
     [InlineData("Allow", "kms:Decript", "*", "", null, "no action")]
     [InlineData("Allow", "kms:Decrypt", "*", "ForAllValues:StringEquals kms:EncryptionContext:team", "OverlyPermissiveCondition", null)]
@@ -84,6 +84,51 @@ public sealed class StatementCheckTests
                 )
                 ?.Message
         );
+
+    [Theory]
+    [InlineData("Deny", "iam:*", "arn:aws:iam:xx-central-1:000000000001:role/a", "region")]
+    [InlineData("Deny", "iam:*", "arn:aws:iam:000000000001:role/*", "region")]
+    [InlineData("Deny", "*", "arn:aws:iam::role/*", "lacks a part")]
+    [InlineData("Deny", "*", "arn:aws:kms:000000000001:key/*", "lacks a part")]
+    [InlineData("Deny", "iam:*", "arn:aws:iam::*:roles/a", "unknown type")]
+    [InlineData("Deny", "iam:*", "arn:aws:iam:::role/a", "12 digits")]
+    [InlineData("Deny", "*", "arn:aws:kms::*:key/*", "no region")]
+    [InlineData("Deny", "*", "arn:aws:ksm:*:*:key/*", "nearest service is kms")]
+    [InlineData("Deny", "iam:DeleteUser", "arn:aws:iam::*:role/*", "other resources")]
+    [InlineData("Deny", "iam:ListUsers", "arn:aws:iam::*:user/*", "has no resource")]
+    [InlineData("Deny", "iam:DeleteRoles", "*", "nearest action is iam:DeleteRole")]
+    [InlineData("Deny", "kmss:Decrypt", "*", "nearest service is kms")]
+    [InlineData("Deny", "aim:*", "*", "nearest service is iam")]
+    [InlineData("Deny", "strongroom:EndSessions", "*", "nearest action")]
+    [InlineData("Allow", "kms:*", "arn:aws:kms:*:${aws:PrincipalAccount}:key/*", "fifth colon")]
+    [InlineData("Allow", "s3:*", "arn:was:s3:::a", "Partition")]
+    [InlineData("Allow", "s3:*", "arn:aws::::a", "lacks a part")]
+    [InlineData("Allow", "s 3:*", "*", "space")]
+    [InlineData("Deny", "sns:*", "arn:aws:sns:*", null)]
+    [InlineData("Deny", "iam:PassRole", "arn:*:iam::*:role/*", null)]
+    [InlineData("Deny", "iam:*", "arn:aws:iam::*:mfa/${aws:username}", null)]
+    [InlineData("Deny", "cloudhsm:ClusterLogin", "*", null)]
+    public void Wrong_name_is_refused_in_a_new_policy_and_reported_in_a_stored_one(string effect, string action, string resource, string? refusal)
+    {
+        var policy = Policy.Parse($$"""{"Version":"2012-10-17","Statement":{"Effect":"{{effect}}","Action":"{{action}}","Resource":"{{resource}}"} }""");
+        AssertText(refusal, Record.Exception(policy.RequireNew)?.Message);
+        AssertText(refusal, policy.FindOutdated().SingleOrDefault());
+    }
+
+    [Theory]
+    [InlineData("'Principal':'*'", "lacks Action or Resource")]
+    [InlineData("'Principal':{},'Resource':'*'", "is empty")]
+    [InlineData("'Principal':'*','NotResource':'*'", "excepts everything")]
+    [InlineData("'Principal':{'Federated':'a'},'Resource':'*'", "calls as its role")]
+    [InlineData("'Principal':'*','Resource':'*','Condition':{'StringEquals':{'kms:EncryptionContext:a':'b'}}", "no value")]
+    [InlineData("'Principal':'*','Resource':'*','Condition':{'StringEquals':{'asw:username':'b'}}", "nearest service is aws")]
+    [InlineData("'Principal':'*','Resource':'*','Condition':{'StringEquals':{'aws:SourceVpce':'b'}}", null)]
+    [InlineData("'Principal':{'Service':'s3.amazonaws.com'},'Resource':'*'", null)]
+    public void Deny_must_be_able_to_apply_here_or_in_AWS(string members, string? refusal)
+    {
+        var policy = ResourcePolicy.Parse($"{{'Statement':{{'Effect':'Deny','Action':'kms:Sign',{members}}}}}".Replace('\'', '"'), 4096);
+        AssertText(refusal, Record.Exception(policy.RequireNew)?.Message);
+    }
 
     [Fact]
     public void Table_has_each_operation()

@@ -31,8 +31,15 @@ public sealed class NamesakeTests(KmsWorld world)
         Assert.Equal((200, 200), (await EncryptAsync(first, named), await EncryptAsync(first, granted)));
 
         world.DeleteUser("namesake");
+        Assert.Matches(
+            @"one or more invalid principals\. .*user/namesake",
+            (await world.CallAsync("CreateKey", new JsonObject { ["Policy"] = policy })).Message
+        );
         var second = world.AddUser("namesake", null);
         Assert.Equal((400, 400), (await EncryptAsync(second, named), await EncryptAsync(second, granted)));
+
+        var listed = (await world.CallAsync("ListGrants", new JsonObject { ["KeyId"] = granted })).Ok["Grants"]![0]!;
+        Assert.Matches(@"^AIDA\w+ AIDA\w+$", $"{listed["GranteePrincipal"]} {listed["RetiringPrincipal"]}");
 
         // The second user also can't retire the first user's grant, but can get a new grant by the same request.
         Assert.Equal(

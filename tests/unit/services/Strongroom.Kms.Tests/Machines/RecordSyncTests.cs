@@ -30,6 +30,19 @@ public sealed class RecordSyncTests(KmsWorld world) : IDisposable
     }
 
     [Fact]
+    public async Task Keys_of_an_issuer_reach_the_other_server_without_a_new_revision()
+    {
+        await using var first = await StartAsync("first");
+        await using var second = await StartAsync("second");
+        var revision = second.Identities.Records.Local.Revision;
+
+        first.Identities.Records.Change(all => all.Apply([new("issuer-keys/a", "{}"u8.ToArray())]));
+
+        Assert.NotNull(second.Identities.Records.ReadNewest().ContentOf("issuer-keys/a"));
+        Assert.Equal(revision, second.Identities.Records.Local.Revision);
+    }
+
+    [Fact]
     public async Task Simultaneous_changes_at_two_servers_create_a_name_once_and_lose_nothing()
     {
         await using var first = await StartAsync("first");

@@ -29,4 +29,17 @@ public sealed class LastChangeTests
 
         Assert.Equal(counts ? 2ul : 1, state.LastChange.Sequence);
     }
+
+    [Theory]
+    [InlineData("issuer-keys/a", 0ul)]
+    [InlineData("users/a", 1ul)]
+    public void Keys_of_an_issuer_make_no_backup_due(string path, ulong sequence)
+    {
+        var state = new KmsState(TimeProvider.System);
+        state.Apply(
+            [new(DeploymentHead.Path, 1, null, DeploymentHead.New(1, DeploymentStage.Complete)), new(DeploymentHead.Prefix + path, 1, null, "{}"u8.ToArray())],
+            new(1, 1)
+        );
+        Assert.Equal(sequence, state.LastChange.Sequence);
+    }
 }

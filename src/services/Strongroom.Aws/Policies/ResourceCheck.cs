@@ -1,0 +1,93 @@
+namespace Strongroom.Aws.Policies;
+
+/// <summary>Checks the form of one resource in a new policy. Each method returns the fault, or null.</summary>
+internal static class ResourceCheck
+{
+    private const string Form = "arn:PARTITION:SERVICE:REGION:ACCOUNT:RESOURCE";
+
+    private static readonly string[] IamTypes =
+    [
+        "user/",
+        "role/",
+        "group/",
+        "policy/",
+        "oidc-provider/",
+        "root",
+        "access-report/",
+        "assumed-role/",
+        "delegation-request/",
+        "federated-user/",
+        "instance-profile/",
+        "mfa/",
+        "report/",
+        "saml-provider/",
+        "server-certificate/",
+        "sms-mfa/",
+        "u2f/",
+    ];
+
+    public static bool IsNoArn(string resource) => resource != "*" && !resource.StartsWith("arn:", StringComparison.Ordinal);
+
+    /// <summary>Applies the rules that AWS has too.</summary>
+    public static string? FindMalformed(string resource)
+    {
+        if (IsNoArn(resource))
+        {
+            return $"Resource {resource} must be in ARN format or \"*\"";
+        }
+
+        var parts = Wildcards.ArnParts(resource);
+        if (parts.Take(5).Any(Wildcards.HasVariables))
+        {
+            return $"Resource {resource} can have variables only after its fifth colon. To compare accounts, use a condition on aws:ResourceAccount";
+        }
+
+        if (parts is [_, var partition, ..] && !CanBeginWith(partition, "aws"))
+        {
+            return $"Partition \"{partition}\" is not valid for resource {resource}. Write {Form}";
+        }
+
+        if (parts is [_, _, "iam" or "sts", var region, ..] && FixedPart(region) is not "")
+        {
+            return $"IAM resource {resource} cannot contain region information. Write two colons before the account";
+        }
+
+        if (parts is [_, _, "", ..] || (parts.Length < 6 && !CanSpanColons(resource)))
+        {
+            return $"Resource {resource} lacks a part. Write {Form}";
+        }
+
+        if (parts is [_, _, "iam", _, _, var path] && !IamTypes.Any(type => CanBeginWith(path, type)))
+        {
+            return $"IAM resource {resource} has an unknown type. Begin its last part with user/, role/, group/, policy/ or oidc-provider/";
+        }
+
+        return null;
+    }
+
+    /// <summary>Finds an ARN that is meant for this server, but that none of its resources can have.</summary>
+    public static string? FindUnmatchable(string resource) =>
+        Wildcards.ArnParts(resource) switch
+        {
+            [_, _, "kms" or "cloudhsm", "", ..] => $"{resource} matches nothing, because it has no region. Write * for all regions",
+            [_, _, "kms" or "cloudhsm" or "iam", _, var account, _] when !CanBeAccount(account) =>
+                $"{resource} matches nothing, because an account has 12 digits. Write * for all accounts",
+            [_, _, var service, ..] when service.Any(char.IsUpper) => $"{resource} matches nothing. Write its service in lower case",
+            [_, _, var service, ..] => ServiceNames.FindTypo(service),
+            _ => null,
+        };
+
+    private static string FixedPart(string pattern) => pattern.Split('*', '?', '$')[0];
+
+    private static bool CanBeginWith(string pattern, string beginning) =>
+        pattern.StartsWith(beginning, StringComparison.Ordinal)
+        || (FixedPart(pattern) != pattern && beginning.StartsWith(FixedPart(pattern), StringComparison.Ordinal));
+
+    // A * can stand for the missing colons only if it comes before the resource's type.
+    private static bool CanSpanColons(string pattern) => pattern.Split('/')[0].Contains('*', StringComparison.Ordinal);
+
+    private static bool CanBeAccount(string pattern) =>
+        pattern == "aws"
+        || pattern.Contains('*', StringComparison.Ordinal)
+        || (pattern.Length == 12 && pattern.All(letter => char.IsAsciiDigit(letter) || letter == '?'));
+}

@@ -1,0 +1,111 @@
+namespace Strongroom.Aws.Policies;
+
+/// <summary>Decides whether a condition admits only the tokens of a certain owner, such as an organisation, a repository or a group.</summary>
+internal static class TokenOwners
+{
+    // Anybody can get a token from these, and can choose most of its claims.
+    private static readonly string[] PublicIssuers =
+    [
+        "token.actions.githubusercontent.com",
+        "gitlab.com",
+        "app.terraform.io",
+        "app.eu.terraform.io",
+        "agent.buildkite.com",
+        "api.pulumi.com/oidc",
+        "scalr.io",
+        "oidc.vercel.com",
+        "oidc.codefresh.io",
+        "accounts.google.com",
+        "cognito-identity.amazonaws.com",
+    ];
+
+    private static readonly string[] OwnerClaims =
+    [
+        "repository",
+        "repository_id",
+        "repository_owner",
+        "repository_owner_id",
+        "enterprise_id",
+        "job_workflow_ref",
+        "workflow_ref",
+        "project_id",
+        "project_path",
+        "namespace_id",
+        "namespace_path",
+        "organization_id",
+        "organization_slug",
+        "terraform_organization_id",
+        "terraform_organization_name",
+        "terraform_workspace_id",
+        "hd",
+    ];
+
+    // These say nothing about the owner, even at a private issuer.
+    private static readonly string[] CommonClaims =
+    [
+        "aud",
+        "oaud",
+        "azp",
+        "iss",
+        "typ",
+        "acr",
+        "amr",
+        "email_verified",
+        "ref",
+        "ref_type",
+        "ref_protected",
+        "environment",
+    ];
+
+    // In a subject, the owner's name follows one of these.
+    private static readonly string[] Labels =
+    [
+        "repo:",
+        "repository:",
+        "repository_id:",
+        "repository_owner:",
+        "repository_owner_id:",
+        "job_workflow_ref:",
+        "project_id:",
+        "project_path:",
+        "organization:",
+        "account:",
+        "owner:",
+        "pulumi:deploy:org:",
+        "pulumi:environments:org:",
+    ];
+
+    /// <param name="issuer">Its URL without https://.</param>
+    public static bool IsNamedBy(Condition condition, string issuer)
+    {
+        if (!condition.Key.StartsWith($"{issuer}:", StringComparison.OrdinalIgnoreCase) || condition.RequiredPatterns is [])
+        {
+            return false;
+        }
+
+        var (claim, isPublic) = (condition.Key[(issuer.Length + 1)..], PublicIssuers.Contains(issuer.TrimEnd('/'), StringComparer.OrdinalIgnoreCase));
+        var beginnings = condition.RequiredPatterns.Select(pattern => pattern.Split('*', '?', '$')).Where(parts => parts.Length > 1).Select(parts => parts[0]);
+        if (claim.Equals("sub", StringComparison.OrdinalIgnoreCase))
+        {
+            return beginnings.All(beginning => HasOwner(beginning, isPublic));
+        }
+
+        // Every token has a subject, but the other claims can be missing.
+        if (!condition.NeedsValue || CommonClaims.Contains(claim, StringComparer.OrdinalIgnoreCase))
+        {
+            return false;
+        }
+
+        return OwnerClaims.Contains(claim, StringComparer.OrdinalIgnoreCase)
+            ? beginnings.All(HasWholeName)
+            : !isPublic && beginnings.All(beginning => beginning is not "");
+    }
+
+    private static bool HasOwner(string subject, bool isPublic) =>
+        Array.Find(Labels, label => subject.StartsWith(label, StringComparison.Ordinal)) is { } found
+            ? HasWholeName(subject[found.Length..])
+            : !isPublic && !Labels.Any(label => label.StartsWith(subject, StringComparison.Ordinal));
+
+    // Anybody can register acme-2, which acme* would admit.
+    private static bool HasWholeName(string beginning) => beginning.AsSpan().IndexOfAny("/@:") > 0;
+}
