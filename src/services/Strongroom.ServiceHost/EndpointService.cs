@@ -45,6 +45,9 @@ internal sealed class EndpointService(
     /// <summary>Null: only the KMS logs its calls.</summary>
     public Aws.Logging.CallLog? Calls { get; init; }
 
+    /// <summary>Development mode does not use it, and asks an issuer only when a token arrives.</summary>
+    public Aws.WebIdentity.IssuerKeys Issuers { get; } = new(new EndpointFiles(layout).Identities, time);
+
     /// <summary>Returns a fault of the machine that makes calls fail, such as an expired certificate.</summary>
     public Func<Trouble?> FindOutage { get; init; } = () => null;
 
@@ -105,7 +108,7 @@ internal sealed class EndpointService(
         using var handler = Development?.Serve(unknown => new ApiHandler(identities, [clusters, .. apis], loggers, time, calls, ReadOrigins, unknown, Calls));
         await using var server = handler is not null
             ? null
-            : ApiServer.Start(endpoint.Listens, certificate, identities, [clusters, .. apis], loggers, time, calls, ReadOrigins, Calls);
+            : ApiServer.Start(endpoint.Listens, certificate, identities, [clusters, .. apis], loggers, time, calls, ReadOrigins, Calls, Issuers);
         _report = new ChildReport(ChildReport.EndpointName, ChildState.Running, 0, starts, "");
         _log.EndpointServes(endpoint.Url);
         _clusters = clusters;

@@ -9,6 +9,7 @@ using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Processes;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Servers.ControlPlane;
 using Strongroom.Deployment.Servers.Trail;
@@ -88,6 +89,7 @@ internal sealed class NetworkServers : IDisposable
         [
             ("the endpoint", _endpoint.RunAsync),
             ("the KMS", kms.RunAsync),
+            ("fetching the issuers' keys", ending => development is null ? _endpoint.Issuers.RunAsync(() => kms.Status.IsServing, ending) : Task.CompletedTask),
             ("the external key store proxy", xks.RunAsync),
             ("the server for Vault's clients", vault.RunAsync),
             ("the KMIP server", kmip.RunAsync),
@@ -167,7 +169,10 @@ internal sealed class NetworkServers : IDisposable
         try
         {
             var state = _control.Ask(ControlRequests.DescribeState);
-            return state with { Trouble = _loops.Trouble ?? state.Trouble, Findings = [.. state.Findings, .. _trail.Findings] };
+            var issuers = _endpoint
+                .Issuers.ListFailures()
+                .Select(failed => new ReportedFinding(FindingKind.IssuerFailing.Code, failed.Arn, Printable.Text(failed.Text)));
+            return state with { Trouble = _loops.Trouble ?? state.Trouble, Findings = [.. state.Findings, .. _trail.Findings, .. issuers] };
         }
         catch (RefusalException) when (_loops.Trouble is { } own)
         {

@@ -26,6 +26,7 @@ public static class RightsGain
         "groups",
         "managed-policies",
         "oidc-providers",
+        "issuer-keys", // Only the servers write these, as copies of what an approved issuer publishes.
         "session-keys",
         "services",
         "imports",
@@ -134,6 +135,7 @@ public static class RightsGain
                 || (role.HasCurrentTrust && !old.HasCurrentTrust)
                 || old.LongestSession < role.LongestSession
                 || (role.TrustedIds ?? []).Except(old.TrustedIds ?? []).Any()
+                || (old.NoLongerTrusted ?? []).Except(role.NoLongerTrusted ?? []).Any()
             )
             {
                 gains.Add(($"set the trust policy {Compact(role.Trust)}, with sessions of up to {role.LongestSession} s, of", role.Arn));
@@ -178,7 +180,7 @@ public static class RightsGain
     private static IEnumerable<(string Change, string Holder)> OfProviders(OidcProvider[] before, OidcProvider[] after) =>
         from provider in after
         let old = Array.Find(before, other => other.Id == provider.Id && other.Arn == provider.Arn)
-        where old?.KeySource != provider.KeySource || provider.Audiences.Except(old!.Audiences).Any()
+        where old?.KeySource != provider.KeySource || provider.Audiences.Except(old!.Audiences).Any() || old.ChecksAzp != provider.ChecksAzp
         let audiences = Members.Array(provider.Audiences.Select(audience => (JsonNode)audience)).ToJsonString()
         let keys = provider.Keys is { } stored ? $"the key set with the SHA-256 {Hash(stored)}" : "the issuer's published keys"
         let authorities = provider.Authorities is { } pem ? $", trusting the CAs with the SHA-256 {Hash(pem)}" : ""

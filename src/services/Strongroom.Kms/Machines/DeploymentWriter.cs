@@ -1,4 +1,5 @@
 using Strongroom.Aws.Records;
+using Strongroom.Aws.WebIdentity;
 using Strongroom.Store;
 
 namespace Strongroom.Kms.Machines;
@@ -21,11 +22,7 @@ internal sealed class DeploymentWriter(RecordStore store)
         var (expected, portions) = (basis.Head, Portions(writes));
         foreach (var portion in portions)
         {
-            var revision = expected?.Revision ?? 0;
-            var head =
-                portion != portions[^1] ? DeploymentHead.New(revision, meanwhile)
-                : meanwhile == DeploymentStage.WentBack ? DeploymentHead.New(Math.Max(revision, copied), DeploymentStage.Recovered)
-                : DeploymentHead.New(revision + 1, DeploymentStage.Complete);
+            var head = portion == portions[^1] ? LastHead(expected, writes, meanwhile, copied) : DeploymentHead.New(expected?.Revision ?? 0, meanwhile);
             try
             {
                 if (!await store.ChangeAsync(set => Put(set, basis, expected, head, portion), cancel))
@@ -42,6 +39,27 @@ internal sealed class DeploymentWriter(RecordStore store)
         }
 
         return true;
+    }
+
+    private static DeploymentHead LastHead(DeploymentHead? before, RecordWrite[] writes, DeploymentStage meanwhile, long copied)
+    {
+        var revision = before?.Revision ?? 0;
+        if (meanwhile == DeploymentStage.WentBack)
+        {
+            return DeploymentHead.New(Math.Max(revision, copied), DeploymentStage.Recovered);
+        }
+
+        // Nobody has asked for such a write. It must not make restored records look as new as a returning machine's copy.
+        if (
+            before is { Stage: DeploymentStage.Complete or DeploymentStage.Recovered }
+            && writes is not []
+            && writes.All(write => IssuerKeys.IsRecord(write.Path))
+        )
+        {
+            return DeploymentHead.New(revision, before.Stage);
+        }
+
+        return DeploymentHead.New(revision + 1, DeploymentStage.Complete);
     }
 
     private static bool Put(ChangeSet set, StoredDeployment basis, DeploymentHead? expected, DeploymentHead head, List<RecordWrite> writes)

@@ -26,6 +26,9 @@ public sealed record MaintenanceReport(byte[]? Older, string? Damaged, string[] 
     /// <summary>Describes the first statements of key policies that can never apply. Null if the server did not look for them.</summary>
     public string[]? IdleStatements { get; init; }
 
+    /// <summary>Describes the first key policies that are now refused or read differently. Null if the server did not look for them.</summary>
+    public string[]? OutdatedPolicies { get; init; }
+
     /// <summary>The ARNs of the first keys with material from a seed file. The server looks for them when it checks the policies.</summary>
     public string[]? SeededKeys { get; init; }
 

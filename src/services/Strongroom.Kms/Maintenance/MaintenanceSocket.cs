@@ -79,6 +79,7 @@ public static class MaintenanceSocket
                     ? kms.State?.Keys.Where(key => key.Record.IsSeeded).Select(key => key.Arn).Order(StringComparer.Ordinal).Take(100).ToArray()
                     : null,
                 IdleStatements = request.ChecksPolicies && kms.State is { } state ? KeyPolicies.FindIdleStatements(state) : null,
+                OutdatedPolicies = request.ChecksPolicies && kms.State is { } stored ? KeyPolicies.FindOutdated(stored) : null,
             };
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException or IdentityException)

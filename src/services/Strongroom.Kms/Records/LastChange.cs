@@ -1,11 +1,12 @@
 using System.Text.Json;
+using Strongroom.Aws.WebIdentity;
 using Strongroom.Kms.Kmip;
 using Strongroom.Store.Commits;
 using Strongroom.Store.Heads;
 
 namespace Strongroom.Kms.Records;
 
-/// <summary>Finds the newest commit that a restore needs. That is every commit, unless it only records when a key or a certificate was used.</summary>
+/// <summary>Finds the newest commit that a restore needs. That is every commit, unless it only records when a key or a certificate was used, or an issuer's keys.</summary>
 internal sealed class LastChange
 {
     // The KMIP clients by path, without the times of use. Only the thread that applies commits uses this.
@@ -18,7 +19,7 @@ internal sealed class LastChange
     {
         foreach (var change in changes)
         {
-            var isUse = change.Prepared is LastUse;
+            var isUse = change.Prepared is LastUse || HasIssuerKeys(change) || (change.Path == DeploymentHead.Path && changes.Any(HasIssuerKeys));
             _clients.Remove(change.Path, out var before);
             if (change.Prepared is KmipClient client)
             {
@@ -32,6 +33,9 @@ internal sealed class LastChange
             }
         }
     }
+
+    private static bool HasIssuerKeys(RecordChange change) =>
+        change.Path.StartsWith(DeploymentHead.Prefix, StringComparison.Ordinal) && IssuerKeys.IsRecord(change.Path[DeploymentHead.Prefix.Length..]);
 
     private static string WithoutUses(KmipClient client) =>
         JsonSerializer.Serialize(

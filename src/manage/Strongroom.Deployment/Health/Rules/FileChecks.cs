@@ -44,7 +44,7 @@ internal static class FileChecks
         [
             .. isRepositoryAway ? [] : await StoredBackupCheck.RunAsync(layout, cancel),
             .. UnexpiringBackups.Find(layout, now),
-            .. Try(() => PolicyChecks.Find(layout, servers?.IdleStatements ?? [])),
+            .. Try(() => PolicyChecks.Find(layout, servers)),
             .. Try(() => status.IsDevelopment ? [] : KmsSeeding.FindSeededKeys(layout, servers)),
             .. Try(() => ServerPart.FindOmitted(layout)),
             .. Try(() => status.AreServersSilent ? [] : ServersUser.Check(layout)),

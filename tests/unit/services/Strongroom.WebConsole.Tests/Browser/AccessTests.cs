@@ -27,7 +27,7 @@ public sealed class AccessTests(ServedConsole console)
         {
             var permission = route.Access.Permissions[0];
             var denial = $$"""{"Statement":[{"Effect":"Allow","Action":"*","Resource":"*"},{"Effect":"Deny","Action":"{{permission}}","Resource":"*"}]}""";
-            console.Change(all => all.WithPolicies(all.Find(console.Account, "walker"), [new UserPolicy("all-but-one", denial)]));
+            console.Change(all => all.WithPolicies(all.Find(console.Account, "walker"), IdentityChanges.Add([], new("all-but-one", denial), "walker")));
             var address = $"{route.Path}?do={route.Act}&{InputOf(route)}";
             var text =
                 route.Method == "GET"
