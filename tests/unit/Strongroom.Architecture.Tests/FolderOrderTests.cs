@@ -28,6 +28,7 @@ public sealed partial class FolderOrderTests
             "Sessions",
             "Audit",
             "Quorum",
+            "SharedRecords",
             "Authorization",
             "Operations",
             "Mtls",

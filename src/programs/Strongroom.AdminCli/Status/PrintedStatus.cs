@@ -81,7 +81,7 @@ internal sealed record PrintedStatus(
             Findings = [.. findings.AtLeast(Severity.Note).Select(PrintedFinding.Of)],
             CertificateWarnings = TextsOf(findings, CertificateRules.Kinds),
             LimitWarnings = TextsOf(findings, FindingKind.LimitNear),
-            SettingWarnings = TextsOf(findings, FindingKind.SettingConflict, FindingKind.SettingPending),
+            SettingWarnings = TextsOf(findings, FindingKind.SettingConflict, FindingKind.SettingPending, FindingKind.SettingUnapproved),
             AuditWarnings = TextsOf(findings, FindingKind.ReceiverFailing),
             VersionWarnings = TextsOf(findings, FindingKind.OlderProgram),
         };

@@ -186,6 +186,7 @@ BACKUPS = Chain(
             f"backup region store --store /media/offsite-new --key {VAULT}/backups.key",
             succeeds("strongroom backup region list | grep offsite-new && strongroom backup list --from /media/offsite-new | grep $MADE"),
             "--store /proc/missing",
+            needs_approval=True,
             within=SETTINGS,
             before="mkdir /media/offsite-new",
         ),

@@ -272,6 +272,12 @@ public sealed partial record FindingKind
         );
     public static FindingKind SettingPending { get; } =
         Warning("setting-pending", "A setting is not the same on all machines.", "Run the command that `strongroom status` prints.");
+    public static FindingKind SettingUnapproved { get; } =
+        Warning(
+            "setting-unapproved",
+            "An edit would keep fewer logs or backups, and admins have not approved it.",
+            "Undo the edit, or approve the request that `strongroom status` names."
+        );
     public static FindingKind SettingConflict { get; } =
         Fault("setting-conflict", "Machines disagree about an essential setting.", "Choose one value, as `strongroom status` says.");
 

@@ -149,7 +149,7 @@ internal static class FunctionRights
         // The administrator of the host.
         Alone(null, Reads, DescribeHsm, GetIdentityRequests, GetCertificates, ReadSharedRecords, InspectBackup, ProveBackup, CountNewKeys),
         Alone(null, "the HSM authenticates each proof", CompareBackups),
-        Alone(null, "the administrator of the host can also edit the files with these settings", WriteSharedRecord),
+        Alone(null, "the content decides whether it needs approvals: see SharedRecordGuardTests", WriteSharedRecord),
         Alone(null, NoAdminYet, InstallIdentity, CreateCluster, Initialize, LetHsmsJoin, RequestMembership, Join),
         Alone(null, "it needs the passphrase or the shares", Unseal, GiveShare, SetRootOfTrust, SetExternalRoot),
         Alone(null, "only the HSM's root of trust opens the backup", Backup, BackupWithKms, BackupCopy),
