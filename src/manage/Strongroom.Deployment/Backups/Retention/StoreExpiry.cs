@@ -7,8 +7,8 @@ namespace Strongroom.Deployment.Backups.Retention;
 
 /// <summary>
 /// Deletes the backups that a deployment may not delete itself. This runs elsewhere, with other credentials. A thief on one of the deployment's machines can
-/// write any card and any notice, even a card that makes junk look like the newest backup. The thief can't change the store's own dates, so only the age of a
-/// backup really protects it.
+/// write any card and any notice, even a card that makes junk look like the newest backup. The thief can't change the store's own dates, so every rule that
+/// protects a backup uses these.
 /// </summary>
 /// <param name="keptDays">No regular backup that is younger is deleted.</param>
 public sealed class StoreExpiry(RegionRecord settings, int keptDays, IProgress<ProgressReport> progress, TimeProvider time)
@@ -72,6 +72,12 @@ public sealed class StoreExpiry(RegionRecord settings, int keptDays, IProgress<P
                     $"{backup.Id} stays, because it is the last whole backup of {backup.Entry!.Content} with these parts. To give it up, add --including-last {backup.Entry.Content}."
                 );
             }
+            else if (MayBeReplacedByJunk(backup))
+            {
+                progress.Line(
+                    $"{backup.Id} stays, because its deletion was announced early, and no backup of its cluster has arrived {keptDays} days after it. To give it up, add --including-last {backup.Entry!.Content}."
+                );
+            }
             else if (isDryRun)
             {
                 progress.Line($"{backup.Id} would be deleted.");
@@ -132,6 +138,15 @@ public sealed class StoreExpiry(RegionRecord settings, int keptDays, IProgress<P
                 && AgeOfNotice(backup, Notices.Replaced)?.TotalDays >= Math.Min(keptDays, ExtraKept.Days)
             );
 
+        // A thief can leave notices and a forged newest backup, and then destroy the site. But the thief can't add files once the credentials are replaced.
+        bool MayBeReplacedByJunk(ListedBackup backup) =>
+            backup is { Entry: { } entry, Arrived: { } arrived }
+            && entry.Content != IncludingLastOf
+            && !entry.IsExtra
+            && keptDays > 0
+            && (AgeOf(backup) - AgeOfNotice(backup, Notices.Deleting))?.TotalDays < keptDays
+            && !listed.Any(later => later.Entry?.Content == entry.Content && later.Arrived >= arrived.AddDays(keptDays));
+
         TimeSpan AgeOf(ListedBackup backup) => now - versions[backup.Id + RegionUpload.Ending].Select(file => file.Written).DefaultIfEmpty().Min();
 
         TimeSpan? AgeOfNotice(ListedBackup backup, string ending) =>
@@ -145,7 +160,8 @@ public sealed class StoreExpiry(RegionRecord settings, int keptDays, IProgress<P
         return ResourceName.IsOf(name, "probe-") || (isNotice && !backups.Contains(id));
     }
 
-    // For each cluster: the newest backup that is whole, and the newest whole one with the KMS.
+    // For each cluster: the newest backup that is whole, and the newest whole one with the KMS. A card can claim any position, so no backup replaces
+    // one that arrived after it.
     private static async Task<HashSet<ListedBackup>> FindLastAsync(IRegionStore store, IEnumerable<ListedBackup> listed, CancellationToken cancel)
     {
         var last = new HashSet<ListedBackup>();
@@ -153,6 +169,7 @@ public sealed class StoreExpiry(RegionRecord settings, int keptDays, IProgress<P
         {
             var isReplaced = last.Any(newer =>
                 newer.Entry!.Content == backup.Entry!.Content
+                && newer.Arrived >= backup.Arrived
                 && (newer.Entry.HasKms == true || backup.Entry.HasKms == false)
                 && !newer.Entry.HasMoreUnusableKeysThan(backup.Entry)
             );

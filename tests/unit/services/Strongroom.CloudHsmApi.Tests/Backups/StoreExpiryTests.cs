@@ -22,6 +22,9 @@ public sealed class StoreExpiryTests
     [InlineData("both announced", 100, 8, "new")]
     [InlineData("new one overwritten", 100, 8, "old new")]
     [InlineData("new one lacks the KMS", 100, 8, "old new")]
+    [InlineData("a thief has left the notice and the new one", 100, 99, "old new")]
+    [InlineData("new one arrived much later", 100, 99, "new")]
+    [InlineData("new one arrived first", 100, 8, "old new")]
     public async Task Backup_is_deleted_only_if_it_is_announced_old_and_not_the_last(string situation, int backupDays, int noticeDays, string left)
     {
         using var world = new BackupWorld();
@@ -53,6 +56,11 @@ public sealed class StoreExpiryTests
         }
 
         Assert.All(ids.Keys, name => File.SetLastWriteTimeUtc(InStore(name, ".backup"), DateTime.UtcNow.AddDays(-backupDays)));
+        if (situation.StartsWith("new one arrived", StringComparison.Ordinal))
+        {
+            File.SetLastWriteTimeUtc(InStore("new", ".backup"), DateTime.UtcNow.AddDays(situation.EndsWith("first", StringComparison.Ordinal) ? -200 : -1));
+        }
+
         world.Clock.Advance(TimeSpan.FromDays(36_500));
 
         var expiry = new StoreExpiry(
