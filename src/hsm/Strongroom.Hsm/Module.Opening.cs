@@ -157,7 +157,7 @@ public sealed partial class Module
         state.IsOpen = true;
         AuditLog? log = options.Audit is { } audit
             ? await AuditLog.OpenAsync(
-                audit.Options with
+                audit.Options.AtLeast(new ApprovedRetention(state)) with
                 {
                     ServesKms = () => !state.Kms.Servers.IsEmpty,
                 },

@@ -54,7 +54,13 @@ public sealed partial class Module : IAsyncDisposable
         Crypto = new CryptoRequests(parts.Mode, parts.State, parts.Journal, parts.Sessions, parts.Logins, parts.Operations);
 
         Cluster = new ClusterRequests(parts.Options, parts.Mode, parts.State, parts.Committer, parts.Journal, parts.Logins, parts.Gate);
-        SharedRecords = new SharedRecordRequests(parts.State, parts.Committer, parts.Journal, new Time.Clock(parts.Options.Clock, parts.Options.BootClock));
+        SharedRecords = new SharedRecordRequests(
+            parts.State,
+            parts.Committer,
+            parts.Journal,
+            parts.Requests,
+            new Time.Clock(parts.Options.Clock, parts.Options.BootClock)
+        );
         Approvals = parts.Requests;
         AdminPasswords = new AdminPasswordRequests(parts.AdminCredentials, parts.Requests, parts.State.Users, parts.Committer, parts.Journal);
         Rights = new RightsRequests(parts.State, parts.KeyTokenRing, parts.Requests);

@@ -72,6 +72,9 @@ public enum Problem
     /// <summary>A setting of all machines was not committed, or it is not known whether it was. The change can be repeated.</summary>
     NotCommitted,
 
+    /// <summary>The change waits for the admins' approvals. The message names the request.</summary>
+    ApprovalNeeded,
+
     /// <summary>A process or machine can't answer now. The same request may succeed later.</summary>
     Unavailable,
 

@@ -8,6 +8,7 @@ using Strongroom.CloudHsmApi.Hsms;
 using Strongroom.CloudHsmApi.Tags;
 using Strongroom.CloudHsmApi.Work;
 using Strongroom.Deployment.Backups.Creation;
+using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Files;
 
@@ -155,6 +156,10 @@ public sealed class CloudHsmService : IAwsApi, IDisposable
         catch (RefusalException uncommitted) when (uncommitted.Problem == Problem.NotCommitted)
         {
             throw new AwsException(AwsException.Unavailable, uncommitted.Message);
+        }
+        catch (RefusalException waiting) when (waiting.Problem == Problem.ApprovalNeeded)
+        {
+            throw Refusal.Invalid($"{waiting.Message} {PendingRequests.HowToApprove}. Then repeat this call.");
         }
     }
 

@@ -17,6 +17,9 @@ public sealed class TrailKeeping(string folder, Func<DateTimeOffset, bool> isExp
     // These stay as they are. A later form would replace the good copies on other machines.
     private readonly HashSet<string> _damaged = [];
 
+    /// <summary>Gets a size above the maximum, and confirms that uses may be deleted because of it.</summary>
+    public Func<long, bool> IsTooLarge { get; init; } = _ => true;
+
     /// <param name="maxBytes">The maximum size of all parts that still have their uses.</param>
     /// <exception cref="IOException">A part can't be replaced. The remaining parts are unchanged.</exception>
     public void Run(long maxBytes, CancellationToken cancel)
@@ -33,7 +36,7 @@ public sealed class TrailKeeping(string folder, Func<DateTimeOffset, bool> isExp
         }
 
         var size = TrailPart.In(folder).Where(part => part.Form <= PartForm.Compressed).Sum(part => new FileInfo(part.File).Length);
-        foreach (var part in Closed().Where(part => part.Form == PartForm.Compressed).TakeWhile(_ => size > maxBytes))
+        foreach (var part in Closed().Where(part => part.Form == PartForm.Compressed).TakeWhile(_ => size > maxBytes && IsTooLarge(size)))
         {
             var length = new FileInfo(part.File).Length;
             if (TryRewrite(part, PartForm.Changes, cancel))

@@ -35,12 +35,18 @@ public enum AuditFull
 /// <param name="Hsm">HSM id.</param>
 public sealed record AuditOptions(string Directory, string Cluster, string Hsm)
 {
+    private readonly AuditRetention _own = AuditRetention.Default;
+
     public AuditMode Mode { get; init; } = AuditMode.Kernel;
 
     /// <summary>
     /// Null means <see cref="AuditFull.RemoveOldest"/> in a cluster that stores keys for a KMS, else <see cref="AuditFull.Refuse"/>.
     /// </summary>
-    public AuditFull? WhenFull { get; init; }
+    public AuditFull? WhenFull
+    {
+        get => InEffect.WhenFull;
+        init => _own = _own with { WhenFull = value };
+    }
 
     /// <summary>Whether the cluster protects keys of a KMS. Such a log would soon be full, and the KMS logs its calls too.</summary>
     public Func<bool> ServesKms { get; init; } = () => false;
@@ -52,15 +58,27 @@ public sealed record AuditOptions(string Directory, string Cluster, string Hsm)
     /// The maximum size of the whole log in bytes, with compressed segments at their compressed size. 8 GiB are enough for more than 100
     /// million signatures.
     /// </summary>
-    public long Capacity { get; init; } = 8L << 30;
+    public long Capacity
+    {
+        get => InEffect.Capacity;
+        init => _own = _own with { Capacity = value };
+    }
 
     /// <summary>Size of a segment in bytes. Space for the next segment is always reserved.</summary>
-    public long SegmentBytes { get; init; } = 32L << 20;
+    public long SegmentBytes
+    {
+        get => OpenedSegmentBytes ?? _own.SegmentBytes;
+        init => _own = _own with { SegmentBytes = value };
+    }
 
     /// <summary>
     /// Segments whose last event is older are deleted, and a signed record says so. Null: no segment is deleted because of its age.
     /// </summary>
-    public TimeSpan? Keep { get; init; }
+    public TimeSpan? Keep
+    {
+        get => InEffect.Keep;
+        init => _own = _own with { Keep = value };
+    }
 
     /// <summary>Measures how much time has passed, for <see cref="Keep"/>. If it is null, the time is not stored, as in tests.</summary>
     public PassedTime? Passed { get; init; }
@@ -84,4 +102,18 @@ public sealed record AuditOptions(string Directory, string Cluster, string Hsm)
 
     /// <summary>Whether the oldest segments are deleted to make space for new ones.</summary>
     internal bool RemovesOldest => WhenFull == AuditFull.RemoveOldest || (WhenFull is null && ServesKms());
+
+    private ApprovedRetention? Approved { get; init; }
+
+    // The size of segments does not change while the log is open.
+    private long? OpenedSegmentBytes { get; init; }
+
+    private AuditRetention InEffect => Approved?.Find() is { } approved ? _own.AtLeast(approved) : _own;
+
+    /// <summary>Returns options that use the approved retention for as long as their own would keep less.</summary>
+    internal AuditOptions AtLeast(ApprovedRetention approved)
+    {
+        AuditOptions bound = this with { Approved = approved };
+        return bound with { OpenedSegmentBytes = bound.InEffect.SegmentBytes };
+    }
 }

@@ -3,8 +3,8 @@ using System.Formats.Cbor;
 namespace Strongroom.Hsm.Cluster;
 
 /// <summary>
-/// A setting that the cluster's machines share, such as the place of backups: <c>[1, content]</c> under <c>shared/</c> and its name. Only the programs
-/// beside the HSM understand the content.
+/// A setting that the cluster's machines share, such as the place of backups: <c>[1, content]</c> under <c>shared/</c> and its name. The HSM reads the
+/// content only to decide whether a change needs approvals.
 /// </summary>
 /// <param name="Content">Empty stands for a deleted record.</param>
 public sealed record SharedRecord(string Name, ReadOnlyMemory<byte> Content)

@@ -1,11 +1,14 @@
 using Strongroom.Audit;
 using Strongroom.Hsm.Audit;
+using Strongroom.Hsm.Quorum;
+using Strongroom.Hsm.Settings;
+using Strongroom.Hsm.SharedRecords;
 using Strongroom.Hsm.Time;
 using Strongroom.Store.Commits;
 
 namespace Strongroom.Hsm.Requests;
 
-/// <summary>The settings that the cluster's machines share. They are for the administrator of the host, who can also edit the files that have them.</summary>
+/// <summary>The settings that the cluster's machines share. The administrator of a host writes them, with approvals where the guard asks for them.</summary>
 public sealed class SharedRecordRequests
 {
     private const int MaxRecords = 4096;
@@ -18,21 +21,29 @@ public sealed class SharedRecordRequests
     private readonly Committer _committer;
     private readonly Journal _journal;
     private readonly Clock _clock;
+    private readonly ApprovalRequests _requests;
+    private readonly SharedRecordGuard _guard;
 
-    internal SharedRecordRequests(ClusterView state, Committer committer, Journal journal, Clock clock) =>
-        (_state, _committer, _journal, _clock) = (state, committer, journal, clock);
+    internal SharedRecordRequests(ClusterView state, Committer committer, Journal journal, ApprovalRequests requests, Clock clock)
+    {
+        (_state, _committer, _journal, _requests, _clock) = (state, committer, journal, requests, clock);
+        _guard = new(state, requests, clock);
+    }
 
     private bool IsSupported => _state.Membership.WrittenForm >= SharedRecord.Form;
 
     /// <summary>Returns the records, ordered by name, and the time since their last change. The version is 0 while an HSM is too old for them.</summary>
     public (ulong Version, TimeSpan Age, IEnumerable<SharedRecord> Records) Read()
     {
-        SharedRecordSet shared = _state.Shared;
+        SharedRecordSet shared = _guard.Shown;
         return (IsSupported ? shared.Version : 0, _clock.Now.SinceBoot - shared.Changed, shared.ByName.Values);
     }
 
     /// <summary>Returns the content of a record; empty if there is none.</summary>
     public ReadOnlyMemory<byte> Find(string name) => _state.Shared.ByName.GetValueOrDefault(name)?.Content ?? default;
+
+    /// <summary>Admins have just accepted a restored backup. That also approves the repository and the log settings with which the restore ends.</summary>
+    public void NoteAcceptedBackup() => _guard.NoteAcceptedBackup();
 
     /// <summary>Writes or deletes a record if the records still have this version.</summary>
     /// <returns>The new version, or 0 if the records have another one.</returns>
@@ -43,7 +54,15 @@ public sealed class SharedRecordRequests
             return BadName;
         }
 
-        Outcome<ulong> done = await _committer.TryAsync(view => Propose(view, version, record), cancel);
+        string? unapproved = null;
+        Outcome<ulong> done = await _committer.TryAsync(view => Propose(view, version, record, out unapproved), cancel);
+        if (done.Cause == Refusals.QuorumNeeded && unapproved is not null)
+        {
+            // Only the opening of the request is logged, because the servers repeat an edit until it is approved.
+            Outcome<RequestInfo> opened = await _requests.OpenAsync(unapproved, "", QuorumService.Cluster, cancel);
+            return opened.IsOk ? AdminRefusals.RequestWaits(opened.Value.Number, unapproved, opened.Value.Missing) : opened.Cause;
+        }
+
         if (!done.IsOk || done.Value != 0)
         {
             await _journal.RecordAsync(AuditOperation.ChangeSetting, $"{record.Name} {(record.Content.IsEmpty ? "deleted" : "written")}", done.Rv);
@@ -52,17 +71,55 @@ public sealed class SharedRecordRequests
         return done;
     }
 
-    private Proposal<Outcome<ulong>> Propose(ISealedView view, ulong version, SharedRecord record)
+    private Proposal<Outcome<ulong>> Propose(ISealedView view, ulong version, SharedRecord record, out string? unapproved)
     {
+        unapproved = null;
+
         // After an earlier change of this record in the same commit, this change is evaluated again.
         string path = SharedRecord.Prefix + record.Name;
         bool exists = view.Version(path) is not null;
-        SharedRecordSet next = _state.Shared.With(record, default);
-        return !IsSupported ? Proposal.Refuse<Outcome<ulong>>(TooOld)
-            : _state.Shared.Version != version ? Proposal.Refuse<Outcome<ulong>>(0ul)
-            : next.ByName.Count > MaxRecords ? Proposal.Refuse<Outcome<ulong>>(TooMany)
-            : !record.Content.IsEmpty ? Proposal.Write<Outcome<ulong>>(next.Version, Change.Put(path, record.Write()))
-            : exists ? Proposal.Write<Outcome<ulong>>(next.Version, Change.Delete(path))
-            : Proposal.Refuse<Outcome<ulong>>(version);
+        SharedRecordSet present = _guard.Shown;
+        SharedRecordSet next = present.With(record, default);
+        if (!IsSupported)
+        {
+            return Refuse(TooOld);
+        }
+
+        if (present.Version != version)
+        {
+            return Refuse(0ul);
+        }
+
+        if (next.ByName.Count > MaxRecords)
+        {
+            return Refuse(TooMany);
+        }
+
+        if (record.Content.IsEmpty && !exists)
+        {
+            return Refuse(version);
+        }
+
+        Requirement needs = _guard.Judge(view, record);
+        if (needs.Refusal is { } refusal)
+        {
+            return Refuse(refusal);
+        }
+
+        Change change = record.Content.IsEmpty ? Change.Delete(path) : Change.Put(path, record.Write());
+        if (needs.Act is null)
+        {
+            return Proposal.Write<Outcome<ulong>>(next.Version, change);
+        }
+
+        if (_requests.Permit(needs.Act, QuorumService.Cluster, isFinal: !needs.IsStep) is { } mandate && mandate.Refuse(view) is null)
+        {
+            return Proposal.Write<Outcome<ulong>>(next.Version, [change, .. mandate.UseUp(view)]);
+        }
+
+        unapproved = needs.Act;
+        return Refuse(needs.IsStep ? MachineListRules.Unapproved : Refusals.QuorumNeeded);
+
+        static Proposal<Outcome<ulong>> Refuse(Outcome<ulong> answer) => Proposal.Refuse(answer);
     }
 }

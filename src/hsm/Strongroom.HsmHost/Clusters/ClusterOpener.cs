@@ -130,6 +130,10 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
             if (decision is { } made)
             {
                 await new StoreAcceptance(state, root).RecordAsync(module, made.Accepted, made.Admins);
+                if (made.Accepted.IsOfBackup)
+                {
+                    module.SharedRecords.NoteAcceptedBackup();
+                }
             }
 
             await cluster.FindOwnPlaceAsync();

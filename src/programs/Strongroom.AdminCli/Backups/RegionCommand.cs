@@ -102,13 +102,20 @@ internal static class RegionCommand
         layout.Create();
         var key = Path.GetFullPath(parsed.GetValue(Key)!);
         var isNew = !File.Exists(key);
-        await new RegionStoreChange(parsed.Layout()).RunAsync(region, record, key, cancel);
-        Screen.Done($"{region} has its backups in {record.Store}");
-        if (isNew)
+        try
         {
-            Screen.Line(
-                $"{key} is new. Keep a copy away from this machine and from the backups, because anyone who has both can read the keys. Other deployments need it to use the backups."
-            );
+            await new RegionStoreChange(layout).RunAsync(region, record, key, cancel);
+            Screen.Done($"{region} has its backups in {record.Store}");
+        }
+        finally
+        {
+            // A change that waits for approvals has created the key too.
+            if (isNew && File.Exists(key))
+            {
+                Screen.Line(
+                    $"{key} is new. Keep a copy away from this machine and from the backups, because anyone who has both can read the keys. Other deployments need it to use the backups."
+                );
+            }
         }
 
         if (IsInside(key, record.Store))

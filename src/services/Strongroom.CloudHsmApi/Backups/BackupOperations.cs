@@ -36,6 +36,8 @@ internal sealed class BackupOperations(ApiFile records, IBackupFiles files, Back
 
     public async Task<JsonObject> DeleteAsync(AwsCall call, CancellationToken cancel)
     {
+        var meant = Require(records.Current.OwnBackup(call, call.Input.Text("BackupId")), BackupState.Ready);
+        records.PermitDeletion(meant.Content, $"{meant.Backup} of {meant.Created:u}: delete it in {DeletionNotices.Period.Days} days");
         var deletion = time.GetUtcNow() + DeletionNotices.Period;
         var answer = await ChangeAsync(call, backup =>
             Require(backup, BackupState.Ready) with

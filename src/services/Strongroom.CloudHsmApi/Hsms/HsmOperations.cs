@@ -60,6 +60,11 @@ internal sealed class HsmOperations(ApiFile records, IHsmFleet fleet, ClusterWat
             await AskAsync(() => fleet.CheckRemovalAsync(cluster, hsm.Hsm, isLast, cancel));
         }
 
+        if (isLast && !cluster.Tasks.Any(task => task.Hsm == hsm.Hsm && task.IsDeletion))
+        {
+            records.PermitDeletion(id, $"{id}: delete its last HSM. Its backups can then be deleted without approvals");
+        }
+
         var wasChecked = true;
         records.Change(record =>
         {

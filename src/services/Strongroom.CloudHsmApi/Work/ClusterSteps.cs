@@ -133,6 +133,7 @@ internal sealed class ClusterSteps(ApiFile records, IHsmFleet fleet, ClusterWatc
                 {
                     IsDeployed = false,
                     ActivationCode = null,
+                    HasQuorum = false,
                     Stage = entry.Stage == ClusterStage.Active ? ClusterStage.Active : ClusterStage.New,
                 }
                 : Without(task, entry)

@@ -80,13 +80,25 @@ public sealed class ApiFile : IDisposable
             {
                 var here = change(record);
                 store.RequireAlone();
+                if (record.NeedsApprovals(cluster))
+                {
+                    throw new RefusalException(
+                        $"{cluster} has a quorum, so its settings change only while its HSM serves. Start and unseal the HSM.",
+                        Problem.NotCommitted
+                    );
+                }
+
                 return SharedChoices.MarkChanged(record, here, cluster, isFinal: !store.HasOtherMachines);
             }
 
             var changed = record;
             store.Change(shared =>
             {
-                (var before, shared) = SharedChoices.Share(SharedChoices.Follow(record, cluster, shared), cluster, shared);
+                (var before, shared) = SharedChoices.Share(
+                    SharedChoices.KeepApproved(SharedChoices.Follow(record, cluster, shared), cluster, shared),
+                    cluster,
+                    shared
+                );
                 (changed, shared) = SharedChoices.Share(SharedChoices.MarkChanged(before, change(before), cluster, isFinal: true), cluster, shared);
                 return WithOwner(changed, cluster, shared);
             });
@@ -109,7 +121,8 @@ public sealed class ApiFile : IDisposable
                 continue;
             }
 
-            ApiRecord Follow(ApiRecord record) => SharedOwner.Follow(SharedChoices.Follow(record, cluster, shared), cluster, shared, IsAccount);
+            ApiRecord Follow(ApiRecord record) =>
+                SharedOwner.Follow(SharedChoices.Follow(WithQuorum(record, cluster, shared), cluster, shared), cluster, shared, IsAccount);
             var seen = _current;
             if (!ReferenceEquals(Follow(seen), seen))
             {
@@ -125,7 +138,22 @@ public sealed class ApiFile : IDisposable
         return [.. unshared];
     }
 
+    /// <summary>Returns if the cluster has no quorum, or if its admins have approved a deletion. Otherwise it opens a request, and throws.</summary>
+    /// <param name="subject">Completes the sentence "give up".</param>
+    public void PermitDeletion(string cluster, string subject)
+    {
+        if (_current.NeedsApprovals(cluster) || (StoreOf(cluster).Read() is { } read && ClusterRecords.HasQuorum(read.Records)))
+        {
+            StoreOf(cluster).PermitDeletion(subject);
+        }
+    }
+
     public void Dispose() => _held.Dispose();
+
+    private static ApiRecord WithQuorum(ApiRecord record, string cluster, RecordSet shared) =>
+        record.Find(cluster) is { } entry && entry.HasQuorum != ClusterRecords.HasQuorum(shared)
+            ? record.With(entry with { HasQuorum = !entry.HasQuorum })
+            : record;
 
     private RecordSet WithOwner(ApiRecord record, string cluster, RecordSet shared)
     {

@@ -82,4 +82,7 @@ public sealed record ApiRecord(int Format, ClusterEntry[] Clusters, BackupEntry[
 
     /// <summary>The newest backup since the cluster was created, even if it is not finished; null if there is none.</summary>
     public BackupEntry? LastBackupOf(ClusterEntry cluster) => BackupsOf(cluster).LastOrDefault(backup => BackupHistory.IsSinceCreation(cluster, backup));
+
+    /// <summary>Whether a cluster has a quorum, and an HSM on this machine that can ask its admins.</summary>
+    public bool NeedsApprovals(string cluster) => Find(cluster) is { HasQuorum: true, IsDeployed: true, Deleted: null };
 }

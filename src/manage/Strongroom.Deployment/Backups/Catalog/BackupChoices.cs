@@ -20,6 +20,8 @@ internal sealed class BackupChoices(BackupEntry entry) : SharedChoices
 
     protected override bool IsDeleted => entry.IsDeleted;
 
+    protected override bool IsRemovalGuarded => entry.NeverExpires;
+
     // A caller at another server has seen the backup as ready, and was promised that it does not expire.
     protected override ApiRecord Take(ApiRecord record, string json, SharingMark? mark)
     {
@@ -43,6 +45,9 @@ internal sealed class BackupChoices(BackupEntry entry) : SharedChoices
         var joined = other with { NeverExpires = other.NeverExpires || entry.NeverExpires, Tags = [.. other.Tags.UnionBy(entry.Tags, tag => tag.Key)] };
         return Write(other.Policy is null ? joined with { Policy = entry.Policy, PolicyIds = entry.PolicyIds } : joined);
     }
+
+    protected override ApiRecord KeepAsLongAs(ApiRecord record, string? json) =>
+        !entry.NeverExpires && json is not null && Read(json).NeverExpires ? Take(record, json, Mark) : record;
 
     private static BackupValues Read(string json) => JsonSerializer.Deserialize(json, ChoicesJson.Default.BackupValues)!;
 

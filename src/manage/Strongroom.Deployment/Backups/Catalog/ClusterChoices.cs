@@ -41,6 +41,12 @@ internal sealed class ClusterChoices(ClusterEntry entry) : SharedChoices
         );
     }
 
+    protected override ApiRecord KeepAsLongAs(ApiRecord record, string? json)
+    {
+        var days = json is null ? ClusterEntry.DefaultRetentionDays : Read(json).RetentionDays;
+        return entry.RetentionDays < days ? record.With(entry with { RetentionDays = days }) : record;
+    }
+
     private static ClusterValues Read(string json) => JsonSerializer.Deserialize(json, ChoicesJson.Default.ClusterValues)!;
 
     private static string Write(ClusterValues values) => JsonSerializer.Serialize(values, ChoicesJson.Default.ClusterValues);

@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using Strongroom.Aws;
 
 namespace Strongroom.Deployment.Backups.Catalog;
@@ -44,6 +45,10 @@ public sealed record ClusterEntry(string Cluster, string Account, string Region,
 
     /// <summary>Whether strongroom.json lists the cluster. If it no longer does, a command has deleted the cluster.</summary>
     public bool IsDeployed { get; init; }
+
+    /// <summary>Whether the cluster required approvals when its HSM last answered. So a sealed HSM is no way around them.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasQuorum { get; init; }
 
     /// <summary>Whether a command created the cluster, not this API.</summary>
     public bool IsAdopted { get; init; }

@@ -24,6 +24,9 @@ internal abstract class SharedChoices
 
     protected virtual bool IsDeleted => false;
 
+    /// <summary>Whether the removal of the record needs approvals. It then stays, so that admins approve a deletion only once.</summary>
+    protected virtual bool IsRemovalGuarded => false;
+
     /// <summary>Copies the choices that other machines have committed. Returns the same object if there are none.</summary>
     public static ApiRecord Follow(ApiRecord record, string cluster, RecordSet shared)
     {
@@ -38,6 +41,10 @@ internal abstract class SharedChoices
         return record;
     }
 
+    /// <summary>Under a quorum, undoes a shorter retention that only this machine has, for example from an edit of its file.</summary>
+    public static ApiRecord KeepApproved(ApiRecord record, string cluster, RecordSet shared) =>
+        ClusterRecords.HasQuorum(shared) ? In(record, cluster).Aggregate(record, (all, own) => own.KeepAsLongAs(all, own.Find(shared)?.Json)) : record;
+
     public static bool HasUnshared(ApiRecord record, string cluster, RecordSet shared) => In(record, cluster).Any(own => own.NeedsCommit(own.Find(shared)));
 
     /// <summary>Moves the choices that only this machine has into the records.</summary>
@@ -46,7 +53,7 @@ internal abstract class SharedChoices
         foreach (var own in In(record, cluster))
         {
             var stored = own.Find(shared);
-            if (own.IsDeleted && stored is not null)
+            if (own.IsDeleted && stored is not null && !(own.IsRemovalGuarded && ClusterRecords.HasQuorum(shared)))
             {
                 shared = shared.Without(SharedValue.Kind, value => value.Name == own.Name);
             }
@@ -76,6 +83,9 @@ internal abstract class SharedChoices
 
     /// <summary>Combines the choices of two machines, so that no backup expires sooner than either has promised.</summary>
     protected abstract string Combine(string json);
+
+    /// <summary>Returns the API's record with at least the retention of these choices. Null stands for the defaults.</summary>
+    protected abstract ApiRecord KeepAsLongAs(ApiRecord record, string? json);
 
     private static IEnumerable<SharedChoices> In(ApiRecord record, string cluster) =>
         record.Find(cluster) is { Deleted: null } entry

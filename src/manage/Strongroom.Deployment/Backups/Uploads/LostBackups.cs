@@ -1,6 +1,7 @@
 using System.Globalization;
 using Strongroom.Deployment.Backups.Catalog;
 using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Clusters.Settings.Merging;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Procedures.Reporting;
 
@@ -64,6 +65,13 @@ public sealed class LostBackups(Layout layout, string named)
         if (!confirm())
         {
             throw new RefusalException("Nothing was changed.");
+        }
+
+        if (record.NeedsApprovals(cluster) && (includesLast || keptDays < record.Find(cluster)!.RetentionDays))
+        {
+            new ClusterRecords(layout, cluster).PermitDeletion(
+                $"the backups of lost machines in {_region} when they are {keptDays} days old{(includesLast ? ", including the last ones" : "")}"
+            );
         }
 
         await AnnounceAsync(stored, requests, cancel);

@@ -1,7 +1,9 @@
 using System.Security.Cryptography;
+using Strongroom.Deployment.Backups.Catalog;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Deployment.Clusters.Settings;
 
@@ -30,6 +32,7 @@ public sealed class RegionStoreChange(Layout layout)
             file.Write(key);
         }
 
+        RequireAnsweringHsm();
         new SharedSettings(layout).Set(new RegionStoreSetting(layout, region), RegionStoreSetting.ValueOf(record, key), () =>
             _files.Replace(region, record, key)
         );
@@ -37,5 +40,22 @@ public sealed class RegionStoreChange(Layout layout)
 
         // The store has changed since the servers saw the new record.
         _files.RequestCheck(region);
+    }
+
+    // A single machine otherwise uses the new store at once, and commits it later. During a restore, the admins' acceptance covers that.
+    private void RequireAnsweringHsm()
+    {
+        if (
+            _files.Stored.Count > 0
+            && new SharedSettings(layout).FindMainCluster() is { Files.IsRestored: false } main
+            && main.Read() is null
+            && ApiFile.ReadFrom(layout).NeedsApprovals(main.Cluster)
+        )
+        {
+            throw new RefusalException(
+                $"Admins must approve another store, but {main.Cluster} does not serve on this machine. Nothing was changed.",
+                OwnCommand.In(layout, "status")
+            );
+        }
     }
 }

@@ -9,7 +9,7 @@ namespace Strongroom.Deployment.Clusters.Settings;
 
 /// <summary>
 /// Keeps each <see cref="SharedSetting"/> equal on all machines, and decides which store has it. Each cluster has the settings of its HSMs. The main
-/// cluster also has the stores for backups, the key rules and the prices. The KMS has its own settings and those of the console.
+/// cluster also has the stores for backups, the trail's retention, the key rules and the prices. The KMS has its other settings and the console's.
 /// </summary>
 /// <param name="more">Settings in the KMS's store that this project does not know.</param>
 public sealed class SharedSettings(Layout layout, params SharedSetting[] more)
@@ -80,6 +80,8 @@ public sealed class SharedSettings(Layout layout, params SharedSetting[] more)
     /// <summary>Commits this machine's edits now, so that a backup has them. A failure must not prevent the backup, and <see cref="Check"/> reports it.</summary>
     public void CommitEdits() => Update(withKms: true, onlyCommits: true);
 
+    internal ClusterRecords? FindMainCluster() => ListClusters().FirstOrDefault();
+
     /// <summary>Whether settings of a restored cluster or KMS are not in this machine's files yet.</summary>
     internal bool IsRestoring(string cluster) =>
         OfClusters(one => one == cluster).Any(merge => merge.IsRestoring) || (ClusterOfKms() == cluster && OfKms.IsRestoring);
@@ -126,21 +128,24 @@ public sealed class SharedSettings(Layout layout, params SharedSetting[] more)
     private SettingMerge? MergeOf(SharedSetting setting) => setting is RegionStoreSetting ? OfClusters(_ => true).FirstOrDefault() : OfKms;
 
     // The main cluster is first. It is the one that other machines share, or else the KMS's, or else the oldest.
-    private IEnumerable<SettingMerge> OfClusters(Func<string, bool> isMeant)
+    private IEnumerable<ClusterRecords> ListClusters()
     {
         var clusters = DeploymentFile.Read(layout).Clusters.Select(cluster => Records(cluster.Cluster)).Where(records => records.IsHere).ToArray();
         var ofKms = clusters.Length > 1 ? ClusterOfKms() : null;
-        return clusters
-            .OrderBy(records => clusters.Length > 1 && !records.HasOtherMachines)
-            .ThenBy(records => records.Cluster != ofKms)
+        return clusters.OrderBy(records => clusters.Length > 1 && !records.HasOtherMachines).ThenBy(records => records.Cluster != ofKms);
+    }
+
+    private IEnumerable<SettingMerge> OfClusters(Func<string, bool> isMeant) =>
+        ListClusters()
             .Select((records, index) => (Records: records, IsMain: index == 0))
             .Where(one => isMeant(one.Records.Cluster))
             .Select(one => OfCluster(one.Records, one.IsMain));
-    }
 
     private SettingMerge OfCluster(ClusterRecords cluster, bool isMain) =>
         new(layout, cluster, records =>
-            HsmSetting.All(layout, cluster.Cluster).Concat(isMain ? [.. RegionStoreSetting.All(layout, records), .. WholeFileSetting.All(layout)] : [])
+            HsmSetting
+                .All(layout, cluster.Cluster)
+                .Concat(isMain ? [.. RegionStoreSetting.All(layout, records), .. WholeFileSetting.All(layout), .. KmsSetting.OfTrail(layout)] : [])
         )
         {
             IsComplete = isMain,

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Strongroom.Aws.Records;
 using Strongroom.Deployment.Clusters.Settings.Merging;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Servers.Kms;
@@ -10,16 +11,10 @@ namespace Strongroom.Deployment.Disk.Clusters;
 /// <summary>A member of kms.json that is the same for all servers. Client certificates are not shared, because they identify a machine.</summary>
 public sealed class KmsSetting : SharedSetting
 {
-    private static readonly string[] Members =
-    [
-        "quotas",
-        "trail_gigabytes",
-        "trail_days",
-        "proxy_addresses",
-        "proxy_timeout_ms",
-        "proxy_authorities",
-        "attestation_authorities",
-    ];
+    internal const string TrailDays = "trail_days",
+        TrailGigabytes = "trail_gigabytes";
+
+    private static readonly string[] Members = ["quotas", "proxy_addresses", "proxy_timeout_ms", "proxy_authorities", "attestation_authorities"];
 
     private readonly KmsFiles _files;
     private readonly string _member;
@@ -45,7 +40,7 @@ public sealed class KmsSetting : SharedSetting
             return SettingFile.ReadAuthorities((string)value!);
         }
 
-        if (_member is "trail_gigabytes" or "trail_days" && (int)value < 1)
+        if (_member is TrailGigabytes or TrailDays && (int)value < 1)
         {
             throw new RefusalException($"{_member} must be at least 1.");
         }
@@ -68,10 +63,19 @@ public sealed class KmsSetting : SharedSetting
         SettingFile.WriteMember(FileName, _member, value);
     }
 
-    internal static IEnumerable<SharedSetting> All(Layout layout)
+    /// <summary>The settings in the KMS's store.</summary>
+    internal static IEnumerable<SharedSetting> All(Layout layout) => Named(layout, Members);
+
+    /// <summary>These are in a cluster's store, because the servers can write the KMS's records without approvals.</summary>
+    internal static IEnumerable<SharedSetting> OfTrail(Layout layout) => Named(layout, [TrailDays, TrailGigabytes]);
+
+    internal static int? FindNumber(RecordSet records, string member) =>
+        records.Find(SharedValue.Kind, $"kms/{member}")?.Json is { } json ? (int?)JsonNode.Parse(json) : null;
+
+    private static IEnumerable<SharedSetting> Named(Layout layout, string[] members)
     {
         var files = new KmsFiles(layout);
-        return File.Exists(files.RecordFile) ? Members.Select(member => new KmsSetting(files, member)) : [];
+        return File.Exists(files.RecordFile) ? members.Select(member => new KmsSetting(files, member)) : [];
     }
 
     private JsonNode? ReadMember() => JsonSerializer.SerializeToNode(_files.Read(), KmsJson.Default.KmsRecord!)?[_member];

@@ -51,8 +51,28 @@ internal sealed class MergeFiles(Layout layout, string folder, string restoreFol
     {
         var common = ReadCommon();
         common[KeyOf(setting)] = new(SharedValue.HashOf(value?.Json), value?.Revision ?? 0, written);
-        PrivateFile.Write(CommonFile, JsonSerializer.Serialize(common, SharingJson.Default.DictionaryStringCommonValue) + "\n");
+        common.Remove(RefusalKeyOf(setting));
+        WriteCommon(common);
     }
+
+    /// <summary>Returns the refusal that names the request for a value. Returns null if that value does not wait for admins.</summary>
+    public string? FindRequest(SharedSetting setting, string? json) =>
+        ReadCommon().GetValueOrDefault(RefusalKeyOf(setting)) is { } refused && refused.Hash == SharedValue.HashOf(json) ? refused.Request : null;
+
+    public void RememberRequest(SharedSetting setting, string? json, string request)
+    {
+        if (FindRequest(setting, json) != request)
+        {
+            var common = ReadCommon();
+            common[RefusalKeyOf(setting)] = new(SharedValue.HashOf(json), 0, null) { Request = request };
+            WriteCommon(common);
+        }
+    }
+
+    private string RefusalKeyOf(SharedSetting setting) => $"unapproved {KeyOf(setting)}";
+
+    private void WriteCommon(Dictionary<string, CommonValue> common) =>
+        PrivateFile.Write(CommonFile, JsonSerializer.Serialize(common, SharingJson.Default.DictionaryStringCommonValue) + "\n");
 
     private string KeyOf(SharedSetting setting) => $"{setting.Name} {Path.GetRelativePath(layout.Root, setting.FileName)}";
 

@@ -7,7 +7,7 @@ namespace Strongroom.Deployment.Disk.Servers;
 /// <summary>Where a machine has logs of calls, and for how long.</summary>
 public sealed class TrailFolders(Layout layout)
 {
-    private const int DefaultGigabytes = 16;
+    internal const int DefaultGigabytes = 16;
 
     // Until 0.5.0 only the KMS had a log. Programs that read it there find a link.
     private readonly string _ofKms = KmsSetup.TrailIn(new KmsFiles(layout).Folder);
@@ -27,6 +27,7 @@ public sealed class TrailFolders(Layout layout)
     /// <summary>The events of commands, until the servers have added them to the log.</summary>
     public string Commands => Path.Combine(layout.Root, "commands");
 
+    /// <summary>As kms.json asks for it. Under a quorum, a longer time can be in effect. The same applies to <see cref="MaxBytes"/>.</summary>
     public TimeSpan Retention => TimeSpan.FromDays(new KmsFiles(layout).Read()?.TrailDays ?? TrailKeeping.DefaultDays);
 
     public long MaxBytes => (long)(new KmsFiles(layout).Read()?.TrailGigabytes ?? DefaultGigabytes) << 30;

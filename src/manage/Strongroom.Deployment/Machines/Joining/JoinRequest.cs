@@ -13,10 +13,7 @@ internal sealed record JoinRequest(string Token, Machine Machine, SentApplicatio
 
     /// <summary>What admins approve. It covers everything that the cluster will trust.</summary>
     public string Acts =>
-        HsmAdmission.ActsOf(
-            Application,
-            $"add the machine {Machine.Name} at {Machine.Address} in zone {Machine.Zone}, with the root of trust {RootOfTrust} and the certificate {Convert.ToHexStringLower(MachinePort.PinOf(Machine.Certificate))}"
-        );
+        HsmAdmission.ActsOf(Application, MachineActs.Add(Machine.Name, Machine.Address, Machine.Zone, RootOfTrust, MachinePort.PinOf(Machine.Certificate)));
 
     internal SentApplication Application => Hsm with { Address = Machine.Address, RootOfTrust = RootOfTrust, KmsServer = Machine.KmsServer, KmsKey = KmsKey };
 

@@ -85,7 +85,7 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
         string.Join(
             '\n',
             [
-                $"remove the machine {machine.Name} at {machine.Address}, with the certificate {Convert.ToHexStringLower(MachinePort.PinOf(machine.Certificate))}",
+                MachineActs.Remove(machine.Name, machine.Address, MachinePort.PinOf(machine.Certificate)),
                 .. machine.Hsms.Select(hsm => ApprovalActs.WithdrawHsm(hsm, cluster.Cluster)),
                 .. machine.KmsServer is { } server ? [ApprovalActs.WithdrawKmsServer(server)] : Array.Empty<string>(),
             ]

@@ -64,6 +64,9 @@ public static class ControlRequests
     /// <summary>Takes the time at which a part of the log was written.</summary>
     public static ControlRequest<DateTimeOffset, bool> IsExpired { get; } = new(nameof(IsExpired));
 
+    /// <summary>Takes the size of the log in bytes.</summary>
+    public static ControlRequest<long, bool> IsTrailTooLarge { get; } = new(nameof(IsTrailTooLarge));
+
     public static ControlRequest<ForwardedCall, JsonObject> LookUpEvents { get; } = new(nameof(LookUpEvents));
 
     public static ControlRequest<string, JsonObject> VerifyTrail { get; } = new(nameof(VerifyTrail));
@@ -116,6 +119,7 @@ public sealed record HsmLoad(string Hsm, ulong Operations, ulong UptimeSeconds);
 
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata, RespectRequiredConstructorParameters = true)]
 [JsonSerializable(typeof(bool))]
+[JsonSerializable(typeof(long))]
 [JsonSerializable(typeof(string))]
 [JsonSerializable(typeof(string[]))]
 [JsonSerializable(typeof(DateTimeOffset))]

@@ -18,6 +18,7 @@ public sealed class DeploymentLogs
     private readonly List<Gap> _gaps = [];
     private WireTrailAnchor[]? _anchors;
     private string? _own;
+    private TimeSpan? _retention;
 
     private DeploymentLogs(Layout layout) => (_layout, _folders, _anchoring) = (layout, new(layout), new(layout));
 
@@ -38,7 +39,7 @@ public sealed class DeploymentLogs
     /// <summary>Describes calls that this machine's log has lost before their time; null if it has all its files.</summary>
     public string? FindDeleted(DateTimeOffset since, DateTimeOffset now) =>
         Array.Find(TrailPart.In(_folders.Own), part =>
-            part.Form == PartForm.Gone && part.EndOfDay > since && part.EndOfDay > now - _folders.Retention + TimeSpan.FromDays(1)
+            part.Form == PartForm.Gone && part.EndOfDay > since && part.EndOfDay > now - Retention + TimeSpan.FromDays(1)
         )
             is { } gone
             ? $"Calls of {gone.Day:yyyy-MM-dd} were deleted from {gone.Folder}. The other machines may still have them."
@@ -54,6 +55,8 @@ public sealed class DeploymentLogs
 
     /// <summary>This machine's log is first.</summary>
     public string[] Folders => _folders.ListLogs();
+
+    private TimeSpan Retention => _retention ??= new TrailRetention(_layout).Find()?.Age ?? _folders.Retention;
 
     /// <summary>Updates this machine's copies of the other logs.</summary>
     /// <param name="patience">How long to wait for marks that the cluster knows, but that have not reached the store yet.</param>
@@ -115,7 +118,7 @@ public sealed class DeploymentLogs
                 anchor is { } known && isDue && (ulong)Math.Max(0, since.ToUnixTimeSeconds()) <= known.Time
                     ? (known.Sequence, AuditDigest.From(known.Chain.Span))
                     : null,
-            ExpiredBefore = now - (retention ?? _folders.Retention) + TimeSpan.FromHours(1),
+            ExpiredBefore = now - (retention ?? Retention) + TimeSpan.FromHours(1),
             Since = since,
             EarlierEnds = [.. branches.TakeWhile(branch => branch != folder).Select(FindSigned).OfType<SignedMark>().Select(end => end.Signature!.Head.Chain)],
         };
@@ -160,7 +163,7 @@ public sealed class DeploymentLogs
             cause = await TryFetchAsync(own, cancel);
         }
 
-        _gaps.AddRange(others.Where(IsBehind).Select(anchor => GapOf(anchor, cause)).Where(gap => gap.Until > DateTimeOffset.UtcNow - _folders.Retention));
+        _gaps.AddRange(others.Where(IsBehind).Select(anchor => GapOf(anchor, cause)).Where(gap => gap.Until > DateTimeOffset.UtcNow - Retention));
         _gaps.AddRange(
             _anchoring
                 .FindSilent(_anchors)

@@ -18,6 +18,7 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
         ShipEvery = TimeSpan.FromSeconds(20),
         FetchEvery = TimeSpan.FromMinutes(5);
     private readonly TrailFolders _folders = new(layout);
+    private readonly TrailRetention _retention = new(layout);
     private readonly TrailAnchoring _anchoring = new(layout);
     private readonly TrailJobs _jobs = new(log);
     private readonly TaskCompletionSource _lastMark = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -52,6 +53,7 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
     {
         answers.Add(ControlRequests.SignMark, SignAsync);
         answers.Add(ControlRequests.IsExpired, IsExpired);
+        answers.Add(ControlRequests.IsTrailTooLarge, bytes => bytes > _retention.Find()?.Bytes);
         answers.AddAction(ControlRequests.EndTrail, End);
     }
 
@@ -76,11 +78,11 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
     private Task LinkAsync(CancellationToken stop) =>
         _jobs.RepeatAsync("linking the log of calls", Second / 2, cancel => Task.Run(_folders.Link, cancel), stop);
 
-    private bool IsExpired(DateTimeOffset written)
-    {
-        var retention = _folders.Retention;
-        return written + retention <= time.GetUtcNow() && PassedTime.Read(layout.TimeFile)?.IsOver(written + retention, retention) == true;
-    }
+    // The first test spares the HSM a call for each file.
+    private bool IsExpired(DateTimeOffset written) => IsOver(written, _folders.Retention) && _retention.Find() is { } limits && IsOver(written, limits.Age);
+
+    private bool IsOver(DateTimeOffset written, TimeSpan retention) =>
+        written + retention <= time.GetUtcNow() && PassedTime.Read(layout.TimeFile)?.IsOver(written + retention, retention) == true;
 
     private async Task ShipAsync(CancellationToken stop)
     {

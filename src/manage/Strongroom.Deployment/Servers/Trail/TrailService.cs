@@ -59,11 +59,14 @@ public sealed class TrailService(Layout layout, CallLog calls, ControlPlaneClien
 
     private Task KeepAsync(CancellationToken stop)
     {
-        var keeping = new TrailKeeping(_folders.Present, IsExpired, ReportDeletion);
+        var keeping = new TrailKeeping(_folders.Present, IsExpired, ReportDeletion)
+        {
+            IsTooLarge = bytes => control.Ask(ControlRequests.IsTrailTooLarge, bytes),
+        };
         return _jobs.RepeatAsync("compressing the log of calls", 3 * Second, cancel => Task.Run(() => keeping.Run(_folders.MaxBytes, cancel), cancel), stop);
     }
 
-    // The control plane knows whether that much time has really passed.
+    // The control plane knows the approved retention, and whether that much time has really passed.
     private bool IsExpired(DateTimeOffset written) => written + _folders.Retention <= time.GetUtcNow() && control.Ask(ControlRequests.IsExpired, written);
 
     private void ReportDeletion(TrailPart part) =>

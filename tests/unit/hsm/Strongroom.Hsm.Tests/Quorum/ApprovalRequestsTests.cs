@@ -314,7 +314,7 @@ public sealed partial class ApprovalRequestsTests : IAsyncLifetime
     {
         ulong version = _world.Module.SharedRecords.Read().Version;
         RequestInfo request = await OpenAsync(Enrolment);
-        Assert.Empty(_world.Module.SharedRecords.Read().Records);
+        Assert.Equal("cluster/quorum", Assert.Single(_world.Module.SharedRecords.Read().Records).Name);
         Assert.Equal(version, _world.Module.SharedRecords.Read().Version);
 
         var namesake = new SharedRecord(RequestRecord.Prefix + request.Id, new byte[] { 1 });

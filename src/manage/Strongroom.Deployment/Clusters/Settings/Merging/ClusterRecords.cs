@@ -1,5 +1,8 @@
+using System.Text;
+using System.Text.Json.Nodes;
 using Strongroom.Aws.Records;
 using Strongroom.Client;
+using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Pkcs11;
@@ -47,6 +50,17 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
         }
 
         return (seen.Records, seen.Changed);
+    }
+
+    /// <summary>Whether admins must approve changes that keep fewer logs or backups. The HSM adds this record to those that it returns.</summary>
+    public static bool HasQuorum(RecordSet records) => records.ContentOf("cluster/quorum") is not null;
+
+    /// <summary>Uses up the admins' approval of a deletion outside the store, or opens a request. The HSM commits this record only with that approval.</summary>
+    /// <param name="subject">Completes the sentence "give up".</param>
+    public void PermitDeletion(string subject)
+    {
+        var content = Encoding.UTF8.GetBytes(new JsonObject { ["subject"] = subject, ["id"] = ResourceName.Draw() }.ToJsonString());
+        Change(records => HasQuorum(records) ? records.Apply([new("deletions/newest", content)]) : records);
     }
 
     public void RequireAlone()
@@ -145,6 +159,13 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
             return writes.All(write =>
                 (version = Call(basis.Hsm, control => control.WriteSharedRecordAsync(version, new WireSharedRecord(write.Path, write.Content)))) != 0
             );
+        }
+        catch (HsmRefusedException refused) when (refused.Reason == RefusalReason.ApprovalPending)
+        {
+            throw new RefusalException($"Admins must approve this: {refused.Cause}.", $"{PendingRequests.HowToApprove}\nThen repeat this command.", refused)
+            {
+                Problem = Problem.ApprovalNeeded,
+            };
         }
         catch (Exception failed) when (failed is HsmRefusedException or HsmUnreachableException)
         {

@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
+using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Procedures.Reporting;
@@ -102,19 +103,27 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
             return;
         }
 
-        var areEqual = true;
+        var (isIdle, requests) = (true, new List<string>());
         foreach (var setting in settings)
         {
             var step = MergeStep.None;
             try
             {
                 step = Compare(setting, records).Step;
-                areEqual &= step == MergeStep.None;
+
                 var isDue = onlyCommits ? step == MergeStep.Commit : step is not (MergeStep.None or MergeStep.Conflict);
                 if (isDue && Update(setting))
                 {
                     written.Add(setting);
                 }
+
+                isIdle &= step == MergeStep.None;
+            }
+            catch (RefusalException waiting) when (waiting.Problem == Problem.ApprovalNeeded)
+            {
+                // Check reports it. Admins need time, so the next regular comparison is early enough.
+                isSettled = false;
+                requests.Add(waiting.Message);
             }
             catch (Exception failed) when (IsFailure(failed))
             {
@@ -123,10 +132,12 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
             }
         }
 
-        if (areEqual && failures is [])
+        if (isIdle && failures is [])
         {
             settled?.Add(store, seen);
         }
+
+        failures.AddRange(isRestored ? requests : []);
 
         if (isRestored && isSettled && IsComplete)
         {
@@ -146,7 +157,8 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
         {
             var isLate = (now - changed).Duration() > Grace && (now - SettingFile.LastChangeOf(setting)).Duration() > Grace;
             var logs = $"This machine's servers do that. To see why they don't, run: {OwnCommand.In(layout, "logs")}";
-            return Compare(setting, records).Step switch
+            var (step, own) = Compare(setting, records);
+            return step switch
             {
                 MergeStep.Conflict => new Finding(
                     setting.IsEssential ? FindingKind.SettingConflict : FindingKind.SettingPending,
@@ -155,6 +167,12 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
                     setting.ConflictRemedy
                 ),
                 MergeStep.Commit when setting.PendingCheck is { } command => Pending($"the edit of {setting.Title} is not in effect yet", $"Run: {command}"),
+                MergeStep.Commit when store.Files.FindRequest(setting, own) is { } request => new Finding(
+                    FindingKind.SettingUnapproved,
+                    setting.Name,
+                    $"the edit of {setting.Title} is not approved. {request.TrimEnd('.')}",
+                    $"Undo the edit, or get the approvals. {PendingRequests.HowToApprove}"
+                ),
                 MergeStep.Commit when isLate => Pending($"the edit of {setting.Title} is not committed for all machines yet", logs),
                 MergeStep.Follow when isLate => Pending($"{setting.Title} does not have the deployment's value yet", logs),
                 _ when store.Files.CommonOf(setting)?.Written is { } written && setting.RestartFor(written) is { } command => Pending(
@@ -214,10 +232,7 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
                 return true;
             case MergeStep.Commit when setting.PendingCheck is null || (common is null && store.Files.IsRestored): // A restored HSM checks its settings when it is accepted.
                 var next = SharedValue.After(shared, common?.Revision ?? 0, SharedValue.HashOf(own) != common?.Hash, setting.Name, own);
-                if (Find(store.Change(all => Find(all, setting) == shared ? all.With(SharedValue.Kind, next) : all), setting) == next)
-                {
-                    store.Files.Remember(setting, next, null);
-                }
+                Commit(setting, shared, next);
 
                 return false;
             case MergeStep.Remember:
@@ -225,6 +240,22 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
                 return false;
             default:
                 return false;
+        }
+    }
+
+    private void Commit(SharedSetting setting, SharedValue? stored, SharedValue next)
+    {
+        try
+        {
+            if (Find(store.Change(all => Find(all, setting) == stored ? all.With(SharedValue.Kind, next) : all), setting) == next)
+            {
+                store.Files.Remember(setting, next, null);
+            }
+        }
+        catch (RefusalException waiting) when (waiting.Problem == Problem.ApprovalNeeded)
+        {
+            store.Files.RememberRequest(setting, next.Json, waiting.Message);
+            throw;
         }
     }
 }

@@ -53,7 +53,12 @@ internal sealed record SharedValue(string Name, string? Json, long Revision)
 
 /// <summary>The last value that a file and the records had in common. It shows which of them has changed since.</summary>
 /// <param name="Written">When the file got the value from the records, UTC. Null if the value was set in this file.</param>
-internal sealed record CommonValue(string? Hash, long Revision, DateTime? Written);
+internal sealed record CommonValue(string? Hash, long Revision, DateTime? Written)
+{
+    /// <summary>Only for a value that the store has refused: names the request for its approvals.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Request { get; init; }
+}
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]
 [JsonSerializable(typeof(SharedValue))]

@@ -1,0 +1,38 @@
+namespace Strongroom.Hsm.Audit;
+
+/// <summary>Follows the retention in the cluster's record. Under a quorum, an edit of hsm.json can't make the log keep less. Thread-safe.</summary>
+internal sealed class ApprovedRetention(ClusterView state)
+{
+    private volatile Parsed _last = new(null, AuditRetention.Default);
+
+    /// <returns>Null if the cluster has no quorum.</returns>
+    public AuditRetention? Find()
+    {
+        if (state.Quorum.Cluster < 2)
+        {
+            return null;
+        }
+
+        (Parsed last, SharedRecordSet records) = (_last, state.Shared);
+        if (!ReferenceEquals(last.Records, records))
+        {
+            _last = last = new(records, Read(records));
+        }
+
+        return last.Retention;
+    }
+
+    private static AuditRetention Read(SharedRecordSet records)
+    {
+        try
+        {
+            return AuditRetention.Of(SharedJson.ReadSetting(records.ByName.GetValueOrDefault(AuditRetention.Record)));
+        }
+        catch (Exception failure) when (SharedJson.IsMalformed(failure))
+        {
+            return AuditRetention.Default; // Nothing checks the record while there is no quorum.
+        }
+    }
+
+    private sealed record Parsed(SharedRecordSet? Records, AuditRetention Retention);
+}

@@ -1,0 +1,71 @@
+using System.Text.Json.Nodes;
+
+namespace Strongroom.Hsm.Audit;
+
+/// <summary>The <see cref="AuditOptions"/> that decide which events the log keeps.</summary>
+internal sealed record AuditRetention(TimeSpan? Keep, AuditFull? WhenFull, long Capacity, long SegmentBytes)
+{
+    public const string Record = SharedJson.Settings + "hsm/audit";
+
+    private const long MiB = 1 << 20;
+
+    public static AuditRetention Default { get; } = new(null, null, 8192 * MiB, 32 * MiB);
+
+    /// <param name="audit">The member "audit" of hsm.json.</param>
+    public static AuditRetention Of(JsonNode? audit) =>
+        new(
+            (int?)audit?["keepDays"] is { } days ? TimeSpan.FromDays(days) : null,
+            audit?["whenFull"] is { } full ? Enum.Parse<AuditFull>(full.ToString(), ignoreCase: true) : null,
+            ((int?)audit?["capacityMiB"] * MiB) ?? Default.Capacity,
+            ((int?)audit?["segmentMiB"] * MiB) ?? Default.SegmentBytes
+        );
+
+    /// <summary>Whether a log with these settings can lack an event that it would have with the others.</summary>
+    public bool KeepsLessThan(AuditRetention other)
+    {
+        if (Keep < (other.Keep ?? TimeSpan.MaxValue))
+        {
+            return true;
+        }
+
+        // Such a log loses no event, however small it is.
+        if (WhenFull == AuditFull.Refuse)
+        {
+            return false;
+        }
+
+        // The log reserves and deletes whole segments, so larger ones leave less room for old events.
+        bool losesSameEvents = WhenFull == other.WhenFull || (WhenFull is null && other.WhenFull == AuditFull.RemoveOldest);
+        return !losesSameEvents || Capacity < other.Capacity || SegmentBytes > other.SegmentBytes;
+    }
+
+    /// <summary>Replaces the values that keep less. The capacity never shrinks, so another machine's edit can't fill a running log.</summary>
+    public AuditRetention AtLeast(AuditRetention approved)
+    {
+        if (!KeepsLessThan(approved))
+        {
+            return this;
+        }
+
+        return new(
+            Keep is null || Keep > approved.Keep ? Keep : approved.Keep,
+            WhenFull == AuditFull.Refuse ? WhenFull : approved.WhenFull,
+            Math.Max(Capacity, approved.Capacity),
+            Math.Min(SegmentBytes, approved.SegmentBytes)
+        );
+    }
+
+    /// <summary>Completes the sentence "keep the audit logs".</summary>
+    public string Describe()
+    {
+        string time = Keep is { } keep ? $"for {keep.Days} days" : "without a time limit";
+        string full = WhenFull switch
+        {
+            null => "deletes its oldest events if there is a KMS",
+            AuditFull.RemoveOldest => "deletes its oldest events",
+            AuditFull.Continue => "lets keys be used without events",
+            _ => "stops the use of keys",
+        };
+        return $"{time}, up to {Capacity / MiB} MiB in segments of {SegmentBytes / MiB} MiB. A full log {full}";
+    }
+}

@@ -1,0 +1,83 @@
+using Strongroom.Files;
+using Strongroom.Hsm.Quorum;
+
+namespace Strongroom.Hsm.SharedRecords;
+
+/// <summary>Decides which changes of the list of machines need approvals. They use the request of the join or removal, so admins approve only once.</summary>
+internal sealed class MachineListRules(ClusterView state, ApprovalRequests requests)
+{
+    public static readonly Cause Unapproved = new(
+        Rv.FunctionRejected,
+        "admins have not approved this change of the list of machines. Use `strongroom join` or `strongroom machine remove`"
+    );
+
+    private static readonly Requirement Refused = new(Refusal: Unapproved);
+
+    public Requirement Of(SharedRecord record)
+    {
+        ListedMachine? before = ListedMachine.Read(state.Shared.ByName.GetValueOrDefault(record.Name));
+        if (ListedMachine.Read(record) is not { } after)
+        {
+            // The machines undo an unfinished join by themselves.
+            return before is null or { Stage: ListedMachine.Joining } ? Requirement.None : Refused;
+        }
+
+        if (before?.Stage == ListedMachine.Leaving && after is { Stage: ListedMachine.Leaving, Store: ListedMachine.Removed })
+        {
+            return Requirement.None;
+        }
+
+        if (before is not null && before.IsSameAs(after))
+        {
+            return OfUpdate(before, after);
+        }
+
+        return BeginsList(before, after) ? Requirement.None : OfAddition(after);
+    }
+
+    private Requirement OfUpdate(ListedMachine before, ListedMachine after)
+    {
+        // Without its HSMs, a machine would count as lost in BeginsList. A second machine can lose its vote.
+        if ((HasHsm(before) && !HasHsm(after)) || (after.IsSecond && !before.IsSecond) || (before.IsBeingRemoved && !after.IsBeingRemoved))
+        {
+            return Refused;
+        }
+
+        bool isMarkedNow = after.IsBeingRemoved && !before.IsBeingRemoved;
+        if (after.Stage == ListedMachine.Leaving || (isMarkedNow && after.Stage == before.Stage))
+        {
+            return new(MachineActs.Remove(before.Name, before.Address, before.ComputePin()), IsStep: true);
+        }
+
+        if (before.Stage == ListedMachine.Joining && after.Stage == ListedMachine.Member)
+        {
+            return OfAddition(after);
+        }
+
+        return after.Stage == before.Stage ? Requirement.None : Refused;
+    }
+
+    // After init, a move, a restore or a recovery, a machine lists itself for its new etcd. That must not displace a machine that other HSMs still work with.
+    private bool BeginsList(ListedMachine? displaced, ListedMachine first)
+    {
+        IEnumerable<SharedRecord> all = state.Shared.ByName.Values.Where(record => record.Name.StartsWith(ListedMachine.Prefix, StringComparison.Ordinal));
+        return all.All(record => ListedMachine.Read(record)!.Store != first.Store)
+            && (displaced is null || !HasHsm(displaced) || state.Membership.Members.Count == 1);
+    }
+
+    // The admission of the machine's HSM uses the request. So a machine that was removed since can't return with it.
+    private Requirement OfAddition(ListedMachine machine)
+    {
+        byte[] pin = machine.ComputePin();
+        string? approved = requests
+            .Open.Where(request => !request.IsUsed && request.Approvers.Length >= state.Quorum.Cluster)
+            .SelectMany(request => request.Acts.Split('\n'))
+            .FirstOrDefault(Adds);
+        return approved is null ? Refused : new(approved, IsStep: true);
+
+        // The record does not state the root of trust, so any word of the act can stand for it.
+        bool Adds(string act) => act.Split(' ').Any(word => act == MachineActs.Add(machine.Name, machine.Address, machine.Zone, word, pin));
+    }
+
+    private bool HasHsm(ListedMachine machine) => machine.Hsms.Any(state.Membership.Members.ContainsKey);
+}

@@ -1,0 +1,102 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Strongroom.Hsm.Audit;
+
+namespace Strongroom.Hsm.SharedRecords;
+
+/// <summary>Decides which changes of shared records make a deployment keep fewer logs or backups, and describes them for the admins.</summary>
+internal static class RetentionRules
+{
+    private const string Deletion = "deletions/newest",
+        OfApi = SharedJson.Settings + "api/",
+        Backups = OfApi + "backup-",
+        Regions = SharedJson.Settings + "regions/";
+
+    // The defaults of the programs that use these records.
+    private const int BackupDays = 90,
+        TrailDays = 400,
+        TrailGigabytes = 16;
+
+    /// <summary>Whether a restore can replace this record by a setting of the new machine.</summary>
+    public static bool IsSetByRestore(string name) =>
+        name.StartsWith(SharedJson.Settings, StringComparison.Ordinal) && !name.StartsWith(OfApi, StringComparison.Ordinal);
+
+    /// <returns>The act that admins must approve. Null if the change needs no approvals.</returns>
+    public static string? FindAct(SharedRecordSet records, SharedRecord record)
+    {
+        return record.Name switch
+        {
+            Deletion => $"give up {(string?)SharedJson.Read(record)?["subject"]}",
+            AuditRetention.Record => OfAudit(Before(), After()),
+            OfApi + "cluster" => IfLower(value => value is null ? BackupDays : (int?)value["retention_days"] ?? 0, "keep backups for only", "days"),
+            SharedJson.Settings + "kms/trail_days" => IfLower(value => (int?)value ?? TrailDays, "keep the trail for only", "days"),
+            SharedJson.Settings + "kms/trail_gigabytes" => IfLower(value => (int?)value ?? TrailGigabytes, "limit the trail to", "GiB"),
+            _ when record.Name.StartsWith(Backups, StringComparison.Ordinal) => !NeverExpires(After()) && NeverExpires(Before())
+                ? $"let {record.Name[OfApi.Length..]} expire"
+                : null,
+            _ when record.Name.StartsWith(Regions, StringComparison.Ordinal) => OfRepository(records, record.Name[Regions.Length..], Before(), After()),
+            _ => null,
+        };
+
+        JsonNode? Before() => SharedJson.ReadSetting(records.ByName.GetValueOrDefault(record.Name));
+
+        JsonNode? After() => SharedJson.ReadSetting(record);
+
+        string? IfLower(Func<JsonNode?, int> read, string verb, string unit) => read(After()) < read(Before()) ? $"{verb} {read(After())} {unit}" : null;
+    }
+
+    private static bool NeverExpires(JsonNode? backup) => (bool?)backup?["never_expires"] == true;
+
+    private static string? OfAudit(JsonNode? before, JsonNode? after)
+    {
+        var retention = AuditRetention.Of(after);
+        string[] dropped = [.. Deliveries(before).Except(Deliveries(after))];
+        if (dropped is [] && !retention.KeepsLessThan(AuditRetention.Of(before)))
+        {
+            return null;
+        }
+
+        return $"keep the audit logs {retention.Describe()}{string.Concat(dropped.Select(delivery => $". Stop sending {delivery}"))}";
+    }
+
+    private static IEnumerable<string> Deliveries(JsonNode? audit)
+    {
+        foreach (JsonNode? receiver in audit?["forward"]?.AsArray() ?? [])
+        {
+            string? address = receiver?["to"]?.ToJsonString();
+            yield return $"the audit logs to {address}";
+            if ((bool?)receiver?["calls"] == true)
+            {
+                yield return $"the trail to {address}";
+            }
+        }
+    }
+
+    // Each setting of a repository can keep backups from arriving, or from being read. A further repository takes a region's backups away from the first.
+    private static string? OfRepository(SharedRecordSet records, string region, JsonNode? before, JsonNode? after)
+    {
+        string act = after is null
+            ? $"store the backups of {region} nowhere else"
+            : $"store the backups of {region} in this repository: {DescribeRepository(before, after)}";
+        bool hasRepository = records.ByName.Values.Any(other =>
+            other.Name.StartsWith(Regions, StringComparison.Ordinal) && SharedJson.ReadSetting(other) is not null
+        );
+        return hasRepository && !JsonNode.DeepEquals(before, after) ? act : null;
+    }
+
+    // Anybody can list requests, so they must not show the key.
+    private static string DescribeRepository(JsonNode? before, JsonNode after)
+    {
+        IEnumerable<string> settings =
+            from setting in after["store"]?.AsObject() ?? []
+            where setting.Value is not null
+            orderby setting.Key != "store"
+            select $"{JsonEncodedText.Encode(setting.Key)} {(setting.Key == "s3_authorities" ? Fingerprint(setting.Value) : setting.Value!.ToJsonString())}";
+        string key = JsonNode.DeepEquals(before?["key"], after["key"]) ? "the same region key" : $"the region key {Fingerprint(after["key"])}";
+        return $"{string.Join(", ", settings)}, with {key}";
+    }
+
+    private static string Fingerprint(JsonNode? text) => $"SHA-256:{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes((string?)text ?? "")))}";
+}

@@ -1,0 +1,63 @@
+using Strongroom.Hsm.Quorum;
+using Strongroom.Hsm.Time;
+using Strongroom.Store.Commits;
+
+namespace Strongroom.Hsm.SharedRecords;
+
+/// <summary>The one place that decides which changes of shared records need approvals. Without a quorum for the service Cluster, none does.</summary>
+internal sealed class SharedRecordGuard(ClusterView state, ApprovalRequests requests, Clock clock)
+{
+    // The protocol can't list a longer request.
+    private const int MaxActLength = 4096;
+
+    private static readonly TimeSpan RestoreWithin = TimeSpan.FromMinutes(10);
+    private static readonly Cause Malformed = new(Rv.ArgumentsBad, "the shared record is not valid, or too long to show to admins");
+    private static readonly SharedRecord QuorumMark = new("cluster/quorum", "{}"u8.ToArray());
+
+    private readonly MachineListRules _machines = new(state, requests);
+
+    // By the boot clock. It is set before the HSM serves.
+    private TimeSpan? _restoreEnds;
+
+    /// <summary>The records as machines see them. One more record, which is not stored, tells them of the quorum.</summary>
+    public SharedRecordSet Shown => IsOn ? state.Shared.With(QuorumMark, state.Shared.Changed) : state.Shared;
+
+    private bool IsOn => state.Quorum.Cluster > 1;
+
+    public void NoteAcceptedBackup() => _restoreEnds = clock.Now.SinceBoot + RestoreWithin;
+
+    /// <summary>Call this in the transaction of the change.</summary>
+    public Requirement Judge(ISealedView view, SharedRecord record)
+    {
+        view.Version(QuorumRecord.Path);
+        if (record.Name == QuorumMark.Name)
+        {
+            return new(Refusal: Malformed);
+        }
+
+        try
+        {
+            return IsOn ? Judge(record) : Requirement.None;
+        }
+        catch (Exception failure) when (SharedJson.IsMalformed(failure))
+        {
+            return new(Refusal: Malformed);
+        }
+    }
+
+    private Requirement Judge(SharedRecord record)
+    {
+        if (record.Name.StartsWith(ListedMachine.Prefix, StringComparison.Ordinal))
+        {
+            return _machines.Of(record);
+        }
+
+        string? act = RetentionRules.FindAct(state.Shared, record);
+        if (act is null || (clock.Now.SinceBoot < _restoreEnds && RetentionRules.IsSetByRestore(record.Name)))
+        {
+            return Requirement.None;
+        }
+
+        return act.Length > MaxActLength || act.AsSpan().ContainsAnyExceptInRange(' ', '~') ? new(Refusal: Malformed) : new(act);
+    }
+}

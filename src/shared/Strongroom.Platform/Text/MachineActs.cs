@@ -1,0 +1,13 @@
+namespace Strongroom.Files;
+
+/// <summary>The <see cref="ApprovalActs"/> that change the list of machines. A pin is the SHA-256 of a machine's certificate.</summary>
+public static class MachineActs
+{
+    /// <summary>The admission of a machine.</summary>
+    public static string Add(string name, string address, string zone, string rootOfTrust, ReadOnlySpan<byte> pin) =>
+        $"add the machine {name} at {address} in zone {zone}, with the root of trust {rootOfTrust} and the certificate {Convert.ToHexStringLower(pin)}";
+
+    /// <summary>The removal of a machine.</summary>
+    public static string Remove(string name, string address, ReadOnlySpan<byte> pin) =>
+        $"remove the machine {name} at {address}, with the certificate {Convert.ToHexStringLower(pin)}";
+}

@@ -1,0 +1,222 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json.Nodes;
+using Strongroom.Files;
+using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Quorum;
+using Strongroom.Hsm.Settings;
+using Strongroom.Hsm.Tests.Cluster;
+using Strongroom.Hsm.Tests.Quorum;
+
+namespace Strongroom.Hsm.Tests.SharedRecords;
+
+/// <summary>The administrator of one host writes shared records. Two admins must approve.</summary>
+public sealed class SharedRecordGuardTests : IAsyncLifetime
+{
+    private const string Repository = "{'key':'secret','store':{'store':'/a'}}";
+
+    // The setting, its value before and after, and a part of the act. Without an act, the change needs no approvals.
+    private static readonly (string Name, string? Before, string? After, string? Act)[] Changes =
+    [
+        ("api/cluster", null, "{'retention_days':89}", "backups for only 89 days"),
+        ("api/cluster", null, "{'retention_days':90,'tags':[]}", null),
+        ("api/cluster", null, "{}", "only 0 days"),
+        ("api/cluster", "{'retention_days':365}", null, "only 90 days"),
+        ("api/cluster", "{'retention_days':7}", "{'retention_days':8}", null),
+        ("api/backup-a", "{'never_expires':true}", "{'never_expires':false}", "let backup-a expire"),
+        ("api/backup-a", "{'never_expires':true}", null, "let backup-a expire"),
+        ("api/backup-a", null, "{'never_expires':true}", null),
+        ("kms/trail_days", null, "399", "399 days"),
+        ("kms/trail_days", "800", null, "400 days"),
+        ("kms/trail_days", null, "400", null),
+        ("kms/trail_gigabytes", null, "15", "15 GiB"),
+        ("kms/trail_gigabytes", null, "16", null),
+        ("hsm/audit", null, "{'keepDays':400}", "for 400 days"),
+        ("hsm/audit", "{'keepDays':400}", null, null),
+        ("hsm/audit", null, "{'capacityMiB':64}", "64 MiB"),
+        ("hsm/audit", null, "{'segmentMiB':1024}", "1024 MiB"),
+        ("hsm/audit", null, "{'whenFull':'continue'}", "without events"),
+        ("hsm/audit", null, "{'whenFull':2}", "deletes its oldest"),
+        ("hsm/audit", null, "{'whenFull':'refuse','capacityMiB':64}", null),
+        ("hsm/audit", "{'whenFull':'refuse','capacityMiB':64}", "{'capacityMiB':64}", "64 MiB"),
+        ("hsm/audit", null, "{'forward':[{'to':'a:1'}]}", null),
+        ("hsm/audit", "{'forward':[{'to':'a:1'}]}", "{'forward':[{'to':'b:1'}]}", "Stop sending the audit logs"),
+        ("hsm/audit", "{'forward':[{'to':'a:1','calls':true}]}", "{'forward':[{'to':'a:1'}]}", "Stop sending the trail"),
+        ("regions/one", null, Repository, null),
+        ("regions/one", Repository, null, "nowhere"),
+        ("regions/one", Repository, "{'key':'secret','store':{'store':'/b'}}", "store \"/b\", with the same region key"),
+        ("regions/one", Repository, "{'key':'secret2','store':{'store':'/a'}}", "region key SHA-256"),
+        ("regions/two", null, Repository, "backups of two"),
+        ("prices.json", "{}", null, null),
+    ];
+
+    private QuorumWorld _world = null!;
+
+    private ApprovalRequests Requests => _world.Module.Approvals;
+
+    public async ValueTask InitializeAsync() => _world = await QuorumWorld.StartAsync();
+
+    public ValueTask DisposeAsync() => _world.DisposeAsync();
+
+    [Fact]
+    public async Task No_change_needs_approvals_without_a_quorum()
+    {
+        foreach ((string name, string? before, string? after, _) in Changes)
+        {
+            Assert.Null(await SetAsync(name, before));
+            Assert.Null(await SetAsync(name, after));
+        }
+    }
+
+    [Fact]
+    public async Task Only_changes_that_keep_less_need_approvals()
+    {
+        await _world.TurnOnAsync();
+        foreach ((string name, string? before, string? after, string? act) in Changes)
+        {
+            if (await SetAsync(name, before) is not null)
+            {
+                await ApproveAsync("admin", "admin2");
+                Assert.Null(await SetAsync(name, before));
+            }
+
+            Assert.True((await SetAsync(name, after) is null) == (act is null), $"{name}: {before} to {after}");
+            if (act is not null)
+            {
+                string shown = Assert.Single(Requests.Waiting).Acts;
+                Assert.Contains(act, shown, StringComparison.Ordinal);
+                Assert.DoesNotContain("secret", shown, StringComparison.Ordinal);
+                await ApproveAsync("admin");
+                Assert.NotNull(await SetAsync(name, after));
+                await ApproveAsync("admin2");
+                Assert.Null(await SetAsync(name, after));
+            }
+
+            Assert.Empty(Requests.Open);
+        }
+    }
+
+    [Fact]
+    public async Task Ambiguous_records_open_no_request()
+    {
+        await _world.TurnOnAsync();
+
+        Assert.NotNull(await SetAsync("api/cluster", "{'retention_days':90,'retention_days':7}"));
+        Assert.NotNull(await SetAsync("kms/trail_days", "'1'"));
+        Assert.NotNull(await WriteAsync("deletions/newest", new() { ["subject"] = "a\nb" }));
+        Assert.NotNull(await WriteAsync("deletions/newest", new() { ["subject"] = new string('a', 5000) }));
+        Assert.Empty(Requests.Open);
+    }
+
+    [Fact]
+    public async Task Acceptance_of_a_backup_covers_only_the_settings_of_a_restore()
+    {
+        await _world.TurnOnAsync();
+        Assert.Null(await SetAsync("regions/one", Repository));
+
+        _world.Module.SharedRecords.NoteAcceptedBackup();
+
+        Assert.Null(await SetAsync("regions/one", null));
+        Assert.NotNull(await SetAsync("api/cluster", "{'retention_days':7}"));
+        Assert.NotNull(await WriteAsync("deletions/newest", new() { ["subject"] = "all" }));
+    }
+
+    [Fact]
+    public async Task Listed_machine_changes_only_its_description_alone()
+    {
+        await _world.TurnOnAsync();
+        Assert.Null(await ListAsync("a"));
+        (string, JsonNode)[] edits =
+        [
+            ("name", "b"),
+            ("address", "192.0.2.9"),
+            ("zone", "z"),
+            ("certificate", Pem("x")),
+            ("stage", "Joining"),
+            ("stage", "Leaving"),
+            ("stage", "leaving"),
+            ("is_being_removed", true),
+            ("is_second", true),
+            ("hsms", new JsonArray()),
+        ];
+
+        foreach ((string, JsonNode) edit in edits)
+        {
+            Assert.True(await ListAsync("a", edit) is not null, edit.Item1);
+        }
+
+        Assert.NotNull(await WriteAsync("machines/a", null));
+        Assert.Null(await ListAsync("a", ("kms_server", "kms-a")));
+        Assert.Null(await ListAsync("b", ("store", "another etcd")));
+        Assert.NotNull(await ListAsync("b"));
+        Assert.Null(await ListAsync("a", ("store", "recovered"), ("certificate", Pem("new"))));
+    }
+
+    [Fact]
+    public async Task Join_and_removal_each_need_their_one_request()
+    {
+        await _world.TurnOnAsync();
+        byte[] pin = SHA256.HashData("b"u8);
+        Assert.Null(await ListAsync("a"));
+        await Requests.OpenAsync($"{MachineActs.Add("b", "192.0.2.1", "a", "shares", pin)}\nadmit its HSM", "", QuorumService.Cluster, TestHsm.Cancel);
+        await ApproveAsync("admin");
+        Assert.NotNull(await ListAsync("b", ("stage", "Joining")));
+
+        await ApproveAsync("admin2");
+        Assert.NotNull(await ListAsync("b", ("certificate", Pem("b") + Pem("x"))));
+        Assert.NotNull(await ListAsync("b", ("address", "192.0.2.9")));
+        Assert.Null(await ListAsync("b", ("stage", "Joining")));
+        Assert.Null(await WriteAsync("machines/b", null));
+        Assert.Null(await ListAsync("b", ("stage", "Joining")));
+        Assert.Null(await ListAsync("b"));
+        Assert.Null((await Requests.TakeAsync("admit its HSM", QuorumService.Cluster, TestHsm.Cancel)).Cause);
+
+        await Requests.OpenAsync(MachineActs.Remove("b", "192.0.2.1", pin), "", QuorumService.Cluster, TestHsm.Cancel);
+        await ApproveAsync("admin", "admin2");
+        Assert.Null(await ListAsync("b", ("is_being_removed", true)));
+        Assert.Null(await ListAsync("b", ("is_being_removed", true), ("stage", "Leaving")));
+        Assert.NotNull(await ListAsync("b", ("is_being_removed", true)));
+        Assert.Null(await ListAsync("b", ("stage", "Leaving"), ("store", "removed")));
+        Assert.NotNull(await ListAsync("b", ("stage", "Joining")));
+    }
+
+    private static string Pem(string content) => PemEncoding.WriteString("CERTIFICATE", Encoding.ASCII.GetBytes(content)) + "\n";
+
+    private Task<Cause?> ListAsync(string name, params (string Member, JsonNode Value)[] edits)
+    {
+        var machine = new JsonObject
+        {
+            ["name"] = name,
+            ["zone"] = "a",
+            ["address"] = "192.0.2.1",
+            ["certificate"] = Pem(name),
+            ["store"] = "etcd",
+            ["stage"] = "Member",
+            ["hsms"] = new JsonArray(name == "a" ? TestHsm.HsmName : "hsm-other"),
+        };
+        Array.ForEach(edits, edit => machine[edit.Member] = edit.Value);
+        return WriteAsync($"machines/{name}", machine);
+    }
+
+    private Task<Cause?> SetAsync(string name, string? value) =>
+        WriteAsync($"shared-settings/{name}", value is null ? null : new() { ["json"] = value.Replace('\'', '"') });
+
+    private async Task<Cause?> WriteAsync(string name, JsonObject? content)
+    {
+        var record = new SharedRecord(name, Encoding.UTF8.GetBytes(content?.ToJsonString() ?? ""));
+        Outcome<ulong> done = await _world.Module.SharedRecords.WriteAsync(_world.Module.SharedRecords.Read().Version, record, TestHsm.Cancel);
+        Assert.True(!done.IsOk || done.Value == _world.Module.SharedRecords.Read().Version);
+        return done.Cause;
+    }
+
+    private async Task ApproveAsync(params string[] admins)
+    {
+        RequestInfo request = Assert.Single(Requests.Waiting);
+        byte[] digest = ApprovalActs.Digest(TestHsm.ClusterName, request.Id, request.Expires, request.Acts);
+        foreach (string admin in admins)
+        {
+            Assert.Null((await Requests.ApproveAsync(request.Id, admin, _world.Signer(admin).Sign(digest), "", TestHsm.Cancel)).Cause);
+        }
+    }
+}
