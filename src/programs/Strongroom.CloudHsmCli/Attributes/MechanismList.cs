@@ -1,4 +1,5 @@
 using System.Globalization;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.CloudHsmCli.Attributes;
 

@@ -1,3 +1,6 @@
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Health.Status;
+
 namespace Strongroom.Deployment.Health.Rules;
 
 /// <summary>Names the trusted keys whose past the HSMs would not accept now.</summary>

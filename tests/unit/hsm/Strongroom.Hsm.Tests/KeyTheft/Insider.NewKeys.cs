@@ -4,7 +4,6 @@ using Strongroom.Hsm.KeyLifecycle;
 using Strongroom.Hsm.Mechanisms;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Outcomes;
-using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Tests.Cluster;
 using Strongroom.Hsm.Tests.Mechanisms;
 
