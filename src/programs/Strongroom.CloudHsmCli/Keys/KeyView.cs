@@ -51,7 +51,12 @@ internal static class KeyView
         new()
         {
             ["key-reference"] = KeyReference.Text(handle),
-            ["attributes"] = new JsonObject { ["label"] = results is [{ Value: { } label }] ? System.Text.Encoding.UTF8.GetString(label.Span) : "" },
+            ["attributes"] = new JsonObject
+            {
+                ["label"] = Array.Find(results, result => result.Type == Cka.Label) is { Value: { } label }
+                    ? System.Text.Encoding.UTF8.GetString(label.Span)
+                    : "",
+            },
         };
 
     /// <summary>

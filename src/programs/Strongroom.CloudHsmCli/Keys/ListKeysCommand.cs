@@ -1,4 +1,5 @@
 using System.Globalization;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.CloudHsmCli.Keys;
 
@@ -37,8 +38,11 @@ internal static class ListKeysCommand
 
         var cluster = await call.LoggedInAsync();
         var session = await cluster.SessionAsync(call.Cancel);
-        var isWhole = call.Get(Verbose) && cluster.Login!.Role == Role.CryptoUser;
+        var isWhole = call.Get(Verbose);
         var (total, keys) = await filter.FindAsync(session, start, count, isWhole ? KeyView.Types : KeyView.BriefTypes, call.Cancel);
+
+        // An older HSM hides most attributes from admins. They must not be printed as false.
+        isWhole &= keys.All(key => key.Attributes.Any(result => result is { Type: Cka.Local, Value: not null }));
         var shown = isWhole ? await KeyView.WholeAsync(session, keys, call.Cancel) : [.. keys.Select(key => KeyView.Brief(key.Handle, key.Attributes))];
         var answer = new JsonObject
         {

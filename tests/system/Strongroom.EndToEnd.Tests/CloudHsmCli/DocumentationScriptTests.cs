@@ -157,7 +157,7 @@ public sealed class DocumentationScriptTests(QuickstartDeployment deployment) : 
         var unwrapped = Data("unwrap-trusted").GetProperty("key").GetProperty("attributes");
         Assert.Equal((true, false), (unwrapped.GetProperty("wrap-with-trusted").GetBoolean(), unwrapped.GetProperty("local").GetBoolean()));
 
-        // An admin sees only the attributes that identify the key.
+        // Without --verbose, the list has only labels.
         Assert.Equal(["label"], Names(Data("admin-key-list").GetProperty("matched_keys")[0].GetProperty("attributes")));
         foreach (var refused in new[] { "delete-shared", "wrap-untrusted", "trust-by-user" })
         {
