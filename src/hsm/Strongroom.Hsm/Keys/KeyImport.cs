@@ -49,7 +49,7 @@ public static class KeyImport
     {
         if (objectClass == ObjectClass.SecretKey)
         {
-            return IsSecretType(type) && SecretKey.IsLengthValid(type, bytes.Length)
+            return IsSecretType(type) && SecretKey.IsLengthValid(type, bytes.Length) && !IsPaddedToDes3(type, bytes)
                 ? new SecretKey(type, SecretBuffer.CopyOf(bytes))
                 : KeyRefusals.WrappedInvalid;
         }
@@ -118,6 +118,11 @@ public static class KeyImport
         && !pkcs8[length..].ContainsAnyExcept((byte)0)
             ? pkcs8[..length]
             : pkcs8;
+
+    // A caller can wrap an AES-128 key with PKCS#7 padding, and unwrap it without. As a triple DES key, the result would have a known third
+    // part. That is double DES, which a meet-in-the-middle attack breaks in about 2^57 steps.
+    private static bool IsPaddedToDes3(KeyType type, ReadOnlySpan<byte> bytes) =>
+        type == KeyType.Des3 && System.Security.Cryptography.CryptographicOperations.FixedTimeEquals(bytes[^WrapBlock..], [8, 8, 8, 8, 8, 8, 8, 8]);
 
     private static bool IsCurveApproved(EvpKey key) => key.Curve is not { Approved: false } && key.Raw != RawCurve.X25519;
 

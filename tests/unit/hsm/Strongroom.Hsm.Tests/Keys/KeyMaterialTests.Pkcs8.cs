@@ -13,6 +13,18 @@ namespace Strongroom.Hsm.Tests.Keys;
 // Private keys in PKCS#8.
 public sealed partial class KeyMaterialTests
 {
+    [Fact]
+    public void Unwrapping_refuses_a_padded_AES_128_key_as_a_triple_DES_key()
+    {
+        byte[] key = Convert.FromHexString("0123456789abcdeffedcba9876543210");
+        byte[] padded = [.. key, 8, 8, 8, 8, 8, 8, 8, 8];
+        Assert.Equal(Rv.WrappedKeyInvalid, KeyImport.FromUnwrapped(ObjectClass.SecretKey, KeyType.Des3, padded, ClusterMode.NonFips).Rv);
+
+        byte[] twoKeys = [.. key, .. key[..8]];
+        using var accepted = KeyImport.FromUnwrapped(ObjectClass.SecretKey, KeyType.Des3, twoKeys, ClusterMode.NonFips).Value;
+        Assert.Equal(KeyType.Des3, accepted.Type);
+    }
+
     [Theory]
     [InlineData("rsa private", KeyType.Rsa)]
     [InlineData("p384 private", KeyType.Ec)]
