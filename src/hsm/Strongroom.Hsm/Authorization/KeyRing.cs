@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Mechanisms.Secret;
 using Strongroom.Hsm.Quorum;
 using Strongroom.Hsm.Sessions;
 using Strongroom.Hsm.Settings;
@@ -20,7 +21,16 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
     /// <param name="mechanism">The mechanism's number; null for digesting a key's value.</param>
     /// <param name="judgeOnly">Whether to check only. The operation does not start yet, so no context-specific login is required.</param>
     /// <param name="session">The session of the operation; none for a single call.</param>
-    public Outcome<KeyLease> Use(ObjectHandle handle, Use use, CallingInstance caller, ulong? mechanism, bool judgeOnly = false, SessionId session = default)
+    /// <param name="onlyExtracts">Whether the result is HKDF's extracted key.</param>
+    public Outcome<KeyLease> Use(
+        ObjectHandle handle,
+        Use use,
+        CallingInstance caller,
+        ulong? mechanism,
+        bool judgeOnly = false,
+        SessionId session = default,
+        bool onlyExtracts = false
+    )
     {
         if (UseRules.Of(use) is not { } rule)
         {
@@ -43,7 +53,7 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
             return cause;
         }
 
-        if (gate.Pass(caller, login, rule.ServiceFor(item), item, judgeOnly, out TakenApproval? approval) is { IsOk: false } unapproved)
+        if (gate.Pass(caller, login, rule.ServiceFor(item, onlyExtracts), item, judgeOnly, out TakenApproval? approval) is { IsOk: false } unapproved)
         {
             return unapproved.Cause;
         }
@@ -261,7 +271,7 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
     /// <summary>Returns a key that wraps, unwraps or derives with these parameters. A refusal leaves an approval unused.</summary>
     public Outcome<KeyLease> UseWith(ObjectHandle handle, Use use, CallingInstance caller, in MechanismCall call)
     {
-        Outcome<KeyLease> lease = Use(handle, use, caller, call.Number);
+        Outcome<KeyLease> lease = Use(handle, use, caller, call.Number, onlyExtracts: HkdfDerive.OnlyExtracts(call));
         if (!lease.IsOk || trusted.RefuseTag(lease.Value.Object, call) is not { } cause)
         {
             return lease;

@@ -11,12 +11,12 @@ namespace Strongroom.Hsm.Authorization;
 internal sealed record UseRule(Use Use, ObjectFlags Flag, Cause Unknown, Standing Least, QuorumService Service)
 {
     /// <summary>
-    /// Returns the service that must approve this use of a key. A hash or derivation of a secret key can replace that key: HMAC hashes long
-    /// keys, and HKDF needs only its extracted key. So these uses need as many approvals as an export.
+    /// Returns the service that must approve this use of a key. A key's hash can replace the key, because HMAC hashes long keys. So can
+    /// HKDF's extracted key. Both need as many approvals as an export. Other derivations reveal no more than a MAC or an encryption.
     /// </summary>
-    public QuorumService ServiceFor(HsmObject key)
+    public QuorumService ServiceFor(HsmObject key, bool onlyExtracts)
     {
-        bool canCopy = key.Class == ObjectClass.SecretKey && Use is Use.Derive or Use.Digest;
+        bool canCopy = onlyExtracts || Use is Use.Digest;
         return canCopy && key.UseQuorum < key.HighestQuorum ? QuorumService.KeyManagement : Service;
     }
 }

@@ -18,6 +18,9 @@ public class HkdfDerive : Mechanism
 
     public sealed override ParameterShape Shape => ParameterShape.Hkdf;
 
+    /// <summary>Whether a call returns HKDF's extracted key, from which all keys with this salt can be computed.</summary>
+    internal static bool OnlyExtracts(in MechanismCall call) => MechanismCatalog.Find(call.Number) is HkdfDerive && StepsOf(call) == HkdfSteps.Extract;
+
     protected sealed override bool AcceptsKey(Use use, ObjectClass objectClass, KeyType type) =>
         objectClass == ObjectClass.SecretKey && type is KeyType.GenericSecret or KeyType.Hkdf;
 

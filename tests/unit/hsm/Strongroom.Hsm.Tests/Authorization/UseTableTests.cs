@@ -4,6 +4,7 @@ using Strongroom.Hsm.Mechanisms;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Tests.Cluster;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.Hsm.Tests.Authorization;
 
@@ -88,7 +89,7 @@ public sealed class UseTableTests
         foreach ((ObjectClass objectClass, Use use, ObjectFlags flag, _) in Table.Append((ObjectClass.SecretKey, Use.Digest, ObjectFlags.Extractable, [])))
         {
             HsmObject key = world.AddKey(objectClass, flag);
-            bool isManagement = use is Use.Wrap or Use.Unwrap || (objectClass == ObjectClass.SecretKey && use is Use.Derive or Use.Digest);
+            bool isManagement = use is Use.Wrap or Use.Unwrap or Use.Digest;
             world.Put(key with { ManageQuorum = 2 });
             Assert.Equal(isManagement ? Rv.FunctionRejected : Ok, TryAny(use));
             world.Put(key with { UseQuorum = 2 });
@@ -96,6 +97,21 @@ public sealed class UseTableTests
 
             Rv TryAny(Use use) => Release(world.Ring.Use(key.Handle, use, world["owner"], use == Use.Digest ? null : 1));
         }
+    }
+
+    // HKDF's steps: 1 extracts, 2 expands, 3 does both.
+    [Theory]
+    [InlineData(Ckm.HkdfDerive, 1, true)]
+    [InlineData(Ckm.HkdfData, 1, true)]
+    [InlineData(Ckm.HkdfDerive, 2, false)]
+    [InlineData(Ckm.HkdfDerive, 3, false)]
+    [InlineData(Ckm.Sp800_108CounterKdf, 1, false)]
+    public void Derivation_needs_the_approvals_for_management_only_when_its_result_can_replace_the_key(ulong mechanism, ulong steps, bool isRefused)
+    {
+        using var world = new PolicyWorld();
+        HsmObject key = world.Put(world.AddKey(ObjectClass.SecretKey, ObjectFlags.Derive) with { ManageQuorum = 2 });
+        Rv result = Release(world.Ring.UseWith(key.Handle, Use.Derive, world["owner"], new MechanismCall(mechanism, Bits: steps)));
+        Assert.Equal(isRefused ? Rv.FunctionRejected : Ok, result);
     }
 
     [Fact]
