@@ -105,6 +105,13 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
     // tooFew is the refusal that asks for more passwords. It is null if the caller has given none.
     private async ValueTask<Outcome<Mandate>> RequestAsync(string statement, bool isFinal, Cause? tooFew, CancellationToken cancel)
     {
+        // The approvers of a request see only its text. Admins who type their passwords also see what the command has printed.
+        if (ApprovalActs.IsShortened(statement))
+        {
+            Cause refusal = AdminRefusals.TooFew(state.Quorum.Of(QuorumService.Cluster));
+            return refusal with { Text = $"{refusal.Text}, with their passwords, because the text is too long for a request" };
+        }
+
         if (requests.Permit(statement, QuorumService.Cluster, isFinal) is { } permitted)
         {
             return permitted;

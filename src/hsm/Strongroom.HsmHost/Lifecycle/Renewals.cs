@@ -15,7 +15,8 @@ namespace Strongroom.HsmHost.Lifecycle;
 /// <param name="clock">The clock, to check that the new certificates are valid.</param>
 internal sealed class Renewals(HardwareIdentity identity, OpenCluster cluster, Vouching vouching, TimeProvider clock)
 {
-    private const int MaxNamesLength = 700;
+    // A request has at most 4096 characters.
+    private const int MaxNamesLength = 3800;
 
     /// <summary>Installs a new certificate of the cluster.</summary>
     public async Task<Outcome<RenewCertificateReply>> OfClusterAsync(

@@ -20,8 +20,11 @@ internal static class RoomClaims
 
             // These have an event only if they read a secret value, or if they are refused.
             Function.GetAttributes or Function.SearchKeys or Function.Prepare => RoomClaim.Urgent,
-            Function.Finish or Function.ApproveRequest or Function.RejectRequest => RoomClaim.Urgent,
+            Function.Finish => RoomClaim.Urgent,
             Function.GetMetadataKey or Function.GetMetadataKeys or Function.FollowKmsRotation or Function.PermitRights => RoomClaim.Urgent,
+
+            // Making room can need approvals. These have an event only with an admin's signature, so users can't use up that space.
+            Function.ApproveRequest or Function.RejectRequest => RoomClaim.Admin,
             _ => RoomClaim.Ordinary,
         };
 }

@@ -52,7 +52,7 @@ internal static class ApplyCommand
                 IsAgreed
             );
             var isApplied = false;
-            await approvals.RunAsync(async () => isApplied = await plan.RunAsync(Tell, cancel), cancel);
+            await approvals.RunWithRequestsAsync(async () => isApplied = await plan.RunAsync(Tell, cancel), cancel);
             if (!isApplied)
             {
                 return 1;

@@ -155,9 +155,9 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
         }
     }
 
-    /// <summary>Runs repeatable work after <see cref="LoginAsync"/> that also gives out a right in the KMS, which can need a second request.</summary>
-    public Task RunWithRightsAsync(Func<Task> work, CancellationToken cancel) =>
-        Names.Length > 1
+    /// <summary>Like <see cref="RunAsync"/>, but several passwords also approve the requests of steps that send no credentials, such as a new right.</summary>
+    public Task RunWithRequestsAsync(Func<Task> work, CancellationToken cancel) =>
+        Names.Length > 1 && TokenPath is null
             ? RepeatAsync(work, request => ApproveByPasswordsAsync(request, "to approve this", answer: "", cancel), cancel)
             : RunAsync(work, cancel);
 

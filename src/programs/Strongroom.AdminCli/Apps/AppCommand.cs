@@ -61,7 +61,7 @@ internal static class AppCommand
             (change, act) => approvals.RunInLoginAsync(new AdminApprovals(admin, QuorumService.User), change, act, cancel),
             TimeProvider.System
         );
-        await approvals.RunWithRightsAsync(
+        await approvals.RunWithRequestsAsync(
             () => overlap is { } time ? credentials.RotateAsync(name, file, time, cancel) : credentials.CreateAsync(name, file, cancel),
             cancel
         );

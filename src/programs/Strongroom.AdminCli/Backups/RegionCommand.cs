@@ -1,3 +1,4 @@
+using Strongroom.AdminCli.Approvals;
 using Strongroom.Deployment.Backups.Catalog;
 using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Clusters.Settings;
@@ -57,19 +58,14 @@ internal static class RegionCommand
                     "Choose where backups are stored. It first writes and reads a probe. Existing backups are copied there. Deployments with the same location and key see each other's backups.",
                     "strongroom backup region store --store /mnt/backups --key region.key",
                     StoreAsync,
-                    [CommandLineOptions.Directory, OwnRegion, Store, Key, .. StoreOptions.S3, .. StoreOptions.Uploads]
+                    [CommandLineOptions.Directory, OwnRegion, Store, Key, .. StoreOptions.S3, .. StoreOptions.Uploads, .. CommandApprovals.Options]
                 ),
                 CommandLineOptions.Command(
                     "expire",
                     "Let the backups of a lost deployment expire, after you have confirmed it. Backups of a deployment that still uses the store stay.",
                     "strongroom backup region expire --region xx-central-1 --cluster cluster-abcdefghijk",
                     ExpireAsync,
-                    CommandLineOptions.Directory,
-                    Region,
-                    Cluster,
-                    KeepDays,
-                    IncludingLast,
-                    Yes
+                    [CommandLineOptions.Directory, Region, Cluster, KeepDays, IncludingLast, Yes, .. CommandApprovals.Options]
                 ),
                 CommandLineOptions.Command(
                     "keep",
@@ -104,7 +100,10 @@ internal static class RegionCommand
         var isNew = !File.Exists(key);
         try
         {
-            await new RegionStoreChange(layout).RunAsync(region, record, key, cancel);
+            var change = new RegionStoreChange(layout);
+            using var approvals = new CommandApprovals(parsed);
+            approvals.ClusterId = approvals.AreChosen ? change.FindApprovingCluster() : null;
+            await approvals.RunProcedureAsync("to approve this store", _ => change.RunAsync(region, record, key, cancel), answer: "", cancel);
             Screen.Done($"{region} has its backups in {record.Store}");
         }
         finally
@@ -135,21 +134,25 @@ internal static class RegionCommand
 
     private static async Task<int> ExpireAsync(ParseResult parsed, CancellationToken cancel)
     {
-        await new LostBackups(parsed.Layout(), parsed.GetValue(Region)!).RequestAsync(
-            parsed.GetValue(Cluster)!,
-            parsed.GetValue(KeepDays),
-            parsed.GetValue(IncludingLast),
-            () =>
-                parsed.GetValue(Yes)
-                || Question.Confirm(
-                    "Is the deployment that made them permanently lost?",
-                    "Nothing was changed: there is no terminal to confirm it on. Add --yes."
-                ),
-            Screen.Progress,
-            TimeProvider.System,
+        var cluster = parsed.GetValue(Cluster)!;
+        var isConfirmed = parsed.GetValue(Yes);
+        var backups = new LostBackups(parsed.Layout(), parsed.GetValue(Region)!);
+        using var approvals = new CommandApprovals(parsed) { ClusterId = cluster };
+        await approvals.RunProcedureAsync(
+            "to approve the expiry",
+            _ => backups.RequestAsync(cluster, parsed.GetValue(KeepDays), parsed.GetValue(IncludingLast), Confirm, Screen.Progress, TimeProvider.System, cancel),
+            answer: "",
             cancel
         );
         return 0;
+
+        // The request runs again after its approval, and must not ask again.
+        bool Confirm()
+        {
+            isConfirmed = isConfirmed
+                || Question.Confirm("Is the deployment that made them permanently lost?", "Nothing was changed: there is no terminal to confirm it on. Add --yes.");
+            return isConfirmed;
+        }
     }
 
     private static async Task<int> KeepAsync(ParseResult parsed, CancellationToken cancel)

@@ -8,6 +8,8 @@ namespace Strongroom.Files;
 /// <summary>The texts that admins approve. An HSM carries out an act only if the approved text is exactly its own text for that act.</summary>
 public static class ApprovalActs
 {
+    private const string CutMark = "... (TOO LONG TO SHOW;";
+
     /// <param name="identityKey">The SubjectPublicKeyInfo of the HSM's hardware identity.</param>
     public static string AdmitHsm(string hsm, ReadOnlySpan<byte> identityKey, string cluster) =>
         $"admit {hsm} with the identity {Convert.ToHexStringLower(SHA256.HashData(identityKey))} to {cluster}";
@@ -20,8 +22,15 @@ public static class ApprovalActs
     public static string Shorten(string text, int maxLength)
     {
         ArgumentNullException.ThrowIfNull(text);
-        var end = $"... (TOO LONG TO SHOW; all of it has the SHA-256 {Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))})";
+        var end = $"{CutMark} all of it has the SHA-256 {Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))})";
         return text.Length <= maxLength ? text : text[..(maxLength - end.Length)] + end;
+    }
+
+    /// <summary>Whether <see cref="Shorten"/> has cut a part of this text.</summary>
+    public static bool IsShortened(string text)
+    {
+        ArgumentNullException.ThrowIfNull(text);
+        return text.Contains(CutMark, StringComparison.Ordinal);
     }
 
     /// <summary>Escapes all characters but printable ASCII as JSON does. So the text stays one line, and similar letters look different.</summary>

@@ -12,6 +12,9 @@ public sealed class RegionStoreChange(Layout layout)
 {
     private readonly RegionFiles _files = new(layout);
 
+    /// <summary>Returns the cluster whose admins approve the change. Null if this machine has none.</summary>
+    public string? FindApprovingCluster() => new SharedSettings(layout).FindMainCluster()?.Cluster;
+
     /// <param name="keyFile">The file with the region key: 64 hexadecimal digits, which must be the same in all deployments that share the store. Created if it
     /// does not exist.</param>
     /// <exception cref="RefusalException">The store can't be used, the file does not contain a region key, or backups were not copied.</exception>

@@ -81,13 +81,14 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
     }
 
     /// <summary>What admins approve.</summary>
-    internal static string ActsOf(Machine machine, DeployedCluster cluster) =>
+    internal static string ActsOf(Machine machine, DeployedCluster cluster, bool isStolen) =>
         string.Join(
             '\n',
             [
                 MachineActs.Remove(machine.Name, machine.Address, MachinePort.PinOf(machine.Certificate)),
                 .. machine.Hsms.Select(hsm => ApprovalActs.WithdrawHsm(hsm, cluster.Cluster)),
                 .. machine.KmsServer is { } server ? [ApprovalActs.WithdrawKmsServer(server)] : Array.Empty<string>(),
+                .. isStolen ? [$"treat {machine.Name} as stolen: do not ask it to destroy its keys, and end all login tickets"] : Array.Empty<string>(),
             ]
         );
 
@@ -154,7 +155,7 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
         }
 
         var requests = new PendingRequests(layout, _list.Cluster);
-        var acts = Array.ConvertAll(StillIn, machine => ActsOf(machine, _list.Cluster));
+        var acts = Array.ConvertAll(StillIn, machine => ActsOf(machine, _list.Cluster, IsStolen));
         foreach (var later in acts[1..])
         {
             if (PendingRequests.WaitOf(await requests.OpenAsync(later, "", QuorumService.Cluster, cancel)) is { } text)

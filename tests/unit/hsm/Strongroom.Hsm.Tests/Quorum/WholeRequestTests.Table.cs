@@ -18,6 +18,7 @@ public sealed partial class WholeRequestTests
     {
         ["words"] = "they are the approvals",
         ["password"] = "the requester chooses it in any case, and anybody could test guesses against a listed hash",
+        ["version"] = "it only detects a concurrent change",
         ["receipt"] = "it exists only after the approval, and the member verifies it",
         ["ownerRoot"] = OwnCas,
         ["manufacturerRoot"] = OwnCas,
@@ -58,6 +59,7 @@ public sealed partial class WholeRequestTests
         "ReplicaRequests",
         "RightsRequests",
         "RootOfTrustSteps",
+        "SharedRecordRequests",
     ];
 
     private static readonly Dictionary<string, Row> Rows = new()
@@ -157,6 +159,9 @@ public sealed partial class WholeRequestTests
         ),
         ["ChangeKmsServer"] = new(null, async call =>
             (await call.Hsm.KmsServers.ChangeAsync(call.Field("name", "new", "other"), call.Field("publicKey", Key(1), Key(2)), ByRequest, Cancel)).Cause
+        ),
+        ["WriteSharedRecord"] = new(null, async call =>
+            (await call.Hsm.SharedRecords.WriteAsync(call.Hsm.SharedRecords.Read().Version, call.Field("record", TrailDays(30), TrailDays(1)), Cancel)).Cause
         ),
         ["ApproveRepair"] = new(null, async call =>
             (await call.Hsm.KmsServers.ApproveRepairAsync(call.Field("statement", "a repair", "another"), ByRequest, Cancel)).Cause

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Strongroom.Crypto;
 using Strongroom.Files;
+using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.KeyPartners;
 using Strongroom.Hsm.Membership;
@@ -85,6 +86,18 @@ public sealed partial class WholeRequestTests
         Assert.Equal(namesKey, (await world.Module.KmsServers.EnrolAsync(world.Admin.Caller, new(name, Key(1)), Cancel)).IsOk);
     }
 
+    [Fact]
+    public async Task Shortened_text_opens_no_request()
+    {
+        await using QuorumWorld world = await StartAsync();
+        string statement = ApprovalActs.Shorten(new string('a', 5000), 4096);
+
+        Cause? refusal = (await world.Module.KmsServers.ApproveRepairAsync(statement, ByRequest, Cancel)).Cause;
+
+        Assert.Contains("too long for a request", refusal?.Text, StringComparison.Ordinal);
+        Assert.Empty(world.Module.Approvals.Waiting);
+    }
+
     private static async Task<QuorumWorld> StartAsync()
     {
         QuorumWorld world = await QuorumWorld.StartAsync();
@@ -102,6 +115,8 @@ public sealed partial class WholeRequestTests
     }
 
     private static Member Member(string hsm) => KmsHsm.Member(hsm) with { RecordForm = Strongroom.Hsm.Membership.Member.NewestForm };
+
+    private static SharedRecord TrailDays(int days) => new("shared-settings/kms/trail_days", TestHsm.Bytes($$"""{"json":"{{days}}"}"""));
 
     private static byte[] Seed(byte number) => [number, .. new byte[31]];
 

@@ -1,3 +1,4 @@
+using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Keys;
 using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Sessions;
@@ -8,6 +9,9 @@ namespace Strongroom.HsmHost.Protocol;
 public sealed class RedirectionTests
 {
     private const Rv AskAnother = (Rv)Status.Behind;
+
+    [Fact]
+    public void Approvals_use_the_admins_part_of_a_full_log() => Assert.Equal(RoomClaim.Admin, RoomClaims.Of(Functions.Find(Function.ApproveRequest)!));
 
     [Theory]
     [InlineData(Function.Login, 2, true, AskAnother)]

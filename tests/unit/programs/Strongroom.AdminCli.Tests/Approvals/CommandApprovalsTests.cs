@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json.Nodes;
 using Strongroom.AdminCli.Approvals;
 using Strongroom.Client;
+using Strongroom.Deployment;
 using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Files;
 using Strongroom.Wire;
@@ -36,6 +37,9 @@ public sealed class CommandApprovalsTests
         Assert.Equal("1234-5678-9012", PendingRequests.FindAwaitedCode(new HsmRefusedException("AdmitHsm", 0x200, Cause)));
         Assert.Equal(ApprovalActs.Code(Request.Acts), PendingRequests.FindAwaitedCode(PendingRequests.Waiting("request waits", Request)));
         Assert.Null(PendingRequests.FindAwaitedCode(PendingRequests.Waiting("request waits")));
+
+        var ofRetention = new RefusalException("Admins must approve this.", "Repeat it.", new HsmRefusedException("WriteSharedRecord", 0x200, Cause));
+        Assert.Equal("1234-5678-9012", PendingRequests.FindAwaitedCode(ofRetention));
     }
 
     [Fact]

@@ -1,0 +1,24 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Machines.Removing;
+
+namespace Strongroom.Manage.Tests.Deployment.Machines;
+
+public sealed class MachineRemovalTests
+{
+    [Fact]
+    public void Request_has_one_more_act_when_the_machine_is_stolen()
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest("CN=b", key, HashAlgorithmName.SHA256);
+        using var certificate = request.CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddDays(1));
+        var machine = new Machine("b", "b", "192.0.2.2", certificate.ExportCertificatePem(), "store");
+        var cluster = new DeployedCluster("cluster-abcdefghijk", "NON_FIPS", default);
+
+        var usual = MachineRemoval.ActsOf(machine, cluster, isStolen: false);
+
+        Assert.StartsWith($"{usual}\ntreat b as stolen", MachineRemoval.ActsOf(machine, cluster, isStolen: true), StringComparison.Ordinal);
+    }
+}
