@@ -1,4 +1,5 @@
 using Strongroom.Aws.Identities;
+using Strongroom.Aws.Policies;
 using Strongroom.Aws.Records;
 
 namespace Strongroom.Kms.Machines;
@@ -7,21 +8,38 @@ namespace Strongroom.Kms.Machines;
 /// <param name="Server">The name by which the cluster's admins know the server.</param>
 public sealed record ServerVersion(string Server, string Version)
 {
+    // Servers before 0.10 fail each call of a user or role that has a longer policy.
+    private const int EarlierPolicyLength = 6144;
+
     public static RecordKind<ServerVersion> Kind { get; } = new("servers", MachineJson.Default.ServerVersion, one => one.Server);
 
-    /// <summary>Refuses the first use of the identities' format 2 while a server can't read it.</summary>
+    /// <summary>Refuses the first use of the identities' format 2, or of a long inline policy, while a server can't read it.</summary>
     /// <param name="others">The other enrolled servers.</param>
     internal static void RequireReadable(RecordSet records, RecordWrite[] writes, IEnumerable<string> others)
     {
-        if (records.Apply(writes).IdentityFormat() > records.IdentityFormat())
+        var after = records.Apply(writes);
+        if (after.IdentityFormat() > records.IdentityFormat())
         {
             RequireUpgraded(records, others);
         }
+
+        if (!after.SharesIdentities(records) && HasLongPolicy(after) && !HasLongPolicy(records))
+        {
+            RequireVersion(records, others, new(0, 10, 0));
+        }
     }
 
-    internal static void RequireUpgraded(RecordSet records, IEnumerable<string> others)
+    internal static void RequireUpgraded(RecordSet records, IEnumerable<string> others) => RequireVersion(records, others, new(0, 8, 0));
+
+    private static bool HasLongPolicy(RecordSet records) =>
+        records.Identities() is { } all
+        && all.Users.SelectMany(user => user.Policies)
+            .Concat(all.AllGroups().SelectMany(one => one.Policies))
+            .Concat(all.AllRoles().SelectMany(role => role.Policies))
+            .Any(policy => policy.Document.Length > EarlierPolicyLength && ResourcePolicy.LengthOf(policy.Document) > EarlierPolicyLength);
+
+    private static void RequireVersion(RecordSet records, IEnumerable<string> others, Version needed)
     {
-        var needed = new Version(0, 8, 0);
         if (
             others.Where(server => !System.Version.TryParse(records.Find(Kind, server)?.Version, out var version) || version < needed).ToArray()
             is [_, ..] older

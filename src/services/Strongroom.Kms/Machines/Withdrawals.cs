@@ -90,7 +90,7 @@ internal sealed class Withdrawals(RecordStore store, string folder)
 
     private static JsonObject Parse(byte[] content) => JsonNode.Parse(content, new() { PropertyNameCaseInsensitive = true })!.AsObject();
 
-    private static IEnumerable<string> RightsIn(string path, byte[]? content) =>
+    internal static IEnumerable<string> RightsIn(string path, byte[]? content) =>
         content is null ? [] : PartsOf(path, Parse(content)).Select(part => part.Right);
 
     // The unique id tells a user from a later one with the same name.
@@ -98,7 +98,9 @@ internal sealed class Withdrawals(RecordStore store, string folder)
     {
         var owner = $"{path}\n{record["Id"]}";
         yield return (Hash(owner), record);
-        foreach (var (list, value) in record)
+
+        // The entries of Role.NoLongerTrusted are not rights. Deleting one again would admit its principal.
+        foreach (var (list, value) in record.Where(member => member.Key != "no_longer_trusted"))
         {
             foreach (var entry in value as JsonArray ?? [])
             {

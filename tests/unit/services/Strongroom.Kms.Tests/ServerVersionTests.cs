@@ -17,4 +17,17 @@ public sealed class ServerVersionTests
         var writes = records.WritesTo(records.WithIdentities(new(1, ["000000000001"], []) { ServesApi = servesApi }));
         Assert.Equal(isAccepted, Record.Exception(() => ServerVersion.RequireReadable(records, writes, [other])) is null);
     }
+
+    [Theory]
+    [InlineData("0.9.0", 6000, true)]
+    [InlineData("0.9.0", 7000, false)]
+    [InlineData("0.10.0", 7000, true)]
+    public void Long_inline_policy_waits_for_all_servers(string version, int length, bool isAccepted)
+    {
+        var records = RecordSet.Empty.WithOnly(ServerVersion.Kind, [new("other", version)]);
+        var policy = new UserPolicy("long", $$"""{"Id":"{{new string('x', length)}}","Statement":[]}""");
+        var user = new User("000000000001", "app", "AIDAAPP", default, [], [policy]);
+        var writes = records.WritesTo(records.WithIdentities(new(1, [user.Account], [user])));
+        Assert.Equal(isAccepted, Record.Exception(() => ServerVersion.RequireReadable(records, writes, ["other"])) is null);
+    }
 }
