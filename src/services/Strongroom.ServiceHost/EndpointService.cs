@@ -45,7 +45,7 @@ internal sealed class EndpointService(
     /// <summary>Null: only the KMS logs its calls.</summary>
     public Aws.Logging.CallLog? Calls { get; init; }
 
-    /// <summary>Development mode does not use it, and asks an issuer only when a token arrives.</summary>
+    /// <summary>Development mode asks an issuer only when a token arrives, because offline tests often register real issuers.</summary>
     public Aws.WebIdentity.IssuerKeys Issuers { get; } = new(new EndpointFiles(layout).Identities, time);
 
     /// <summary>Returns a fault of the machine that makes calls fail, such as an expired certificate.</summary>

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using Strongroom.Aws.Identities;
+using Strongroom.Aws.Records;
 
 namespace Strongroom.AdminCli.Iam;
 
@@ -116,6 +117,7 @@ internal static class KeyCommands
     {
         var identities = IamCommand.Open(parsed);
         var uses = AccessKeyUses.Read(identities.Records.Folder);
+        var unused = identities.Records.Local.Home == RecordHome.SharedKms ? "never at this machine" : "never";
         PrintedKey[] keys =
         [
             .. from user in identities.Read().Record.Users
@@ -140,7 +142,7 @@ internal static class KeyCommands
                             key.Account,
                             Day(key.Created),
                             key.Status == "Active" ? new Cell("active", Tone.Good) : new Cell("disabled", Tone.Waiting),
-                            key.LastUsed is { } used ? $"{Day(used)}, {key.LastService}" : "never",
+                            key.LastUsed is { } used ? $"{Day(used)}, {key.LastService}" : unused,
                         }
                     ),
                 ]

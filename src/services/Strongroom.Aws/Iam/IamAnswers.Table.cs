@@ -1,13 +1,14 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws.Identities;
+using Strongroom.Aws.Records;
 using Strongroom.Aws.Requests;
 
 namespace Strongroom.Aws.Iam;
 
 /// <summary>The output of each operation of the IAM API.</summary>
 /// <param name="found">Has the identities after the operation.</param>
-/// <param name="folder">Has this machine's <see cref="AccessKeyUses"/>.</param>
-internal sealed class IamAnswers(AwsCall call, IdentityCall found, string folder)
+/// <param name="records">Their folder has this machine's <see cref="AccessKeyUses"/>.</param>
+internal sealed class IamAnswers(AwsCall call, IdentityCall found, DeploymentRecords records)
 {
     private const int DefaultPage = 100;
 
@@ -99,7 +100,16 @@ internal sealed class IamAnswers(AwsCall call, IdentityCall found, string folder
     private JsonObject LastUse(string keyId)
     {
         var owner = _all.FindOwner(found.Account, keyId) ?? throw IdentityException.Missing($"The Access Key with id {keyId} cannot be found.");
-        var use = AccessKeyUses.Read(folder).GetValueOrDefault(keyId);
+        if (records.Local.Home == RecordHome.SharedKms)
+        {
+            // A script would delete a key that is in use at another machine.
+            throw new AwsException(
+                "InvalidAction",
+                "This deployment has several machines, and each knows only the calls that it has answered. Run on each machine: strongroom iam key list"
+            );
+        }
+
+        var use = AccessKeyUses.Read(records.Folder).GetValueOrDefault(keyId);
         return new()
         {
             ["UserName"] = owner.Name,

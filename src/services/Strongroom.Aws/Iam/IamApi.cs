@@ -43,7 +43,7 @@ internal sealed class IamApi(IdentityStore identities, TimeProvider time) : IAws
         var found = DelegatedCall.IsReading(call.Operation)
             ? new(identities.Read().Record, operation, time.GetUtcNow(), [])
             : await ChangeAsync(operation, cancel);
-        return new IamAnswers(call, found, identities.Records.Folder).Write();
+        return new IamAnswers(call, found, identities.Records).Write();
     }
 
     private async Task<IdentityCall> ChangeAsync(IdentityOperation operation, CancellationToken cancel)

@@ -114,7 +114,7 @@ internal sealed class Condition
             _ => false,
         };
 
-    /// <summary>Says how an Allow with this condition admits fewer requests than before release 0.10. Null if it admits the same.</summary>
+    /// <summary>Says how an Allow with this condition admits fewer requests than before release 0.10. Null if it needs no review.</summary>
     public string? DescribeNarrowing()
     {
         if (NeedsNoMatch && ConditionKeys.CanBeList(_key))
@@ -122,10 +122,11 @@ internal sealed class Condition
             return $"it no longer applies if only some values of {_key} are excluded. Write ForAllValues:{_given.Name} to confirm that";
         }
 
+        // A text in the composed form loses only its look-alikes, so its author has nothing to correct.
         var wasExact = _key.StartsWith("kms:EncryptionContext", StringComparison.OrdinalIgnoreCase);
-        return wasExact || _given.Wanted.Append(_given.Key).All(text => Ascii.IsValid(text))
+        return wasExact || _exact is null || _operator is { IsNegated: true }
             ? null
-            : $"its condition on {_key} matches only the Unicode form in which it is written";
+            : $"its condition on {_key} matches only the unusual Unicode form in which it is written. Write it in the composed form (NFC)";
     }
 
     /// <summary>

@@ -19,6 +19,21 @@ internal static class TokenOwners
         "cognito-identity.amazonaws.com",
     ];
 
+    // These are public too, but Labels does not describe their subjects. So any fixed beginning of a subject is accepted.
+    private static readonly string[] OtherPublicIssuers =
+    [
+        "vstoken.actions.githubusercontent.com",
+        "oidc-configuration.audit-log.githubusercontent.com",
+        "studio.datachain.ai/api",
+        "sandboxes.cloud",
+        "tokens.cloud.shisho.dev",
+        "proidc.upbound.io",
+        "login.app.env0.com",
+        "identity.depot.dev",
+        "issuer.enforce.dev",
+        "oidc.modal.com",
+    ];
+
     private static readonly string[] OwnerClaims =
     [
         "repository",
@@ -96,9 +111,10 @@ internal static class TokenOwners
             return false;
         }
 
+        var isPrivate = !isPublic && !OtherPublicIssuers.Contains(issuer.TrimEnd('/'), StringComparer.OrdinalIgnoreCase);
         return OwnerClaims.Contains(claim, StringComparer.OrdinalIgnoreCase)
             ? beginnings.All(HasWholeName)
-            : !isPublic && beginnings.All(beginning => beginning is not "");
+            : isPrivate && beginnings.All(beginning => beginning is not "");
     }
 
     private static bool HasOwner(string subject, bool isPublic) =>

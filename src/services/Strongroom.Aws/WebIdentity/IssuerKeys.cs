@@ -34,6 +34,16 @@ public sealed class IssuerKeys(IdentityStore identities, TimeProvider time)
     /// <summary>Describes each provider whose last fetch on this server has failed.</summary>
     public (string Arn, string Text)[] ListFailures()
     {
+        try
+        {
+            FollowProviders();
+        }
+        catch (Exception failed) when (failed is IdentityException or IOException or UnauthorizedAccessException)
+        {
+            // Records that are missing or can't be read have findings of their own.
+            return [];
+        }
+
         lock (_entries)
         {
             return
@@ -64,19 +74,7 @@ public sealed class IssuerKeys(IdentityStore identities, TimeProvider time)
         );
 
     /// <summary>Begins the fetches that are due, and forgets deleted providers. The task ends with the last fetch.</summary>
-    internal Task BeginDue()
-    {
-        var providers = Array.FindAll(identities.Read().Record.AllProviders(), provider => provider.Keys is null);
-        lock (_entries)
-        {
-            foreach (var source in _entries.Keys.Except(providers.Select(PublishedKeys.SourceOf)).ToArray())
-            {
-                _entries.Remove(source);
-            }
-        }
-
-        return Task.WhenAll(providers.Select(provider => Begin(provider, RefreshAfter).Next));
-    }
+    internal Task BeginDue() => Task.WhenAll(FollowProviders().Select(provider => Begin(provider, RefreshAfter).Next));
 
     /// <summary>Stores keys that have changed, and confirms the others from time to time.</summary>
     internal void Share()
@@ -142,6 +140,21 @@ public sealed class IssuerKeys(IdentityStore identities, TimeProvider time)
             // A key set without a usable key is not an outage: the issuer has withdrawn its keys.
             return new(answer is null ? earlier : none, IsAnswered: answer is not null, time.GetTimestamp(), failed.Message);
         }
+    }
+
+    // Returns the providers whose keys are fetched, and forgets all others.
+    private OidcProvider[] FollowProviders()
+    {
+        var providers = Array.FindAll(identities.Read().Record.AllProviders(), provider => provider.Keys is null);
+        lock (_entries)
+        {
+            foreach (var source in _entries.Keys.Except(providers.Select(PublishedKeys.SourceOf)).ToArray())
+            {
+                _entries.Remove(source);
+            }
+        }
+
+        return providers;
     }
 
     private Entry Begin(OidcProvider provider, TimeSpan pause)

@@ -8,11 +8,8 @@ internal static class SharedBackups
     public const string Describe = "cloudhsm:DescribeBackups";
     public const string Restore = "cloudhsm:CreateCluster";
 
-    // The limit in the API's model.
-    private const int MaxPolicyLength = 20_000;
-
     /// <exception cref="PolicyException">The policy is malformed, or has a rule that this server does not support.</exception>
-    public static ResourcePolicy ReadPolicy(string document) => ResourcePolicy.ParseAboutItself(document, MaxPolicyLength);
+    public static ResourcePolicy ReadPolicy(string document) => ResourcePolicy.ParseAboutItself(document, BackupEntry.MaxPolicyLength);
 
     /// <summary>Whether a caller from another account may do this. Both the owner's resource policy and the caller's own policies must allow it.</summary>
     public static bool IsSharedWith(BackupEntry backup, AwsCall call, string action)

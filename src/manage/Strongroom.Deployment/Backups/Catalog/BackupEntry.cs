@@ -20,6 +20,9 @@ public sealed record BackupEntry(
     DateTimeOffset Created
 )
 {
+    /// <summary>The limit of <see cref="Policy"/> in the API's model.</summary>
+    public const int MaxPolicyLength = 20_000;
+
     /// <summary>The HSM that wrote it. If that HSM's root of trust is a file, a copy of this file opens the backup.</summary>
     public string? Hsm { get; init; }
 

@@ -45,6 +45,7 @@ internal static class FileChecks
             .. isRepositoryAway ? [] : await StoredBackupCheck.RunAsync(layout, cancel),
             .. UnexpiringBackups.Find(layout, now),
             .. Try(() => PolicyChecks.Find(layout, servers)),
+            .. Try(() => PolicyChecks.FindInBackups(layout)),
             .. Try(() => status.IsDevelopment ? [] : KmsSeeding.FindSeededKeys(layout, servers)),
             .. Try(() => ServerPart.FindOmitted(layout)),
             .. Try(() => status.AreServersSilent ? [] : ServersUser.Check(layout)),

@@ -1,5 +1,6 @@
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Policies;
+using Strongroom.Deployment.Backups.Catalog;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Procedures.Reporting;
@@ -22,6 +23,29 @@ internal static class PolicyChecks
             .. Show(FindingKind.IdleStatement, [.. idle, .. kms?.IdleStatements ?? []], "statements never apply"),
             .. Show(FindingKind.OutdatedPolicy, [.. outdated, .. kms?.OutdatedPolicies ?? []], "parts of policies need a review"),
         ];
+    }
+
+    public static IEnumerable<Finding> FindInBackups(Layout layout)
+    {
+        var outdated = ApiFile
+            .ReadFrom(layout)
+            .Backups.Where(backup => backup is { Policy: not null, IsDeleted: false })
+            .SelectMany(FindOutdated, (backup, found) => $"the policy of {backup.Arn}: {found}");
+        return Show(FindingKind.OutdatedPolicy, [.. outdated], "parts of backup policies need a review");
+    }
+
+    private static IEnumerable<string> FindOutdated(BackupEntry backup)
+    {
+        try
+        {
+            var policy = ResourcePolicy.ParseAboutItself(backup.Policy!, BackupEntry.MaxPolicyLength);
+            var unbound = PrincipalBinding.FindUnbound(policy, backup.PolicyIds).Select(name => $"{name} was stored without its unique id");
+            return unbound.Concat(policy.FindOutdated());
+        }
+        catch (PolicyException malformed)
+        {
+            return [$"it shares the backup with nobody, because it is not valid: {malformed.Message.TrimEnd('.')}"];
+        }
     }
 
     private static IEnumerable<Finding> Show(FindingKind kind, string[] all, string rest) =>

@@ -150,6 +150,29 @@ public sealed class IamApiTests(IamWorld world) : IClassFixture<IamWorld>
     }
 
     [Fact]
+    public async Task Last_use_of_an_access_key_is_refused_when_there_are_several_machines()
+    {
+        var records = world.Api.Identities.Records;
+        var home = records.Local.Home;
+        await MoveAsync(RecordHome.SharedKms);
+        try
+        {
+            await world.ExpectAsync($"GetAccessKeyLastUsed&AccessKeyId={world.Api.Admin.Id} > InvalidAction");
+        }
+        finally
+        {
+            await MoveAsync(home);
+        }
+
+        // The second server checks the file only every 10 ms.
+        Task MoveAsync(RecordHome next)
+        {
+            records.Update(local => local with { Home = next });
+            return Task.Delay(50, TestContext.Current.CancellationToken);
+        }
+    }
+
+    [Fact]
     public async Task Policies_have_the_limits_of_AWS()
     {
         const string Put = "PutUserPolicy&UserName=long&PolicyName=p&PolicyDocument=",

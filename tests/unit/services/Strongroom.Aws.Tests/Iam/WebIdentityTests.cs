@@ -167,6 +167,7 @@ public sealed class WebIdentityTests(IamWorld world) : IClassFixture<IamWorld>
         await Assert.ThrowsAsync<StsException>(() => FindAsync(first, "1"));
         Assert.Single(first.ListFailures());
         world.Run($"{put}['{certificate.Thumbprint}']");
+        Assert.Empty(first.ListFailures());
         Assert.Equal("1", await FindAsync(first, "1"));
         keys = Keys.Replace("\"1\"", "\"2\"", StringComparison.Ordinal);
         Assert.Equal("1", await FindAsync(first, "2"));

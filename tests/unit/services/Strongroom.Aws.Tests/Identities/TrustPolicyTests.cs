@@ -71,6 +71,8 @@ public sealed class TrustPolicyTests
     [InlineData(GitHub, "repository_id", "42", true)]
     [InlineData(GitHub, "repository_id", "42*", false)]
     [InlineData(GitHub, "workflow", "deploy", false)]
+    [InlineData("oidc.modal.com", "app_name", "deploy", false)]
+    [InlineData("proidc.upbound.io", "sub", "mcp:acme/*", true)]
     [InlineData(GitHub, "sub", "repository_owner:*", false)]
     [InlineData(GitHub, "sub", "repository_owner:acme:*", true)]
     [InlineData(GitHub, "sub", "ref:refs/heads/*", false)]

@@ -37,7 +37,8 @@ public sealed class StoredPolicyTests
 
     [Theory]
     [InlineData(true, "contractors", "contractors dev", "dev ops", "ForAllValues:StringNotEquals")]
-    [InlineData(false, "pr\u00e9prod", "pre\u0301prod", "pr\u00e9prod", "Unicode")]
+    [InlineData(false, "pr\u00e9prod", "pre\u0301prod", "pr\u00e9prod", "^$")]
+    [InlineData(false, "pre\u0301prod", "pr\u00e9prod", "pre\u0301prod", "Unicode")]
     [InlineData(false, "PROD-K8S", "PROD-\u212a8S", "PROD-K8S", "^$")]
     public void Allow_admits_only_what_it_says(bool isNegated, string wanted, string refused, string admitted, string finding)
     {
