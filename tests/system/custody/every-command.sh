@@ -27,9 +27,15 @@ is_expected() { # RESULT EXIT-CODE
     case $1 in
     done) [ "$2" = 0 ] ;;
     reads) [ "$2" = 0 ] || [ "$2" = 1 ] ;;
-    approvals) [ "$2" != 0 ] && grep -Eq 'must approve|waits for [12]|--as once for each admin|2 different admins' said ;;
+    approvals) [ "$2" != 0 ] && grep -Eq 'must approve|waits for [12]|--as once for each admin|2 different admin' said ;;
     *) [ "$2" != 0 ] && grep -Eq -- "$1" said ;;
     esac
+}
+# Only 32 requests can wait. With more, the later rows would be refused for that reason.
+reject() {
+    local code
+    code=$(grep -oP -m 1 '(?<=, code )[0-9-]+' said) || return 0
+    strongroom approve --key vault/admins/alice.key --key-passphrase-file alice.secret --reject "$code" </dev/null >said 2>&1
 }
 run_part() { # NAME
     local result line code
@@ -38,6 +44,7 @@ run_part() { # NAME
         read -r result <<<"$result"
         timeout 120 bash -c "strongroom $line" </dev/null >said 2>&1 || code=$?
         is_expected "$result" "$code" || echo "expected '$result' of$line, got $code: $(tail -c 400 said)" | tee -a wrong
+        if [ "$result" = '2 different admin' ]; then reject; fi
     done < <(sed -n "/^\[$1\]/,/^\[/p" "$here/commands.txt" | grep '^[^#].*|')
 }
 
