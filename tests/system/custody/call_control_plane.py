@@ -12,6 +12,7 @@ caller = {"AccountId": "000000000001", "Arn": "", "UserId": ""}
 origin = {"Address": "", "IsSecure": True, "Region": "xx-central-1"}
 INPUTS = {
     "string": cluster,
+    "long": 0,
     "DateTimeOffset": "2020-01-01T00:00:00Z",
     "ForwardedCall": {"Operation": "DescribeClusters", "Input": {}, "Caller": caller, "Origin": origin, "RequestId": ""},
     "LimitUse": {},

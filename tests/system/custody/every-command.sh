@@ -68,6 +68,7 @@ set +a
 cat hsm.secret{,,} >passphrases
 echo 'keys: [{id: seeded}]' >seed.yaml
 echo '{"prices": {"currency": "CHF", "hsm_hour": 1.5}}' >wanted.json
+echo '{"regions": {"xx-west-1": {"store": "roots", "key": "region.key"}}}' >repository.json
 strongroom certificate request --out cluster.csr >said
 openssl x509 -req -in cluster.csr -CA vault/ca/customerCA.crt -CAkey vault/ca/customerCA.key -passin file:roots.secret -days 999 -out cluster.crt 2>said
 

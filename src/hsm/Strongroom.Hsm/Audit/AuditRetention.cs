@@ -17,7 +17,7 @@ internal sealed record AuditRetention(TimeSpan? Keep, AuditFull? WhenFull, long 
             (int?)audit?["keepDays"] is { } days ? TimeSpan.FromDays(days) : null,
             audit?["whenFull"] is { } full ? Enum.Parse<AuditFull>(full.ToString(), ignoreCase: true) : null,
             ((int?)audit?["capacityMiB"] * MiB) ?? Default.Capacity,
-            ((int?)audit?["segmentMiB"] * MiB) ?? Default.SegmentBytes
+            Math.Max(MiB, ((int?)audit?["segmentMiB"] * MiB) ?? Default.SegmentBytes) // No HSM has checked the record.
         );
 
     /// <summary>Whether a log with these settings can lack an event that it would have with the others.</summary>

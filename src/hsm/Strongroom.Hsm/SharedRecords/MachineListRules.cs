@@ -43,6 +43,12 @@ internal sealed class MachineListRules(ClusterView state, ApprovalRequests reque
             return Refused;
         }
 
+        // A removal withdraws the listed HSMs. A stolen machine must not put another machine's HSM in the place of its own.
+        if (after.Hsms.Except(before.Hsms).Any(hsm => ListMachinesOf(before.Store).Any(other => other.Hsms.Contains(hsm))))
+        {
+            return Refused;
+        }
+
         bool isMarkedNow = after.IsBeingRemoved && !before.IsBeingRemoved;
         if (after.Stage == ListedMachine.Leaving || (isMarkedNow && after.Stage == before.Stage))
         {
@@ -58,12 +64,14 @@ internal sealed class MachineListRules(ClusterView state, ApprovalRequests reque
     }
 
     // After init, a move, a restore or a recovery, a machine lists itself for its new etcd. That must not displace a machine that other HSMs still work with.
-    private bool BeginsList(ListedMachine? displaced, ListedMachine first)
-    {
-        IEnumerable<SharedRecord> all = state.Shared.ByName.Values.Where(record => record.Name.StartsWith(ListedMachine.Prefix, StringComparison.Ordinal));
-        return all.All(record => ListedMachine.Read(record)!.Store != first.Store)
-            && (displaced is null || !HasHsm(displaced) || state.Membership.Members.Count == 1);
-    }
+    private bool BeginsList(ListedMachine? displaced, ListedMachine first) =>
+        !ListMachinesOf(first.Store).Any() && (displaced is null || !HasHsm(displaced) || state.Membership.Members.Count == 1);
+
+    private IEnumerable<ListedMachine> ListMachinesOf(string store) =>
+        state
+            .Shared.ByName.Values.Where(record => record.Name.StartsWith(ListedMachine.Prefix, StringComparison.Ordinal))
+            .Select(record => ListedMachine.Read(record)!)
+            .Where(machine => machine.Store == store);
 
     // The admission of the machine's HSM uses the request. So a machine that was removed since can't return with it.
     private Requirement OfAddition(ListedMachine machine)

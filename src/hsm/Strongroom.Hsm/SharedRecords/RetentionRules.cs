@@ -53,19 +53,40 @@ internal static class RetentionRules
     {
         var retention = AuditRetention.Of(after);
         string[] dropped = [.. Deliveries(before).Except(Deliveries(after))];
-        if (dropped is [] && !retention.KeepsLessThan(AuditRetention.Of(before)))
+        string[] changed = [.. ChangedConnections(before, after)];
+        if (dropped is [] && changed is [] && !retention.KeepsLessThan(AuditRetention.Of(before)))
         {
             return null;
         }
 
-        return $"keep the audit logs {retention.Describe()}{string.Concat(dropped.Select(delivery => $". Stop sending {delivery}"))}";
+        return $"keep the audit logs {retention.Describe()}{string.Concat(dropped.Select(delivery => $". Stop sending {delivery}"))}{string.Concat(changed)}";
+    }
+
+    // A wrong protocol or CA also ends the delivery to a receiver.
+    private static IEnumerable<string> ChangedConnections(JsonNode? before, JsonNode? after)
+    {
+        ILookup<string?, string> known = Receivers(before).ToLookup(AddressOf, ConnectionOf);
+        return Receivers(after)
+            .Where(receiver => known.Contains(AddressOf(receiver)) && !known[AddressOf(receiver)].Contains(ConnectionOf(receiver)))
+            .Select(receiver => $". Connect to {AddressOf(receiver)} {ConnectionOf(receiver)}");
+    }
+
+    private static JsonArray Receivers(JsonNode? audit) => audit?["forward"]?.AsArray() ?? [];
+
+    private static string? AddressOf(JsonNode? receiver) => receiver?["to"]?.ToJsonString();
+
+    private static string ConnectionOf(JsonNode? receiver)
+    {
+        string kind = receiver?["kind"]?.ToJsonString() ?? "\"syslog\"";
+        string trusted = receiver?["ca"] is { } authority ? $"the CA {Fingerprint(authority)}" : "the host's CAs";
+        return $"over {kind}, with {trusted}";
     }
 
     private static IEnumerable<string> Deliveries(JsonNode? audit)
     {
-        foreach (JsonNode? receiver in audit?["forward"]?.AsArray() ?? [])
+        foreach (JsonNode? receiver in Receivers(audit))
         {
-            string? address = receiver?["to"]?.ToJsonString();
+            string? address = AddressOf(receiver);
             yield return $"the audit logs to {address}";
             if ((bool?)receiver?["calls"] == true)
             {
@@ -78,7 +99,7 @@ internal static class RetentionRules
     private static string? OfRepository(SharedRecordSet records, string region, JsonNode? before, JsonNode? after)
     {
         string act = after is null
-            ? $"store the backups of {region} nowhere else"
+            ? $"stop storing the backups of {region} in a repository"
             : $"store the backups of {region} in this repository: {DescribeRepository(before, after)}";
         bool hasRepository = records.ByName.Values.Any(other =>
             other.Name.StartsWith(Regions, StringComparison.Ordinal) && SharedJson.ReadSetting(other) is not null

@@ -157,7 +157,15 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
 
         var current = Describe(known);
         var isUpToDate = current.Hsms.SequenceEqual(known.Hsms) && current.KmsServer == known.KmsServer && current.IsSecond == known.IsSecond;
-        return isUpToDate ? machines : list.Change(known, Describe);
+        try
+        {
+            return isUpToDate ? machines : list.Change(known, Describe);
+        }
+        catch (RefusalException refused) when (refused.Problem == Problem.NotCommitted)
+        {
+            // The next round tries again. Meanwhile the member must follow the list, or it would still trust a removed machine.
+            return machines;
+        }
 
         Machine Describe(Machine machine) =>
             machine with

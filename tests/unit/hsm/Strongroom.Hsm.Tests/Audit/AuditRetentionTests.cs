@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Strongroom.Hsm.Audit;
 
 namespace Strongroom.Hsm.Tests.Audit;
@@ -21,5 +22,13 @@ public sealed class AuditRetentionTests
             Assert.Equal(own, own.AtLeast(own));
             Assert.DoesNotContain(all, approved => own.AtLeast(approved).KeepsLessThan(approved) || own.AtLeast(approved).Capacity < own.Capacity);
         }
+    }
+
+    [Fact]
+    public void Record_with_empty_segments_leaves_the_log_usable()
+    {
+        var approved = AuditRetention.Of(new JsonObject { ["whenFull"] = "refuse", ["segmentMiB"] = 0 });
+
+        Assert.Equal(1L << 20, AuditRetention.Default.AtLeast(approved).SegmentBytes);
     }
 }

@@ -43,8 +43,11 @@ public sealed class SharedRecordGuardTests : IAsyncLifetime
         ("hsm/audit", null, "{'forward':[{'to':'a:1'}]}", null),
         ("hsm/audit", "{'forward':[{'to':'a:1'}]}", "{'forward':[{'to':'b:1'}]}", "Stop sending the audit logs"),
         ("hsm/audit", "{'forward':[{'to':'a:1','calls':true}]}", "{'forward':[{'to':'a:1'}]}", "Stop sending the trail"),
+        ("hsm/audit", "{'forward':[{'to':'a:1'}]}", "{'forward':[{'to':'a:1','ca':'other'}]}", "with the CA SHA-256"),
+        ("hsm/audit", "{'forward':[{'to':'a:1'}]}", "{'forward':[{'to':'a:1','kind':'otlp'}]}", "otlp"),
+        ("hsm/audit", "{'forward':[{'to':'a:1'}]}", "{'forward':[{'to':'a:1','kind':'syslog','calls':true}]}", null),
         ("regions/one", null, Repository, null),
-        ("regions/one", Repository, null, "nowhere"),
+        ("regions/one", Repository, null, "stop storing"),
         ("regions/one", Repository, "{'key':'secret','store':{'store':'/b'}}", "store \"/b\", with the same region key"),
         ("regions/one", Repository, "{'key':'secret2','store':{'store':'/a'}}", "region key SHA-256"),
         ("regions/two", null, Repository, "backups of two"),
@@ -171,6 +174,8 @@ public sealed class SharedRecordGuardTests : IAsyncLifetime
         Assert.Null(await ListAsync("b", ("stage", "Joining")));
         Assert.Null(await ListAsync("b"));
         Assert.Null((await Requests.TakeAsync("admit its HSM", QuorumService.Cluster, TestHsm.Cancel)).Cause);
+        Assert.NotNull(await ListAsync("b", ("hsms", new JsonArray(TestHsm.HsmName))));
+        Assert.Null(await ListAsync("b", ("hsms", new JsonArray("hsm-other", "hsm-added"))));
 
         await Requests.OpenAsync(MachineActs.Remove("b", "192.0.2.1", pin), "", QuorumService.Cluster, TestHsm.Cancel);
         await ApproveAsync("admin", "admin2");

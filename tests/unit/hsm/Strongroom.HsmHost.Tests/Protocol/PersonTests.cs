@@ -27,7 +27,7 @@ public sealed class PersonTests
         Function.CompareBackups,
         Function.CountNewKeys,
         Function.ReadSharedRecords,
-        Function.WriteSharedRecord,
+        Function.WriteSharedRecord, // Only records that need no approvals. SharedRecordGuardTests tries the others.
         Function.OpenRequest,
         Function.AnchorTrail,
         Function.ListTrails,
