@@ -1,5 +1,6 @@
 using System.Security.Authentication;
 using Grpc.Core;
+using Strongroom.Store.Etcd.Gate;
 
 namespace Strongroom.Store.Etcd;
 
@@ -42,6 +43,11 @@ internal static class EtcdErrors
     /// <summary>Explains a failure that concerns only one member.</summary>
     public static MemberFailure Explain(RpcException failed, EtcdLocation location)
     {
+        if (failed is GateException explained)
+        {
+            return explained.Failure;
+        }
+
         var causes = new List<Exception>();
         for (var cause = failed.Status.DebugException; cause is not null; cause = cause.InnerException)
         {

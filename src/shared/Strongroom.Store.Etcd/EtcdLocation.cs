@@ -15,6 +15,9 @@ internal sealed record EtcdLocation(IReadOnlyList<string> Members, string Name, 
     private const int MaxNameLength = 64;
     private const string Form = "etcd://HOST:2379,HOST:2379,HOST:2379/NAME?ca=FILE&cert=FILE&key=FILE";
 
+    /// <summary>The socket of the gate through which all calls go. Then this process reads none of the three files. Null: it connects by itself.</summary>
+    public string? GateSocket { get; init; }
+
     /// <exception cref="StoreException">The location is not valid. The message explains what is wrong and shows the correct form.</exception>
     public static EtcdLocation Parse(string location)
     {

@@ -1,8 +1,10 @@
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Grpc.Core;
 using Grpc.Net.Client;
 using Strongroom.Files;
+using Strongroom.Store.Etcd.Gate;
 
 namespace Strongroom.Store.Etcd;
 
@@ -24,13 +26,13 @@ internal sealed class MemberConnection(string address, EtcdLocation location) : 
 
     public string Host { get; } = new Uri($"https://{address}").IdnHost;
 
-    public KV.KVClient Records => new(Channel());
+    public KV.KVClient Records => new(Invoker());
 
-    public Watch.WatchClient Changes => new(Channel());
+    public Watch.WatchClient Changes => new(Invoker());
 
-    public Cluster.ClusterClient Cluster => new(Channel());
+    public Cluster.ClusterClient Cluster => new(Invoker());
 
-    public Maintenance.MaintenanceClient Maintenance => new(Channel());
+    public Maintenance.MaintenanceClient Maintenance => new(Invoker());
 
     /// <summary>Explains why a call has reached its time limit.</summary>
     public string ExplainSilence(TimeSpan within) =>
@@ -44,6 +46,8 @@ internal sealed class MemberConnection(string address, EtcdLocation location) : 
             _channel = null;
         }
     }
+
+    private CallInvoker Invoker() => location.GateSocket is { } gate ? new GateInvoker(gate, address) : Channel().CreateCallInvoker();
 
     private GrpcChannel Channel()
     {

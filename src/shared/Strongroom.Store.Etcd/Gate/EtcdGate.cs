@@ -1,0 +1,135 @@
+using System.Net.Sockets;
+using Google.Protobuf;
+using Grpc.Core;
+
+namespace Strongroom.Store.Etcd.Gate;
+
+/// <summary>
+/// Lets a process without a key for etcd use one store there. Each connection carries one call, which the caller cancels by closing it. The caller chooses the
+/// member and the deadline, and repeats calls, as it does without a gate. Thread-safe.
+/// </summary>
+/// <param name="location">The store, with the files that the gate uses to connect.</param>
+public sealed class EtcdGate(string location) : IDisposable
+{
+    // etcd accepts requests of 1.5 MiB.
+    private const int MaxCallLength = 2 << 20;
+    private const int MaxMembers = 64;
+
+    private readonly EtcdLocation _location = EtcdLocation.Parse(location);
+
+    // Locked while it is used.
+    private readonly Dictionary<string, MemberConnection> _members = [];
+
+    public string Location { get; } = location;
+
+    /// <summary>Answers one connection. The caller must have checked who is at its other end.</summary>
+    public async Task AnswerAsync(Socket connection, CancellationToken stop)
+    {
+        using var stream = new NetworkStream(connection);
+        using var leaving = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        try
+        {
+            var call = await GateFrames.ReadAsync(stream, GateRules.Parser, MaxCallLength, stop);
+            var left = stream.ReadAsync(new byte[1], leaving.Token).AsTask();
+            var answering = AnswerAsync(call, stream, leaving.Token);
+            await Task.WhenAny(answering, left);
+            await leaving.CancelAsync();
+            await Task.WhenAll(answering, left);
+        }
+        catch (Exception gone) when (gone is IOException or OperationCanceledException)
+        {
+            // Nobody waits for an answer.
+        }
+    }
+
+    /// <summary>Closes the connections to etcd.</summary>
+    public void Dispose() => CloseMembers();
+
+    private static Task SendAsync(Stream caller, IMessage response, CancellationToken cancel) =>
+        GateFrames.WriteAsync(caller, new GateAnswer { Response = response.ToByteString() }, cancel);
+
+    private static async Task<IMessage> AskAsync(MemberConnection member, GateCall call, CallOptions options) =>
+        call switch
+        {
+            { Range: { } range } => await member.Records.RangeAsync(range, options),
+            { Txn: { } txn } => await member.Records.TxnAsync(txn, options),
+            { Compaction: { } compaction } => await member.Records.CompactAsync(compaction, options),
+            { MemberList: { } list } => await member.Cluster.MemberListAsync(list, options),
+            _ => await member.Maintenance.StatusAsync(new(), options),
+        };
+
+    private async Task AnswerAsync(GateCall call, Stream caller, CancellationToken cancel)
+    {
+        try
+        {
+            await PassOnAsync(call, caller, cancel);
+        }
+        catch (RpcException failed)
+        {
+            var (why, didNothing, lasts) = EtcdErrors.Explain(failed, _location);
+            var failure = new GateFailure
+            {
+                Code = (int)failed.StatusCode,
+                Detail = failed.Status.Detail,
+                Why = why,
+                DidNothing = didNothing,
+                Lasts = lasts,
+            };
+            await GateFrames.WriteAsync(caller, new GateAnswer { Failure = failure }, cancel);
+        }
+    }
+
+    private async Task PassOnAsync(GateCall call, Stream caller, CancellationToken cancel)
+    {
+        if (!new GateRules(_location.Name).Allows(call))
+        {
+            throw new RpcException(new(StatusCode.PermissionDenied, $"this process can use only the store {_location.Name}"));
+        }
+
+        var (member, options) = (Connect(call.Member), new CallOptions(EtcdMembers.RequireLeader, cancellationToken: cancel));
+        if (call.Watch is null)
+        {
+            await SendAsync(caller, await AskAsync(member, call, options), cancel);
+            return;
+        }
+
+        using var watch = member.Changes.Watch(options);
+        await watch.RequestStream.SendAsync(call.Watch, cancel);
+        while (await watch.ResponseStream.MoveNext(cancel))
+        {
+            await SendAsync(caller, watch.ResponseStream.Current, cancel);
+        }
+    }
+
+    // The caller can name any address, but TLS accepts only a member's certificate there.
+    private MemberConnection Connect(string address)
+    {
+        lock (_members)
+        {
+            if (_members.TryGetValue(address, out var known))
+            {
+                return known;
+            }
+
+            if (_members.Count == MaxMembers)
+            {
+                CloseMembers();
+            }
+
+            return _members[address] = new(address, _location);
+        }
+    }
+
+    private void CloseMembers()
+    {
+        lock (_members)
+        {
+            foreach (var member in _members.Values)
+            {
+                member.Dispose();
+            }
+
+            _members.Clear();
+        }
+    }
+}

@@ -1,0 +1,40 @@
+using System.Text;
+using Google.Protobuf;
+
+namespace Strongroom.Store.Etcd.Gate;
+
+/// <summary>Decides which calls an <see cref="EtcdGate"/> passes on: those that name only keys of one store.</summary>
+/// <param name="name">The store's name.</param>
+internal sealed class GateRules(string name)
+{
+    private readonly byte[] _prefix = Encoding.UTF8.GetBytes(name + "/");
+
+    /// <summary>Drops the fields that only etcd knows, such as the end of a deleted range. Otherwise they would reach etcd unchecked.</summary>
+    public static MessageParser<GateCall> Parser { get; } = GateCall.Parser.WithDiscardUnknownFields(true);
+
+    public bool Allows(GateCall call) =>
+        EtcdLocation.IsAddress(call.Member)
+        && call switch
+        {
+            { Range: { } range } => Contains(range.Key, range.RangeEnd),
+            { Txn: { } txn } => txn.Compare.All(compare => Contains(compare.Key, compare.RangeEnd)) && txn.Success.Concat(txn.Failure).All(Allows),
+            { Watch.CreateRequest: { } watch } => Contains(watch.Key, watch.RangeEnd),
+            // A compaction removes only history. Without it, a busy KMS beside idle HSMs would use up etcd's quota.
+            { Compaction: not null } or { MemberList: not null } or { Status: not null } => true,
+            _ => false,
+        };
+
+    private bool Allows(RequestOp operation) =>
+        operation switch
+        {
+            { RequestRange: { } range } => Contains(range.Key, range.RangeEnd),
+            { RequestPut: { } put } => Contains(put.Key),
+            { RequestDeleteRange: { } delete } => Contains(delete.Key),
+            _ => false,
+        };
+
+    // All keys between two keys with the prefix have the prefix too.
+    private bool Contains(ByteString key, ByteString end) => Contains(key) && (end.IsEmpty || Contains(end));
+
+    private bool Contains(ByteString key) => key.Span.StartsWith(_prefix);
+}
