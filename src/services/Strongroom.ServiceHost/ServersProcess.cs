@@ -27,7 +27,7 @@ public static class ServersProcess
     {
         var folders = new ServersFolders(layout, user, new ConsoleFiles(layout).CertificateFiles);
         folders.Prepare();
-        using var service = new ControlService(layout, new(), loggers, time) { Shared = folders };
+        using var service = new ControlService(layout, new(), loggers, time) { Shared = folders, Output = output };
         await service.RunAsync(
             (verb, cancel) => SupervisorSocket.AskAsync(layout.ServersSocket, verb, cancel),
             () => LaunchedProgram.RunAsync(layout, isConsole: false, ServersFips.Passed, output, stop),

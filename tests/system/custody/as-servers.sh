@@ -17,6 +17,7 @@ ls "$dir"/hsms/hsm-*/{identity-key.sealed,control.sock} >/dev/null
 found=$(
     { find "$dir" ! -type d ! -type l ! -empty && printf '%s\n' "${@:3}"; } | outside "$own|$public|supervisor.pid" | try -r | sed 's/^/can read /'
     find "$dir" ! -type l | outside "$own" | try -w | sed 's/^/can write /'
+    find "$dir/clusters" \( -name machine.key -o -name hsms.key \) -exec sed -sn 2p {} + | { grep -rlFf - "$dir/lent" || true; } | sed 's/^/has the key for etcd in /'
     sed -n 's/.*then \. "[$]STRONGROOM_DIR\(.*\)"; fi$/\1/p' "$dir/env" | { grep -E "^/($own)/" || true; } | sed 's/^/DIR\/env sources /'
 )
 [ -z "$found" ] || { echo "$found" && false; }

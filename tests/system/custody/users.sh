@@ -4,13 +4,13 @@ set -uo pipefail
 here=$(dirname "$(realpath "$0")")
 . "$here/../debian/check.sh"
 . "$here/../expect.sh"
-owner=daemon servers=nobody
+owner=daemon servers=nobody member=bin
 work=$(mktemp -d) && cd "$work" && chown $owner . && chmod 755 . || exit
 umask 022
 cp -a "$here/../../../artifacts/strongroom" programs
 export STRONGROOM_DIR=$work/d PATH=$work/programs:$PATH AWS_EC2_METADATA_DISABLED=true
-dir=$STRONGROOM_DIR launcher=
-trap 'strongroom stop; [ -z "$launcher" ] || kill "$launcher"; wait; cd /; rm -rf "$work"' EXIT
+dir=$STRONGROOM_DIR launcher='' of_etcd=''
+trap 'strongroom stop; [ -z "$launcher" ] || kill "$launcher"; [ -z "$of_etcd" ] || kill "$of_etcd"; wait; cd /; rm -rf "$work"' EXIT
 
 as() { setpriv --reuid "$1" --regid "$(id -g "$1")" --init-groups "${@:2}"; }
 has() { grep -- "$1" >/dev/null; } # grep -q would break the pipe
@@ -155,6 +155,27 @@ restored() {
         strongroom store accept --as admin --as-password-file admin.password && eventually test -s d/endpoint-env && load && eventually decrypts first.json && pid_of $servers "serve --part servers" && "$here/as-servers.sh" "$dir" $servers
 }
 
+in_etcd() {
+    (cd / && exec setpriv --reuid $member --regid "$(id -g $member)" --init-groups strongroom serve --part etcd-launcher --dir "$dir") &
+    of_etcd=$!
+    strongroom stop && export STRONGROOM_ETCD_USER=$member && strongroom up && strongroom store move --machine a </dev/null && load && eventually decrypts first.json &&
+        kms CreateKey '{}' && eventually "$here/as-etcd.sh" "$dir" $member && "$here/as-servers.sh" "$dir" $servers
+}
+
+lent_key() { # as release 0.9.0 has left it
+    local file copy
+    file=$(echo "$dir"/clusters/*/machine/machine.key) && copy=$dir/lent/$(printf %s "$file" | sha256sum | cut -c 1-32) && strongroom stop || return
+    ! pgrep -u $member -f "^etcd --data-dir $dir/" && as $owner cp "$file" "$copy" && printf %s "$file" | as $owner tee "$copy.source" && strongroom up &&
+        eventually decrypts first.json && [ ! -e "$copy" ]
+}
+
+restored_to_etcd() {
+    strongroom stop && rm -rf d && install -d -o $owner d &&
+        strongroom restore --ceremony ceremony --backup whole.backup --root-key root.key --store etcd --address "$address" </dev/null &&
+        strongroom store accept --as admin --as-password-file admin.password && eventually test -s d/endpoint-env && load && eventually decrypts first.json &&
+        eventually "$here/as-etcd.sh" "$dir" $member && "$here/as-servers.sh" "$dir" $servers
+}
+
 check "a deployment of one user" with_one_user
 check "its servers get their own user" move
 check "they can open only their own files" "$here/as-servers.sh" "$dir" $servers "$work"/private/*
@@ -172,5 +193,8 @@ check "the servers wait for their launcher" without_launcher
 check "an ended login lists no keys" ended_login
 check "all new files are closed too" "$here/as-servers.sh" "$dir" $servers
 check "a backup is restored" restored
+check "the records move to an etcd with its own user" in_etcd
+check "the servers lose the key that an earlier release has lent them" lent_key
+check "a backup is restored into such an etcd" restored_to_etcd
 [ "$failed" = 0 ] || strongroom logs --hsm servers --lines 40
 finish

@@ -83,7 +83,7 @@ broken() {
 }
 
 one_user() { # the unit and the folder as earlier releases had them
-    inside systemctl stop strongroom && inside sed -i -E '/SERVERS_USER|prepare-service/d; s/ strongroom-servers.service//' /usr/lib/systemd/system/strongroom.service &&
+    inside systemctl stop strongroom && inside sed -i -E '/_USER=|prepare-service/d; s/ strongroom-(servers|etcd).service//g' /usr/lib/systemd/system/strongroom.service &&
         inside rm -r "$dir"/{servers,lent,commands} && inside chown -R strongroom: "$dir" && inside systemctl daemon-reload && inside systemctl start strongroom && until_true sign || return
     strongroom endpoint create && strongroom kms create --as admin --as-password-file /media/vault/secret && until_true says "run as one user" strongroom doctor
 }
@@ -210,10 +210,45 @@ END_OF_FILE
     reboot_it || return
     for name in m n; do
         until_true inside bash -c "strongroom unseal --dir /var/lib/strongroom-$name <$v" || return
-        inside bash -c "grep -l strongroom@$name.service /proc/\$(pgrep -u strongroom-$name -x etcd)/cgroup" || return
+        inside bash -c "grep -l strongroom-etcd@$name.service /proc/\$(pgrep -u sr-etcd-$name -x etcd)/cgroup" || return
     done
     until_true says "Two machines don't survive the loss of m" inside strongroom status "${second[@]}" && until_true inside strongroom status "${first[@]}" &&
         inside strongroom backup "${second[@]}" --region xx-central-1
+}
+
+member_of() { inside pgrep -u "sr-etcd-$1" -x etcd; }
+works() { until_true inside strongroom status --dir "$dir-$1"; }
+as_etcd() { inside bash -s -- "$dir-$1" "sr-etcd-$1" <"$root/tests/system/custody/as-etcd.sh"; }
+
+separate() { # separate NAME: neither etcd nor the servers of that machine have more than their own files
+    works "$1" && until_true as_etcd "$1" && closed "$dir-$1" "sr-servers-$1" /media/m/secret && says "etcd runs as another user" inside strongroom doctor --dir "$dir-$1"
+}
+
+etcd_continues() {
+    local before servers
+    before=$(member_of m) && servers=$(inside pgrep -u sr-servers-m -f 'part servers') && inside systemctl kill --kill-whom=main --signal=KILL strongroom@m || return
+    until_true inside test ! -e "/proc/$servers" && works m && inside kill -9 "$(inside pgrep -u sr-etcd-m -f 'part machine-port')" && until_true as_etcd m &&
+        [ "$(member_of m)" = "$before" ]
+}
+
+etcd_waits() { # it must never fall back to the owner
+    inside systemctl stop strongroom-etcd@n && until_true says "systemctl start strongroom-etcd@n" inside strongroom logs --dir $dir-n --hsm etcd &&
+        says "systemctl start strongroom-etcd@n" inside strongroom doctor --dir $dir-n && ! inside pgrep -u strongroom-n -x etcd &&
+        inside systemctl start strongroom-etcd@n && until_true as_etcd n && works n
+}
+
+member_repaired() {
+    local before
+    before=$(member_of n) && inside bash -c "kill -STOP $before; yes damaged | head -c 70000 >\$(echo $dir-n/clusters/*/machine/data-*/member/snap/db); kill -9 $before" &&
+        until_true inside bash -c "ls -d $dir-n/clusters/*/machine/old-data-*" && works n && until_true as_etcd n
+}
+
+recovered() {
+    local password=(--as-password-file /media/n/secret)
+    inside systemctl stop strongroom@m && ! member_of m && inside install -o strongroom-n -m 600 /media/m/secret /media/n/secret &&
+        inside install -m 755 /dev/stdin /usr/bin/etcdctl <"$(command -v etcdctl)" || return
+    inside chmod -R a+rwX /mnt/offsite && until_true says 'majority' inside strongroom status --dir $dir-n &&
+        inside strongroom machine recover --dir $dir-n --off m --as alice --as bob "${password[@]}" "${password[@]}" <<<"$secret" && separate n
 }
 
 ended() { none_runs /usr/lib/strongroom/ inside; }
@@ -237,6 +272,11 @@ check "a restore hands the deployment to its service" restored_service
 inside systemctl disable --now strongroom@b || true
 inside strongroom stop --dir /var/lib/strongroom-b || true
 check "init and join hand their machines to services, which return after a reboot" machines
+check "etcd and the port 2227 have their own user, and the servers lack the machine's key" eval 'separate m && separate n'
+check "etcd continues when the supervisor or the port's process dies" etcd_continues
+check "etcd waits for its unit" etcd_waits
+check "a damaged member repairs itself" member_repaired
+check "one survivor recovers the cluster" recovered
 inside systemctl disable --now strongroom@n strongroom@m || true
 check "commands leave starting to the service" by_hand
 check "the service takes over what was started by hand" taken_over

@@ -21,6 +21,9 @@ public sealed class Layout
 
     public string Root { get; }
 
+    /// <summary>The name or id of the user with whom the service shares etcd's files. Null or empty if it names none.</summary>
+    public string? EtcdUserName { get; init; }
+
     /// <summary>The temporary folder into which <c>strongroom backup test</c> restores.</summary>
     internal Layout BackupTest => new(this, "backup-test");
 
@@ -58,6 +61,15 @@ public sealed class Layout
 
     /// <summary>Where the servers and the console send their requests to the control plane.</summary>
     public string ControlPlaneSocket => Path.Combine(OfServers, "control-plane.sock");
+
+    /// <summary>Where servers with a user of their own reach the KMS's records in etcd.</summary>
+    internal string EtcdGateSocket => Path.Combine(Servers, "etcd.sock");
+
+    /// <summary>The folder for the sockets of etcd's own user.</summary>
+    internal string OfEtcdUser => Path.Combine(Root, "etcd-user");
+
+    /// <summary>Where the control plane takes the calls that have arrived on the port for other machines.</summary>
+    internal string MachinesSocket => Path.Combine(OfEtcdUser, "machines.sock");
 
     /// <summary>Exists since the servers first ran as a user of their own. That user can write there, but not in DIR.</summary>
     public string Servers => Path.Combine(Root, "servers");

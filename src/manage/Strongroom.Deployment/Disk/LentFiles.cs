@@ -91,6 +91,14 @@ public sealed class LentFiles(Layout layout)
         }
     }
 
+    /// <summary>Deletes the copy of a file, if there is one.</summary>
+    internal void TakeBack(string file)
+    {
+        using var turn = TakeTurn();
+        File.Delete(CopyIn(Folder, file));
+        File.Delete(CopyIn(Folder, file) + OfSource);
+    }
+
     private static void Update(string file, string copy)
     {
         var content = Read(file);

@@ -10,6 +10,12 @@ public sealed record ChildProgram(string Name, string File, IReadOnlyList<string
     /// <summary>Whether it is stopped immediately with SIGKILL, because it loses nothing by this.</summary>
     public bool StopsByKill { get; init; }
 
+    /// <summary>
+    /// The command that runs in the program's place, and gets its arguments. It has another user run the program for as long as it runs itself. Null if the program
+    /// runs as this user. Only a program that stops by SIGKILL can have a stand-in.
+    /// </summary>
+    public IReadOnlyList<string>? StandIn { get; init; }
+
     /// <summary>Whether the exit code 0 means that it must not start again. etcd ends like this when its member was removed.</summary>
     public bool StaysEndedAfterSuccess { get; init; }
 
@@ -35,5 +41,12 @@ public sealed record ChildProgram(string Name, string File, IReadOnlyList<string
     public bool IsReplaceable { get; init; }
 
     /// <summary>Finds the running process of this program, even if another process started it. Null if there is none.</summary>
-    internal ProcessHandle? Find() => (Socket is null ? null : ProcessHandle.Listening(Socket)) ?? ProcessHandle.Running(Path.GetFileName(File), Identity);
+    internal ProcessHandle? Find() =>
+        (Socket is null ? null : ProcessHandle.Listening(Socket)) ?? FindStandIn() ?? ProcessHandle.Running(Path.GetFileName(File), Identity);
+
+    /// <summary>Whether a process of a program that stops by SIGKILL is a stand-in.</summary>
+    internal static bool IsStandIn(ProcessHandle process) => process.CommandLine.Contains("--part");
+
+    // A command does not know whether the service uses one.
+    private ProcessHandle? FindStandIn() => StopsByKill ? ProcessHandle.Running("strongroom", Identity) : null;
 }

@@ -33,6 +33,29 @@ internal static unsafe partial class UnixUser
         return MemoryMarshal.Read<uint>(credentials[4..]);
     }
 
+    /// <summary>Refuses a connection unless it comes from this process's user or from the guest.</summary>
+    public static void RequirePeer(Socket connection, uint? guest)
+    {
+        var user = OfPeer(connection);
+        if (user != Own && user != guest)
+        {
+            throw new UnauthorizedAccessException($"The user with the id {user} may not use this socket.");
+        }
+    }
+
+    /// <summary>Returns the id of the user that a variable of the service names, or whose id it contains.</summary>
+    /// <exception cref="RefusalException">The user is unknown, or is this process's user.</exception>
+    public static uint RequireOther(Layout layout, string variable, string name)
+    {
+        var user = uint.TryParse(name, out var id) ? id : Named(name);
+        if (user is null || user == Own)
+        {
+            throw new RefusalException($"{variable} names {name}, which is unknown or owns {layout.Root}. Name a user that nothing else uses.");
+        }
+
+        return user.Value;
+    }
+
     /// <summary>The user of the process that listens on a Unix socket. Null if none does.</summary>
     public static uint? Listening(string socket)
     {

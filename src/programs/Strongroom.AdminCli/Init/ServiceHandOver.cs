@@ -89,7 +89,7 @@ internal sealed class ServiceHandOver(Layout layout, string service)
         var wanted = ListWantedServers();
         for (var poll = new PollTimer(RestartWithin / 2); !poll.IsOver; await poll.PauseAsync(cancel))
         {
-            if (await RunsAsync(layout.SupervisorSocket, ["servers"]) && await RunsAsync(layout.ServersSocket, wanted))
+            if (await RunsAsync(layout.SupervisorSocket, ["servers"]) && await RunsAsync(layout.ServersSocket, wanted) && await HasStoreAsync(cancel))
             {
                 return;
             }
@@ -98,6 +98,14 @@ internal sealed class ServiceHandOver(Layout layout, string service)
         async Task<bool> RunsAsync(string socket, string[] names) =>
             await SupervisorSocket.AskAsync(socket, SupervisorVerb.Report, cancel) is { } reports
             && names.All(name => reports.Any(report => (report.Name, report.State) == (name, ChildState.Running)));
+    }
+
+    // The service also restarts etcd, as etcd's own user.
+    private async Task<bool> HasStoreAsync(CancellationToken cancel)
+    {
+        var list = MachineList.Find(layout);
+        var own = list?.Known.FirstOrDefault(machine => machine.Name == list.Member.Name);
+        return own is null || await MachinePort.FindStateAsync(own, cancel) is { Hsm: not MachineState.WithoutStore };
     }
 
     private string[] ListWantedServers()

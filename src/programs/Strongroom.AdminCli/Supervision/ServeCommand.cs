@@ -1,4 +1,6 @@
 using System.Runtime.InteropServices;
+using Strongroom.Deployment.Machines.Port;
+using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Processes.UserSeparation;
 using Strongroom.ServiceHost;
 using Strongroom.WebConsole;
@@ -10,8 +12,15 @@ internal static class ServeCommand
 {
     private static readonly Option<string?> Part = new Option<string?>("--part")
     {
-        Description = "Run only this part, as the servers' own user. Their unit runs the launcher, which starts the other two.",
-    }.AcceptOnlyFromAmong("launcher", "servers", "console");
+        Description = "Run only this part. The units of the servers and of etcd run the launchers, which start the other parts as their users.",
+    }.AcceptOnlyFromAmong("launcher", "servers", "console", "etcd-launcher", LauncherUnit.EtcdPart, LauncherUnit.PortPart);
+
+    private static readonly Argument<string[]> OfPart = new("arguments")
+    {
+        Description = "The arguments of the part.",
+        Arity = ArgumentArity.ZeroOrMore,
+        Hidden = true,
+    };
 
     public static Command Create()
     {
@@ -23,6 +32,7 @@ internal static class ServeCommand
             CommandLineOptions.Directory,
             Part
         );
+        serve.Add(OfPart);
         serve.Hidden = true;
         return serve;
     }
@@ -38,6 +48,17 @@ internal static class ServeCommand
         using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, context => context.Cancel = true);
         using var loggers = ProcessLog.Create();
         var (layout, time) = (parsed.Layout(), TimeProvider.System);
+        var arguments = parsed.GetValue(OfPart) ?? [];
+        if (parsed.GetValue(Part) == LauncherUnit.EtcdPart)
+        {
+            return await LaunchedEtcd.RunAsync(layout, arguments, Console.OpenStandardOutput(), loggers.CreateLogger("etcd"), stop.Token) ? 0 : 1;
+        }
+
+        if (arguments is [var unknown, ..] && parsed.GetValue(Part) != LauncherUnit.PortPart)
+        {
+            throw new RefusalException($"Unknown argument '{unknown}'.", "strongroom serve --help");
+        }
+
         if (parsed.GetValue(Part) is null)
         {
             ServersFips.Follow(layout, stop.Cancel, stop.Token);
@@ -50,7 +71,9 @@ internal static class ServeCommand
         await (
             parsed.GetValue(Part) switch
             {
-                "launcher" => new ServersLauncher(layout, loggers.CreateLogger("launcher")).RunAsync(stop.Token),
+                "etcd-launcher" => new Launcher(layout, LauncherUnit.OfEtcd(layout), loggers.CreateLogger("launcher")).RunAsync(stop.Token),
+                LauncherUnit.PortPart => MachineListener.RunAsync(layout, arguments, loggers, stop.Token),
+                "launcher" => new Launcher(layout, LauncherUnit.OfServers(layout), loggers.CreateLogger("launcher")).RunAsync(stop.Token),
                 "servers" => ServersProcess.RunLaunchedAsync(layout, loggers, time, stop.Token),
                 "console" => new ConsoleServer(layout, loggers, time).RunAsync(stop.Token),
                 _ when FindServersUser(layout) is { } user => ServersProcess.RunControlPlaneAsync(

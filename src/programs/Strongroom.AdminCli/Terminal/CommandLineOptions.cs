@@ -1,5 +1,6 @@
 using System.CommandLine.Parsing;
 using Strongroom.AdminCli.Quickstart;
+using Strongroom.Deployment.Processes;
 
 namespace Strongroom.AdminCli.Terminal;
 
@@ -39,7 +40,8 @@ internal static class CommandLineOptions
         return user;
     }
 
-    public static Layout Layout(this ParseResult parsed) => new(parsed.GetValue(Directory)!);
+    public static Layout Layout(this ParseResult parsed) =>
+        new(parsed.GetValue(Directory)!) { EtcdUserName = Environment.GetEnvironmentVariable(EtcdUser.Variable) };
 
     /// <summary>Creates a command. Its help shows its purpose, and an example at the end.</summary>
     public static Command Command(string name, string purpose, string example, Func<ParseResult, CancellationToken, Task<int>> run, params Option[] options)

@@ -14,6 +14,7 @@ using Strongroom.Deployment.Machines.Etcd;
 using Strongroom.Deployment.Machines.Forks;
 using Strongroom.Deployment.Machines.Port;
 using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.Processes.UserSeparation;
 using Strongroom.Deployment.Servers.ControlPlane;
 using Strongroom.Deployment.Servers.Trail;
 using Strongroom.Files;
@@ -41,20 +42,33 @@ internal sealed class ControlService(Layout layout, ControlAnswers answers, ILog
     /// <summary>Null if the servers run as the owner.</summary>
     public ServersFolders? Shared { get; init; }
 
+    /// <summary>Gets the messages of launched programs.</summary>
+    public Stream Output { get; init; } = Stream.Null;
+
     /// <summary>Runs until the servers have ended.</summary>
     /// <param name="runServers">Must end after <paramref name="stop"/> is cancelled.</param>
     public async Task RunAsync(AskServers askServers, Func<Task> runServers, CancellationToken stop)
     {
         using var member = new EtcdMemberKeeper(layout, loggers.CreateLogger("machines"));
-        var machines = new MachineServer(layout, member, cancel => askServers(SupervisorVerb.Report, cancel), _health.Diagnose, loggers, time);
+        var port = new LaunchedPort(layout, ServersFips.Passed, Output, loggers);
+        var machines = new MachineServer(layout, member, port.RunAsync, cancel => askServers(SupervisorVerb.Report, cancel), _health.Diagnose, loggers, time);
         using var forks = new ForkService(layout, loggers.CreateLogger("forks"));
         answers.Add(ControlRequests.ListKmsHeads, (_, cancel) => forks.ListKmsHeadsAsync(cancel));
         answers.Add(ControlRequests.ListForkedHsms, (_, _) => Task.FromResult(forks.ListForkedHsms()));
-        AddAnswers(machines);
+        using var gate = Shared is null ? null : new KmsGate(layout, Shared.User);
+        AddAnswers(machines, gate);
         using var ended = new CancellationTokenSource();
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop, ended.Token);
-        var answering = ControlPlaneSocket.ServeAsync(layout, answers, Shared?.User, failed => _log.RequestRefused(failed.Message), ended.Token);
+        var answering = ControlPlaneSocket.ServeAsync(
+            layout.ControlPlaneSocket,
+            answers,
+            Shared?.User,
+            failed => _log.RequestRefused(failed.Message),
+            ended.Token
+        );
         await (answering.IsFaulted ? answering : Task.CompletedTask);
+        var gating = gate?.ServeAsync(failed => _log.RequestRefused(failed.Message), ended.Token) ?? Task.CompletedTask;
+        await (gating.IsFaulted ? gating : Task.CompletedTask);
         var servers = runServers();
         var working = _loops.RunAsync(
             ending.Token,
@@ -84,7 +98,7 @@ internal sealed class ControlService(Layout layout, ControlAnswers answers, ILog
         {
             _trail.End();
             await ended.CancelAsync();
-            await Task.WhenAll(working, answering);
+            await Task.WhenAll(working, answering, gating);
         }
     }
 
@@ -94,11 +108,11 @@ internal sealed class ControlService(Layout layout, ControlAnswers answers, ILog
         _health.Dispose();
     }
 
-    private void AddAnswers(MachineServer machines)
+    private void AddAnswers(MachineServer machines, KmsGate? gate)
     {
         var (console, endpoint) = (new ConsoleFiles(layout), new EndpointFiles(layout));
         var activity = new ActivityOperations(layout, console, time);
-        new ClusterAnswers(layout, time).AddTo(answers);
+        new ClusterAnswers(layout, time, gate).AddTo(answers);
         _trail.AddTo(answers);
         _api.AddTo(answers);
         answers.AddAction(ControlRequests.Reload, () =>
@@ -112,7 +126,7 @@ internal sealed class ControlService(Layout layout, ControlAnswers answers, ILog
                 [.. _health.ListOutages().Select(outage => outage.Kind.Code)],
                 [.. _health.OfPeers.Select(ReportedFinding.Of), .. _trail.Failures],
                 _loops.Trouble,
-                [.. _console.Read(), .. machines.Load?.ReadLimits() ?? []]
+                [.. _console.Read(), .. machines.Limits]
             )
         );
         answers.Add(ControlRequests.NoteConsoleLimit, use =>

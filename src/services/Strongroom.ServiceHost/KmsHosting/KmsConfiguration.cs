@@ -42,7 +42,7 @@ internal sealed class KmsConfiguration(Layout layout, ControlPlaneClient control
         return new KmsSetup(files.Folder, client)
         {
             Clusters = new DeployedClusters(layout, control),
-            Shared = place.Store is { } store ? new SharedRecords(new EtcdStoreKind(place.MembersFile), store) : null,
+            Shared = place.Store is { } store ? new SharedRecords(new EtcdStoreKind(place.MembersFile, place.GateSocket), store) : null,
             FirstInstanceKey = files.FirstInstanceKey(),
             AnchorCopy = place.Store is not null ? null : files.AnchorCopy,
             Identity = files,

@@ -44,6 +44,11 @@ public static partial class SharedFolder
         Add(new DirectoryInfo(folder), Encode(owner, guest, rights, Enter), Encode(owner, guest, rights, 0));
     }
 
+    /// <summary>Lets a guest read one file, or pass through one folder without listing it. Nothing inherits this right.</summary>
+    /// <exception cref="IOException">The file system has refused the ACL.</exception>
+    public static void Admit(string path, uint owner, uint guest) =>
+        Set(path, OfAccess, Directory.Exists(path) ? Encode(owner, guest, 0, Enter) : Encode(owner, guest, Read, 0));
+
     // The guest gets into a folder last, so it never sees a part of the files.
     private static void Add(DirectoryInfo folder, byte[] ofFolders, byte[] ofFiles)
     {

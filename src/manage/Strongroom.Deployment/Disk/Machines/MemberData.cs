@@ -92,6 +92,12 @@ internal sealed class MemberData(MemberFiles files, string store)
 
         var aside = Path.Combine(files.Folder, string.Create(CultureInfo.InvariantCulture, $"old-data-{now:yyyyMMdd'T'HHmmss'Z'}"));
         files.NoteLearner(false);
+        if (SharedFolder.IsShared(_folder))
+        {
+            // This mode turns the ACL off, so etcd's user loses the folder.
+            File.SetUnixFileMode(_folder, PrivateFile.OwnerOnlyDirectory);
+        }
+
         Directory.Move(_folder, aside);
         DiskSync.Directory(files.Folder);
         return aside;

@@ -1,3 +1,5 @@
+using Strongroom.Deployment.Processes;
+
 namespace Strongroom.Deployment.Disk.Processes;
 
 /// <summary>The files that the supervisor and the servers' launcher watch.</summary>
@@ -7,8 +9,6 @@ internal sealed class LaunchFiles(Layout layout)
 
     public bool IsConsoleOn => File.Exists(ConsoleSettings);
 
-    public string LauncherSocket => Path.Combine(layout.Servers, "launcher.sock");
-
     /// <summary>False after DIR was removed or replaced, although the launcher still listens.</summary>
-    public bool HasLauncherSocket => File.Exists(LauncherSocket);
+    public static bool HasSocket(LauncherUnit unit) => File.Exists(unit.SocketPath);
 }

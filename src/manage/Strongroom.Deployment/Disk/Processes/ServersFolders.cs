@@ -27,6 +27,7 @@ public sealed class ServersFolders(Layout layout, uint user, Func<string?[]> ofC
         _lent.Begin(() =>
             layout.HasServersUser ? [] : new[] { OfKms, OfXks, ofConsole }.SelectMany(ReadIfValid).OfType<string>().Where(file => file.Length > 0)
         );
+        TakeBackEtcdKeys();
         Share(_lent.Folder, canWrite: false);
         Create(layout.Servers);
         DiskSync.Directory(layout.Root);
@@ -62,9 +63,13 @@ public sealed class ServersFolders(Layout layout, uint user, Func<string?[]> ofC
     /// <summary>Takes back the files that no settings name any more. The servers can keep a file this way, but can't get one.</summary>
     public void EndLoans()
     {
+        TakeBackEtcdKeys();
         try
         {
-            _lent.KeepOnly(OfKms().Concat(OfXks()).Concat(ofConsole()).Concat(OfEtcd()).OfType<string>().ToArray(), DateTime.UtcNow.AddMinutes(-5));
+            _lent.KeepOnly(
+                OfKms().Concat(OfXks()).Concat(ofConsole()).Concat(KmsStores().Select(store => store.MembersFile)).OfType<string>().ToArray(),
+                DateTime.UtcNow.AddMinutes(-5)
+            );
         }
         catch (Exception invalid) when (invalid is RefusalException or IdentityException)
         {
@@ -179,15 +184,16 @@ public sealed class ServersFolders(Layout layout, uint user, Func<string?[]> ofC
             ]
             : [];
 
-    private List<string?> OfEtcd()
-    {
-        List<string?> files = [];
-        foreach (var (store, members) in DeploymentFile.Read(layout).Clusters.Select(cluster => new ClusterStore(layout, cluster).FollowedKmsLocation))
-        {
-            files.AddRange([members, .. EtcdAccess.Parse(store) is { } etcd ? [etcd.Ca, etcd.Certificate, etcd.Key] : Array.Empty<string>()]);
-        }
+    private IEnumerable<(string Location, string? MembersFile)> KmsStores() =>
+        DeploymentFile.Read(layout).Clusters.Select(cluster => new ClusterStore(layout, cluster).FollowedKmsLocation);
 
-        return files;
+    // Releases up to 0.9.0 lent these keys. The servers could keep them by naming them in their settings.
+    private void TakeBackEtcdKeys()
+    {
+        foreach (var key in ReadIfValid(() => [.. KmsStores().Select(store => EtcdAccess.Parse(store.Location)?.Key)]).OfType<string>())
+        {
+            _lent.TakeBack(key);
+        }
     }
 
     private string?[] OfXks() => XksSetup.FileOf(layout).Read() is { } xks ? [xks.Certificate, xks.CertificateKey, xks.ClientAuthority] : [];

@@ -49,6 +49,7 @@ internal static class FileChecks
             .. Try(() => status.IsDevelopment ? [] : KmsSeeding.FindSeededKeys(layout, servers)),
             .. Try(() => ServerPart.FindOmitted(layout)),
             .. Try(() => status.AreServersSilent ? [] : ServersUser.Check(layout)),
+            .. Try(() => LaunchedEtcd.Check(layout)),
             .. status.Machines is not null || status.Etcd is not [] ? OfEtcd(await EtcdVersion.FindAsync(cancel)) : [],
         ];
     }

@@ -6,7 +6,6 @@ using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Machines.MovingToEtcd;
 using Strongroom.Deployment.Processes;
-using Strongroom.Deployment.Processes.UserSeparation;
 
 namespace Strongroom.Deployment.Health.Rules;
 
@@ -45,7 +44,7 @@ public sealed record HostFacts
             WriteFault = DeploymentFile.FindWriteFault(layout),
             LostAddress = addresses.FirstOrDefault(IsLost),
             ToMoveEndpoint = isShared && StoreMove.ToMoveEndpoint(layout, list!.Member.Address) is [_, ..] commands ? string.Join('\n', commands) : null,
-            IsServersUnitStopped = status.AreServersSilent && layout.HasServersUser && UnixUser.Listening(ServersLauncher.SocketOf(layout)) is null,
+            IsServersUnitStopped = status.AreServersSilent && layout.HasServersUser && UnixUser.Listening(LauncherUnit.OfServers(layout).SocketPath) is null,
         };
     }
 

@@ -3,7 +3,6 @@ using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Processes.Supervision;
-using Strongroom.Deployment.Processes.UserSeparation;
 using Strongroom.Kms;
 
 namespace Strongroom.Deployment.Health.Rules;
@@ -31,7 +30,7 @@ internal static class ServerRules
                 FindingKind.ServersDown,
                 Name,
                 "the servers' unit does not run",
-                $"As root, run:\n{LaunchedProgram.StartCommand(facts.Layout)}"
+                $"As root, run:\n{LauncherUnit.OfServers(facts.Layout).StartCommand(facts.Layout)}"
             ),
             { State: ChildState.Running } process => new(
                 FindingKind.ServersSilent,

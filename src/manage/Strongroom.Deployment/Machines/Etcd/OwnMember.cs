@@ -30,7 +30,7 @@ internal sealed class OwnMember(Layout layout, MachineList list, TimeProvider ti
     public async Task RunAloneAsync(ChildProgram program, string address, Func<Task> use, CancellationToken cancel)
     {
         using var stop = new CancellationTokenSource();
-        var process = new SupervisedProcess(program, time, NullLogger.Instance);
+        var process = new SupervisedProcess(EtcdUser.ApplyToTemporary(layout, program), time, NullLogger.Instance);
         var running = process.RunAsync(stop.Token);
         try
         {
@@ -72,10 +72,10 @@ internal sealed class OwnMember(Layout layout, MachineList list, TimeProvider ti
     public async Task RestartAsync(EtcdAdministrator etcd, CancellationToken cancel)
     {
         var trusted = list.Files.ReadTrusted();
-        using (var process = MemberProgram.Of(list.Files, list.Member, isNew: false).Find())
+        var program = MemberProgram.Of(list.Files, list.Member, isNew: false);
+        using (var process = program.Find())
         {
-            process?.End();
-            await (process?.WaitAsync(time, cancel) ?? Task.CompletedTask);
+            await (process is null ? Task.CompletedTask : SupervisedProcess.EndAsync(program, process, time, NullLogger.Instance).WaitAsync(cancel));
         }
 
         // The next start reads the file, whenever that is.

@@ -1,11 +1,11 @@
 using System.Net;
 using System.Security.Cryptography;
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws.Serving;
-using Strongroom.Aws.Tls;
 using Strongroom.Client;
 using Strongroom.Deployment.Backups.Checks;
 using Strongroom.Deployment.Clusters.Approvals;
@@ -21,6 +21,8 @@ using Strongroom.Deployment.Machines.Etcd.Configuration;
 using Strongroom.Deployment.Machines.Joining;
 using Strongroom.Deployment.Machines.Removing;
 using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.Servers.ControlPlane;
+using Strongroom.Metrics;
 using Strongroom.Store;
 
 namespace Strongroom.Deployment.Machines.Port;
@@ -34,6 +36,7 @@ namespace Strongroom.Deployment.Machines.Port;
 public sealed class MachineServer(
     Layout layout,
     EtcdMemberKeeper keeper,
+    MachineServer.Listen listen,
     Func<CancellationToken, Task<ChildReport[]?>> servers,
     Func<DeploymentStatus, FindingList> diagnose,
     ILoggerFactory loggers,
@@ -44,19 +47,18 @@ public sealed class MachineServer(
 
     private readonly ILogger _log = loggers.CreateLogger("machines");
 
-    /// <summary>Null until the port has been served.</summary>
-    public ListenerLoad? Load { get; private set; }
+    /// <summary>Listens until it is stopped, and passes the calls to the answers.</summary>
+    public delegate Task Listen(IPEndPoint place, MemberFiles files, ControlAnswers answers, CancellationToken stop);
+
+    /// <summary>Empty until the port has been served.</summary>
+    public IReadOnlyList<LimitUse> Limits { get; private set; } = [];
 
     public Task RunAsync(CancellationToken stop) => LastingServer.RunAsync("the port for other machines", ServeAsync, _log, stop);
 
-    private static async Task<T> ReadAsync<T>(HttpContext http, JsonTypeInfo<T> type) =>
-        http.Request.ContentLength <= MachinePort.MaxMessageBytes
-        && await JsonSerializer.DeserializeAsync(http.Request.Body, type, http.RequestAborted) is { } read
-            ? read
-            : throw new JsonException("it is empty or too long");
+    private static T Read<T>(PortCall call, JsonTypeInfo<T> type) =>
+        call.Body is [_, ..] && JsonSerializer.Deserialize(call.Body, type) is { } read ? read : throw new JsonException("it is empty or too long");
 
-    private static Task WriteAsync<T>(HttpContext http, T answer, JsonTypeInfo<T> type) =>
-        http.Response.Body.WriteAsync(JsonSerializer.SerializeToUtf8Bytes(answer, type), http.RequestAborted).AsTask();
+    private static PortReply Reply<T>(T answer, JsonTypeInfo<T> type) => new(StatusCodes.Status200OK, JsonSerializer.SerializeToUtf8Bytes(answer, type));
 
     // Anybody can ask, so only the ports of the cluster's own machines are tried.
     private async Task<int[]> FindClosedPortsAsync(MachineList list, string? name, CancellationToken cancel)
@@ -78,88 +80,78 @@ public sealed class MachineServer(
             return false;
         }
 
-        var (certificate, place) = (
-            new ServedCertificate(list.Files.Certificate, list.Files.Key, _log),
-            new IPEndPoint(IPAddress.Parse(list.Member.Address), MachinePort.Port)
-        );
+        var place = new IPEndPoint(IPAddress.Parse(list.Member.Address), MachinePort.Port);
         var state = new CachedCheck<MachineState?>(ReadStateAsync, TimeSpan.FromSeconds(0.25), null, TimeProvider.System);
-        await using var server = LazyWebServer.Start(
-            place,
-            new TlsServer(() => certificate.Current),
-            http => AnswerAsync(http, state),
-            loggers,
-            load: Load ??= new("machines")
-        );
-        await LastingServer.WatchAsync(
-            $"other machines at https://{place}",
-            () => MachineList.Find(layout)?.Member.Store == list.Member.Store,
-            _log,
-            null,
-            stop
-        );
+        var answers = new ControlAnswers();
+        answers.Add(PortRequests.Call, (call, cancel) => AnswerAsync(call, state, cancel));
+        answers.Add(PortRequests.NoteLimit, use =>
+        {
+            // The name goes into the metrics, so it is not taken from the request.
+            Limits = [use with { Name = "machines-connections" }];
+            return true;
+        });
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        var listening = listen(place, list.Files, answers, ending.Token);
+        await (listening.IsFaulted ? listening : Task.CompletedTask);
+        try
+        {
+            await LastingServer.WatchAsync(
+                $"other machines at https://{place}",
+                () => !listening.IsCompleted && MachineList.Find(layout)?.Member.Store == list.Member.Store,
+                _log,
+                null,
+                stop
+            );
+        }
+        finally
+        {
+            await ending.CancelAsync();
+            await listening;
+        }
+
         return true;
     }
 
-    private async Task AnswerAsync(HttpContext http, CachedCheck<MachineState?> state)
+    private async Task<PortReply> AnswerAsync(PortCall call, CachedCheck<MachineState?> state, CancellationToken cancel)
     {
         try
         {
-            var (list, cancel) = (MachineList.Require(layout), http.RequestAborted);
-            await (
-                http.Request.Path.Value switch
-                {
-                    "/state" => WriteAsync(
-                        http,
-                        (await state.AskAsync() ?? throw new RefusalException("This machine does not find its state in time.", Problem.Unavailable)) with
-                        {
-                            Trust = list.Files.LoadedTrust,
-                            IsBusy = keeper.IsBusy,
-                            IsMemberSuspended = list.Data.IsSuspended,
-                            Fork = ForkReport.FindOpen(list),
-                            IsAccepting = Machines.Forks.ForkFacts.IsAccepting(layout, list.Cluster),
-                            IsDiskFull = DiskRoom.IsFull(layout.Root),
-                            Trusts =
-                            [
-                                .. list
-                                    .Known.Where(machine => machine.Stage != MachineStage.Leaving)
-                                    .Select(machine => MemberFiles.HashOf(machine.Certificate)),
-                            ],
-                        },
-                        MachineJson.Default.MachineState
-                    ),
-                    "/time" => WriteAsync(http, $"{DateTimeOffset.UtcNow:O}", MachineJson.Default.String),
-                    "/closed-ports" => WriteAsync(
-                        http,
-                        await FindClosedPortsAsync(list, http.Request.Query["machine"], cancel),
-                        MachineJson.Default.Int32Array
-                    ),
-                    "/offer" => WriteAsync(
-                        http,
-                        await new Invitation(layout, list, time).OfferAsync(
-                            await ReadAsync(http, JoinJson.Default.JoinQuestion),
-                            http.Connection.RemoteIpAddress!,
-                            cancel
-                        ),
-                        JoinJson.Default.JoinOffer
-                    ),
-                    "/join" => WriteAsync(
-                        http,
-                        await new MachineAdmission(layout, list, time).ContinueAsync(await ReadAsync(http, JoinJson.Default.JoinRequest), cancel),
-                        JoinJson.Default.JoinAnswer
-                    ),
-                    "/undo" => WriteAsync(
-                        http,
-                        await new MachineAdmission(layout, list, time).UndoAsync(await ReadAsync(http, JoinJson.Default.JoinRequest), cancel),
-                        JoinJson.Default.JoinAnswer
-                    ),
-                    "/erase" => WriteAsync(
-                        http,
-                        await EraseAsync(list, await ReadAsync(http, MachineJson.Default.String), cancel),
-                        MachineJson.Default.ByteArray
-                    ),
-                    _ => throw new RefusalException("There is no such function."),
-                }
-            );
+            var list = MachineList.Require(layout);
+            return call.Path switch
+            {
+                "/state" => Reply(
+                    (await state.AskAsync() ?? throw new RefusalException("This machine does not find its state in time.", Problem.Unavailable)) with
+                    {
+                        Trust = list.Files.LoadedTrust,
+                        IsBusy = keeper.IsBusy,
+                        IsMemberSuspended = list.Data.IsSuspended,
+                        Fork = ForkReport.FindOpen(list),
+                        IsAccepting = Machines.Forks.ForkFacts.IsAccepting(layout, list.Cluster),
+                        IsDiskFull = DiskRoom.IsFull(layout.Root),
+                        Trusts =
+                        [
+                            .. list.Known.Where(machine => machine.Stage != MachineStage.Leaving).Select(machine => MemberFiles.HashOf(machine.Certificate)),
+                        ],
+                    },
+                    MachineJson.Default.MachineState
+                ),
+                "/time" => Reply($"{DateTimeOffset.UtcNow:O}", MachineJson.Default.String),
+                "/closed-ports" => Reply(await FindClosedPortsAsync(list, call.MachineName, cancel), MachineJson.Default.Int32Array),
+                "/offer" => Reply(
+                    await new Invitation(layout, list, time).OfferAsync(Read(call, JoinJson.Default.JoinQuestion), IPAddress.Parse(call.From), cancel),
+                    JoinJson.Default.JoinOffer
+                ),
+                "/join" => Reply(
+                    await new MachineAdmission(layout, list, time).ContinueAsync(Read(call, JoinJson.Default.JoinRequest), cancel),
+                    JoinJson.Default.JoinAnswer
+                ),
+                "/undo" => Reply(
+                    await new MachineAdmission(layout, list, time).UndoAsync(Read(call, JoinJson.Default.JoinRequest), cancel),
+                    JoinJson.Default.JoinAnswer
+                ),
+                "/erase" => Reply(await EraseAsync(list, Read(call, MachineJson.Default.String), cancel), MachineJson.Default.ByteArray),
+                _ => throw new RefusalException("There is no such function."),
+            };
         }
         catch (Exception refused)
             when (refused
@@ -170,16 +162,14 @@ public sealed class MachineServer(
                         or HsmRefusedException { Rv: Pkcs11.Ckr.ArgumentsBad or Pkcs11.Ckr.FunctionRejected }
             )
         {
-            http.Response.StatusCode = StatusCodes.Status400BadRequest;
-            await http.Response.WriteAsync(
-                $"{refused.Message.ReplaceLineEndings(" ")}{((refused as RefusalException)?.Remedy is { } remedy ? $"\n{remedy}" : "")}",
-                http.RequestAborted
+            return new(
+                StatusCodes.Status400BadRequest,
+                Encoding.UTF8.GetBytes($"{refused.Message.ReplaceLineEndings(" ")}{((refused as RefusalException)?.Remedy is { } remedy ? $"\n{remedy}" : "")}")
             );
         }
         catch (Exception failed) when (failed is RefusalException or StoreException or HsmRefusedException or HsmUnreachableException or IOException)
         {
-            http.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
-            await http.Response.WriteAsync(failed.Message.ReplaceLineEndings(" "), http.RequestAborted);
+            return new(StatusCodes.Status503ServiceUnavailable, Encoding.UTF8.GetBytes(failed.Message.ReplaceLineEndings(" ")));
         }
     }
 

@@ -70,7 +70,8 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
     /// <summary>Ends a process with SIGTERM. If the process does not end in time, SIGKILL is used.</summary>
     internal static async Task EndAsync(ChildProgram program, ProcessHandle process, TimeProvider time, ILogger log)
     {
-        if (!program.StopsByKill)
+        // A stand-in has its program killed, and ends after it.
+        if (!program.StopsByKill || ChildProgram.IsStandIn(process))
         {
             process.AskToEnd();
             using var deadline = new CancellationTokenSource(StopWithin, time);
@@ -82,7 +83,20 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
             log.Killed(program.Name, process.Id, StopWithin.TotalSeconds);
         }
 
-        process.End();
+        try
+        {
+            process.End();
+        }
+        catch (UnauthorizedAccessException) when (program.StopsByKill)
+        {
+            // Its stand-in has died, so the launcher is about to kill it.
+            using var deadline = new CancellationTokenSource(StopWithin, time);
+            if (!await process.WaitAsync(time, deadline.Token))
+            {
+                throw;
+            }
+        }
+
         await process.WaitAsync(time, CancellationToken.None);
     }
 
@@ -95,7 +109,8 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
             return await StartAsync(stop);
         }
 
-        if (program.IsReplaceable)
+        // A command or an earlier release may have started the program as the wrong user.
+        if (program.IsReplaceable || (program.StandIn is not null && !ChildProgram.IsStandIn(found)))
         {
             await EndAsync(program, found, time, log);
             return await StartAsync(stop);
@@ -157,7 +172,9 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
 
     private ProcessStartInfo StartInfo()
     {
-        var (input, command) = program.EndsWithParent ? ("", (string[])["setsid", program.File]) : ("exec </dev/null; ", [program.File]);
+        var (input, command) = program.EndsWithParent
+            ? ("", (string[])["setsid", program.File])
+            : ("exec </dev/null; ", [.. program.StandIn ?? [program.File]]);
         var start = new ProcessStartInfo(
             "/bin/bash",
             ["-c", input + Script, program.LogFile, program.IsReplaceable ? "500" : "0", .. command, .. program.Arguments]

@@ -178,7 +178,7 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
         foreach (var program in programs.Where(program => !_children.ContainsKey(program.Name)))
         {
             var isEtcd = etcd.Contains(program);
-            var process = new SupervisedProcess(program, time, log);
+            var process = new SupervisedProcess(isEtcd ? EtcdUser.Apply(layout, program) : program, time, log);
             var own = CancellationTokenSource.CreateLinkedTokenSource(isEtcd ? ends.Etcd : ends.Hsms);
             var run = Task.Run(() => PrintedLogs.CopyWhileAsync(program.Name, program.LogFile, () => process.RunAsync(own.Token)), CancellationToken.None);
             _children.Add(program.Name, new Child(process, run, own, isEtcd));

@@ -5,7 +5,7 @@ using Strongroom.Deployment.Servers.ControlPlane;
 
 namespace Strongroom.Deployment.Processes.UserSeparation;
 
-/// <summary>Has the <see cref="ServersLauncher"/> run a program for as long as this process runs. So the supervisor starts, stops and logs it as its own child.</summary>
+/// <summary>Has the <see cref="Launcher"/> run a program for as long as this process runs. So the supervisor starts, stops and logs it as its own child.</summary>
 public static class LaunchedProgram
 {
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(10);
@@ -17,19 +17,34 @@ public static class LaunchedProgram
     /// <param name="fips">The variable that names the FIPS provider.</param>
     /// <param name="stop">Ends the program.</param>
     /// <exception cref="RefusalException">The launcher does not run.</exception>
-    public static async Task RunAsync(Layout layout, bool isConsole, KeyValuePair<string, string> fips, Stream output, CancellationToken stop)
+    public static Task RunAsync(Layout layout, bool isConsole, KeyValuePair<string, string> fips, Stream output, CancellationToken stop) =>
+        RunAsync(layout, LauncherUnit.OfServers(layout), isConsole ? ConsoleProgram.Name : ServersProgram.Name, () => [fips], output, stop);
+
+    /// <summary>Returns the variable that gives a program further arguments.</summary>
+    internal static KeyValuePair<string, string> WithArguments(string[] arguments) =>
+        new(Launcher.ArgumentsVariable, JsonSerializer.Serialize(arguments, ControlJson.Default.StringArray));
+
+    /// <param name="prepare">Called when the launcher has answered. Returns further variables.</param>
+    /// <returns>Whether the launcher has reported the exit code 0.</returns>
+    internal static async Task<bool> RunAsync(
+        Layout layout,
+        LauncherUnit unit,
+        string name,
+        Func<KeyValuePair<string, string>[]> prepare,
+        Stream output,
+        CancellationToken stop
+    )
     {
-        var name = isConsole ? ConsoleProgram.Name : ServersProgram.Name;
-        using var socket = await ConnectAsync(layout, stop);
+        using var socket = await ConnectAsync(layout, unit, stop);
         if (socket is null)
         {
-            return;
+            return false;
         }
 
         var variables = ServersProgram
             .Program(layout)
             .Environment.Where(variable => Array.Exists(PassedOn, beginning => variable.Key.StartsWith(beginning, StringComparison.OrdinalIgnoreCase)))
-            .Append(fips)
+            .Concat(prepare())
             .ToDictionary();
 
         using var stream = new NetworkStream(socket);
@@ -40,33 +55,32 @@ public static class LaunchedProgram
         );
         await using (stop.Register(() => socket.Shutdown(SocketShutdown.Send)))
         {
-            await CopyAsync(stream, output);
+            return await CopyAsync(stream, output);
         }
     }
 
-    /// <summary>Returns the command that starts the launcher's unit.</summary>
-    internal static string StartCommand(Layout layout) =>
-        $"systemctl start {(ServiceUnit.NameFor(layout.Root) ?? "strongroom").Replace("strongroom", "strongroom-servers", StringComparison.Ordinal)}";
-
     // The program must not stop because its log's disk is full.
-    private static async Task CopyAsync(NetworkStream program, Stream output)
+    private static async Task<bool> CopyAsync(NetworkStream program, Stream output)
     {
-        var piece = new byte[4096];
+        var (piece, hasSucceeded) = (new byte[4096], false);
         int count;
         while ((count = await program.ReadAsync(piece)) > 0)
         {
-            await output.WriteAsync(piece.AsMemory(0, count)).AsTask().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            hasSucceeded = piece[count - 1] == Launcher.Success;
+            await output.WriteAsync(piece.AsMemory(0, hasSucceeded ? count - 1 : count)).AsTask().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
+
+        return hasSucceeded;
     }
 
     // Returns null if it is stopped first.
-    private static async Task<Socket?> ConnectAsync(Layout layout, CancellationToken stop)
+    private static async Task<Socket?> ConnectAsync(Layout layout, LauncherUnit unit, CancellationToken stop)
     {
         for (var poll = new PollTimer(AnswerWithin); !stop.IsCancellationRequested; await poll.PauseAsync(CancellationToken.None))
         {
             try
             {
-                return await UnixSocketClient.ConnectAsync(ServersLauncher.SocketOf(layout), CancellationToken.None);
+                return await UnixSocketClient.ConnectAsync(unit.SocketPath, CancellationToken.None);
             }
             catch (SocketException)
             {
@@ -75,7 +89,7 @@ public static class LaunchedProgram
 
             if (poll.IsOver)
             {
-                throw new RefusalException($"The servers' unit does not run. As root, run: {StartCommand(layout)}");
+                throw new RefusalException($"{unit.Title} does not run. As root, run: {unit.StartCommand(layout)}");
             }
         }
 

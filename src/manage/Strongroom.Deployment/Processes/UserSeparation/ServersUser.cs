@@ -23,13 +23,7 @@ public static class ServersUser
             return null;
         }
 
-        var user = uint.TryParse(name, out var id) ? id : UnixUser.Named(name);
-        if (user is null || user == UnixUser.Own)
-        {
-            throw new RefusalException($"{Variable} names {name}, which is unknown or owns {layout.Root}. Name a user that only the servers have.");
-        }
-
-        return user;
+        return UnixUser.RequireOther(layout, Variable, name);
     }
 
     /// <summary>Warns if the servers of a production deployment run as DIR's owner.</summary>

@@ -10,7 +10,8 @@ using Strongroom.Deployment.Servers.Kms.Enrolling;
 namespace Strongroom.Deployment.Servers.ControlPlane;
 
 /// <summary>Answers the servers' questions about this machine's clusters.</summary>
-public sealed class ClusterAnswers(Layout layout, TimeProvider time)
+/// <param name="gate">Null if the servers run as the owner, and so can read the key for etcd.</param>
+public sealed class ClusterAnswers(Layout layout, TimeProvider time, KmsGate? gate = null)
 {
     private readonly ClusterControl _clusters = new(layout);
     private volatile KmsMachine? _machine;
@@ -47,10 +48,11 @@ public sealed class ClusterAnswers(Layout layout, TimeProvider time)
         _machine = _machine?.Cluster == cluster.Cluster ? _machine : new KmsMachine(layout, cluster);
         var (store, members) = kms.IsShared ? new ClusterStore(layout, cluster).FollowedKmsLocation : default;
         return new(
-            store is null ? null : Machines.Etcd.Configuration.EtcdAccess.ReplaceFiles(store, lent.Lend),
+            store,
             members is null ? null : lent.Lend(members),
             KmsSeeding.IsForTests(layout, kms),
-            _clusters.Hsms(cluster).Select(hsm => hsm.Zone).Distinct().ToArray() is [var zone] ? zone : null
+            _clusters.Hsms(cluster).Select(hsm => hsm.Zone).Distinct().ToArray() is [var zone] ? zone : null,
+            store is null ? null : gate?.Open(cluster, store)
         );
     }
 

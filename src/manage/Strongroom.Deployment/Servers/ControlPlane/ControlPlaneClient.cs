@@ -6,11 +6,15 @@ namespace Strongroom.Deployment.Servers.ControlPlane;
 /// <param name="answers">The control plane in this process. Null if it is in another one.</param>
 public sealed class ControlPlaneClient(Layout layout, ControlAnswers? answers = null)
 {
+    internal string? OtherSocket { get; init; }
+
+    private string SocketPath => OtherSocket ?? layout.ControlPlaneSocket;
+
     /// <exception cref="RefusalException">The request has failed, or the control plane does not answer.</exception>
     public async Task<TOutput> AskAsync<TInput, TOutput>(ControlRequest<TInput, TOutput> request, TInput input, CancellationToken cancel)
     {
         var json = JsonSerializer.SerializeToUtf8Bytes(input, request.Input);
-        return Read(request, await (answers?.RunAsync(request.Name, json, cancel) ?? ControlPlaneSocket.AskAsync(layout, request.Name, json, cancel)));
+        return Read(request, await (answers?.RunAsync(request.Name, json, cancel) ?? ControlPlaneSocket.AskAsync(SocketPath, request.Name, json, cancel)));
     }
 
     public Task<TOutput> AskAsync<TOutput>(ControlRequest<string, TOutput> request, CancellationToken cancel) => AskAsync(request, "", cancel);
@@ -21,7 +25,7 @@ public sealed class ControlPlaneClient(Layout layout, ControlAnswers? answers = 
         var json = JsonSerializer.SerializeToUtf8Bytes(input, request.Input);
         return Read(
             request,
-            answers?.RunAsync(request.Name, json, CancellationToken.None).GetAwaiter().GetResult() ?? ControlPlaneSocket.Ask(layout, request.Name, json)
+            answers?.RunAsync(request.Name, json, CancellationToken.None).GetAwaiter().GetResult() ?? ControlPlaneSocket.Ask(SocketPath, request.Name, json)
         );
     }
 

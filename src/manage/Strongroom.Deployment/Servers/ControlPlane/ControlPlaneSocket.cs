@@ -22,30 +22,26 @@ public static class ControlPlaneSocket
         BlocksAtMost = TimeSpan.FromSeconds(30);
 
     /// <summary>Serves until it is stopped. The socket listens when this returns its task.</summary>
-    /// <param name="servers">The id of the servers' user. Only it and this process's user get answers.</param>
-    public static async Task ServeAsync(Layout layout, ControlAnswers answers, uint? servers, Action<Exception> failed, CancellationToken stop)
+    /// <param name="guest">The id of the callers' user. Only it and this process's user get answers.</param>
+    public static async Task ServeAsync(string socket, ControlAnswers answers, uint? guest, Action<Exception> failed, CancellationToken stop)
     {
-        using var server = new UnixSocketServer(layout.ControlPlaneSocket, backlog: int.MaxValue);
+        using var server = new UnixSocketServer(socket, backlog: int.MaxValue);
         await server.ServeAsync(AnswerKnownUserAsync, MaxConnections, failed, stop);
 
         Task AnswerKnownUserAsync(Socket connection, CancellationToken cancel)
         {
-            var user = UnixUser.OfPeer(connection);
-            if (user != UnixUser.Own && user != servers)
-            {
-                throw new UnauthorizedAccessException($"The user with the id {user} is not the servers' user.");
-            }
+            UnixUser.RequirePeer(connection, guest);
 
             return Task.Run(() => AnswerAsync(connection, answers, cancel), cancel).WaitAsync(cancel);
         }
     }
 
-    internal static async Task<byte[]> AskAsync(Layout layout, string name, byte[] input, CancellationToken cancel)
+    internal static async Task<byte[]> AskAsync(string socket, string name, byte[] input, CancellationToken cancel)
     {
         byte[] answer;
         try
         {
-            answer = await UnixSocketClient.AskAsync(layout.ControlPlaneSocket, LineOf(name, input), cancel);
+            answer = await UnixSocketClient.AskAsync(socket, LineOf(name, input), cancel);
         }
         catch (Exception lost) when (lost is SocketException or IOException)
         {
@@ -55,12 +51,12 @@ public static class ControlPlaneSocket
         return Open(answer);
     }
 
-    internal static byte[] Ask(Layout layout, string name, byte[] input)
+    internal static byte[] Ask(string socket, string name, byte[] input)
     {
         byte[] answer;
         try
         {
-            answer = UnixSocketClient.Ask(layout.ControlPlaneSocket, LineOf(name, input), BlocksAtMost);
+            answer = UnixSocketClient.Ask(socket, LineOf(name, input), BlocksAtMost);
         }
         catch (Exception lost) when (lost is SocketException or IOException)
         {

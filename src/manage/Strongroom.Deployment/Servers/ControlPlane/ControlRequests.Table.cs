@@ -113,7 +113,8 @@ public sealed record ClusterZones(bool IsActive, string[] Zones);
 /// <param name="Store">The location of the records in etcd. Null if they are in SQLite.</param>
 /// <param name="MembersFile">The file with the present members of etcd.</param>
 /// <param name="Zone">The zone of this machine's HSMs. Null if it has none, or if they are in several zones.</param>
-public sealed record KmsPlace(string? Store, string? MembersFile, bool IsForTests, string? Zone = null);
+/// <param name="GateSocket">The socket through which the servers reach etcd. Null if they connect by themselves.</param>
+public sealed record KmsPlace(string? Store, string? MembersFile, bool IsForTests, string? Zone = null, string? GateSocket = null);
 
 public sealed record HsmLoad(string Hsm, ulong Operations, ulong UptimeSeconds);
 
@@ -136,6 +137,8 @@ public sealed record HsmLoad(string Hsm, ulong Operations, ulong UptimeSeconds);
 [JsonSerializable(typeof(KmsPlace))]
 [JsonSerializable(typeof(LimitUse))]
 [JsonSerializable(typeof(MachineFacts))]
+[JsonSerializable(typeof(PortCall))]
+[JsonSerializable(typeof(PortReply))]
 [JsonSerializable(typeof(TrailMark))]
 [JsonSerializable(typeof(Trouble))]
 internal sealed partial class ControlJson : JsonSerializerContext;

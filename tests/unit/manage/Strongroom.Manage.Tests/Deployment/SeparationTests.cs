@@ -126,7 +126,7 @@ public sealed class SeparationTests : IDisposable
         var answers = new ControlAnswers();
         answers.Add(ControlRequests.OwnsClusters, Fail);
         using var stop = new CancellationTokenSource();
-        var serving = ControlPlaneSocket.ServeAsync(Layout, answers, null, _ => { }, stop.Token);
+        var serving = ControlPlaneSocket.ServeAsync(Layout.ControlPlaneSocket, answers, null, _ => { }, stop.Token);
         try
         {
             await test();

@@ -29,12 +29,6 @@ public sealed record EtcdAccess(IReadOnlyList<string> Endpoints, string Ca, stri
                 : null;
     }
 
-    /// <summary>Replaces the paths of the three files in a location.</summary>
-    internal static string ReplaceFiles(string location, Func<string, string> replace) =>
-        location.Split('?', 2) is [var address, var query]
-            ? $"{address}?{string.Join('&', query.Split('&').Select(option => ReplaceFile(option, replace)))}"
-            : location;
-
     /// <summary>Checks a list of members that are separated by commas.</summary>
     public static string[] ParseEndpoints(string list) => [.. list.Split(',').Select(Member)];
 
@@ -72,9 +66,6 @@ public sealed record EtcdAccess(IReadOnlyList<string> Endpoints, string Ca, stri
 
         throw new RefusalException($"'{endpoint}' is not the address of an etcd member.", "Write HOST:PORT, for example 10.0.0.1:2379.");
     }
-
-    private static string ReplaceFile(string option, Func<string, string> replace) =>
-        option.Split('=', 2) is [("ca" or "cert" or "key") and var name, var file] ? $"{name}={Escape(replace(Uri.UnescapeDataString(file)))}" : option;
 
     private static string Escape(string path) => path.Replace("%", "%25", StringComparison.Ordinal).Replace("&", "%26", StringComparison.Ordinal);
 }

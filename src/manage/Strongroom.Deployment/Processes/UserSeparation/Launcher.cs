@@ -4,26 +4,33 @@ using System.Text;
 using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using Strongroom.Deployment.Disk.Processes;
+using Strongroom.Deployment.Machines.Etcd.Configuration;
 using Strongroom.Deployment.Processes.Supervision;
 using Strongroom.Deployment.Servers.ControlPlane;
 
 namespace Strongroom.Deployment.Processes.UserSeparation;
 
 /// <summary>
-/// Runs as the servers' user, in a unit of its own. It starts the servers and the console for their <see cref="LaunchedProgram"/>, one for each connection.
-/// The first line of a connection names the program, and the second has its variables. The program's output goes back. It is ended when the caller stops
-/// sending.
+/// Runs as the user of a <see cref="LauncherUnit"/>. It starts a program for each connection of a <see cref="LaunchedProgram"/>. The first line names the
+/// program, and the second has its variables. The program's output goes back. It is ended when the caller stops sending. After an upgrade, the launcher can be
+/// older than its callers.
 /// </summary>
-public sealed class ServersLauncher(Layout layout, ILogger log)
+public sealed class Launcher(Layout layout, LauncherUnit unit, ILogger log)
 {
+    /// <summary>The variable with further arguments for the program, as a JSON array.</summary>
+    internal const string ArgumentsVariable = "STRONGROOM_ARGUMENTS";
+
+    /// <summary>Follows the output of an etcd that has ended with the exit code 0.</summary>
+    internal const byte Success = 0;
+
+    private const int MaxPrograms = 256;
+
     // A program starts only after the one before it has ended, also if that one's caller was killed. Each task ends with the newest program of its name.
     private readonly Dictionary<string, Task> _newest = [];
 
     // Less than the supervisor waits for the caller.
     private static readonly TimeSpan StopWithin = SupervisedProcess.StopWithin - TimeSpan.FromSeconds(2),
         Interval = TimeSpan.FromMilliseconds(250);
-
-    internal static string SocketOf(Layout layout) => new LaunchFiles(layout).LauncherSocket;
 
     /// <summary>Runs until it is stopped. It waits until the owner has shared the folder, also after DIR was replaced.</summary>
     public Task RunAsync(CancellationToken stop) =>
@@ -38,15 +45,15 @@ public sealed class ServersLauncher(Layout layout, ILogger log)
 
     private async Task ServeAsync(CancellationToken stop)
     {
-        if (!SharedFolder.IsShared(layout.Servers))
+        if (!SharedFolder.IsShared(unit.Folder))
         {
             return;
         }
 
-        using var server = new UnixSocketServer(SocketOf(layout), backlog: 8);
+        using var server = new UnixSocketServer(unit.SocketPath, backlog: MaxPrograms);
         using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var serving = server.ServeAsync(LaunchAsync, maxConnections: 8, failed => log.LaunchFailed(failed.Message), ending.Token);
-        while (new LaunchFiles(layout).HasLauncherSocket && !serving.IsCompleted)
+        var serving = server.ServeAsync(LaunchAsync, MaxPrograms, failed => log.LaunchFailed(failed.Message), ending.Token);
+        while (LaunchFiles.HasSocket(unit) && !serving.IsCompleted)
         {
             await Task.WhenAny(serving, Task.Delay(4 * Interval, CancellationToken.None));
         }
@@ -59,12 +66,16 @@ public sealed class ServersLauncher(Layout layout, ILogger log)
     {
         using var stream = new NetworkStream(connection);
         using var reader = new StreamReader(stream);
-        var name = await reader.ReadLineAsync(stop);
-        var variables = await reader.ReadLineAsync(stop);
-        if (name is not (ServersProgram.Name or ConsoleProgram.Name) || variables is null)
+        var part = await reader.ReadLineAsync(stop);
+        var line = await reader.ReadLineAsync(stop);
+        if (part is null || !unit.Parts.Contains(part) || line is null)
         {
             return;
         }
+
+        var variables = JsonSerializer.Deserialize(line, ControlJson.Default.DictionaryStringString)!;
+        var arguments = variables.Remove(ArgumentsVariable, out var list) ? JsonSerializer.Deserialize(list, ControlJson.Default.StringArray)! : [];
+        var name = part == LauncherUnit.EtcdPart ? LaunchedEtcd.DataIn(arguments) : part;
 
         var (before, own) = (Task.CompletedTask, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
         lock (_newest)
@@ -75,12 +86,20 @@ public sealed class ServersLauncher(Layout layout, ILogger log)
         try
         {
             await before;
-            await RunAsync(
-                name,
-                JsonSerializer.Deserialize(variables, ControlJson.Default.DictionaryStringString)!,
-                stream,
-                reader.ReadLineAsync(stop).AsTask()
-            );
+            var unwanted = reader.ReadLineAsync(stop).AsTask();
+            if (part == LauncherUnit.EtcdPart)
+            {
+                await RunEtcdAsync(arguments, stream, unwanted);
+            }
+            else
+            {
+                await RunAsync(
+                    part,
+                    Describe([InstalledPrograms.Strongroom, "serve", "--part", part, "--dir", layout.Root, .. arguments], variables),
+                    stream,
+                    unwanted
+                );
+            }
         }
         finally
         {
@@ -88,23 +107,44 @@ public sealed class ServersLauncher(Layout layout, ILogger log)
         }
     }
 
-    private async Task RunAsync(string part, Dictionary<string, string> variables, NetworkStream caller, Task unwanted)
+    // etcd creates its files with the mode 0600, which turns the inherited ACL off. DIR's owner must be able to copy and delete them.
+    private async Task RunEtcdAsync(string[] arguments, NetworkStream caller, Task unwanted)
     {
-        string[] command = [InstalledPrograms.Strongroom, "serve", "--part", part, "--dir", layout.Root];
+        var (data, owner) = (LaunchedEtcd.DataIn(arguments), UnixUser.OfPeer(caller.Socket));
+        var running = RunAsync(LauncherUnit.EtcdPart, Describe(["etcd", .. arguments], OwnEtcd.Environment), caller, unwanted);
+        await LaunchedEtcd.KeepSharedAsync(() => SharedFolder.Share(data, owner, UnixUser.Own, canWrite: true), Interval, running, log);
+        if (await running == 0)
+        {
+            await caller.WriteAsync(new[] { Success });
+        }
+    }
 
+    private static ProcessStartInfo Describe(string[] command, Dictionary<string, string> variables)
+    {
         var start = new ProcessStartInfo("/bin/sh", ["-c", """exec "$0" "$@" </dev/null 2>&1""", .. command]) { RedirectStandardOutput = true };
         foreach (var (name, value) in variables)
         {
             start.Environment[name] = value;
         }
 
+        return start;
+    }
+
+    // Returns the exit code.
+    private static async Task<int> RunAsync(string part, ProcessStartInfo start, NetworkStream caller, Task unwanted)
+    {
         using var process = ChildProcess.Start(start);
         using var handle = ProcessHandle.Open(process.Id);
         var (output, ended) = (CopyAsync(process.StandardOutput.BaseStream, caller), process.WaitForExitAsync(CancellationToken.None));
         if (await Task.WhenAny(ended, unwanted) != ended)
         {
-            handle?.AskToEnd();
-            await Task.WhenAny(ended, Task.Delay(StopWithin, CancellationToken.None));
+            // etcd stops by SIGKILL, as it does under the supervisor.
+            if (part != LauncherUnit.EtcdPart)
+            {
+                handle?.AskToEnd();
+                await Task.WhenAny(ended, Task.Delay(StopWithin, CancellationToken.None));
+            }
+
             handle?.End();
         }
 
@@ -114,6 +154,8 @@ public sealed class ServersLauncher(Layout layout, ILogger log)
             using var line = new MemoryStream(Encoding.ASCII.GetBytes($"the process of the {part} was ended by signal {process.ExitCode - 128}\n"));
             await CopyAsync(line, caller);
         }
+
+        return process.ExitCode;
     }
 
     // The program must be able to write after the caller has died.

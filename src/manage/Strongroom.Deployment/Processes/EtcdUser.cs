@@ -1,0 +1,38 @@
+using System.Globalization;
+using Strongroom.Deployment.Disk.Processes;
+
+namespace Strongroom.Deployment.Processes;
+
+/// <summary>The user as which etcd and the port for other machines run, if it is not DIR's owner.</summary>
+public static class EtcdUser
+{
+    /// <summary>The variable in which the service names this user, or gives its id.</summary>
+    public const string Variable = "STRONGROOM_ETCD_USER";
+
+    /// <summary>Returns the user's id. Returns null if the service names none, or if DIR can't be shared.</summary>
+    /// <exception cref="RefusalException">The service names an unknown user.</exception>
+    public static uint? Find(Layout layout) => FindName(layout) is { } name ? UnixUser.RequireOther(layout, Variable, name) : null;
+
+    /// <summary>Returns the program that runs a member as the right user. The choice must not depend on anything that this user can change.</summary>
+    public static ChildProgram Apply(Layout layout, ChildProgram etcd) => Apply(layout, etcd, FindName(layout));
+
+    /// <summary>The same for a temporary etcd. Commands lack the service's variable, so they use the launcher if it runs.</summary>
+    public static ChildProgram ApplyToTemporary(Layout layout, ChildProgram etcd) =>
+        Apply(layout, etcd, FindName(layout) ?? UnixUser.Listening(LauncherUnit.OfEtcd(layout).SocketPath)?.ToString(CultureInfo.InvariantCulture));
+
+    private static string? FindName(Layout layout) => layout.EtcdUserName is { Length: > 0 } name && EtcdFolders.FindObstacle(layout) is null ? name : null;
+
+    private static ChildProgram Apply(Layout layout, ChildProgram etcd, string? user)
+    {
+        if (user is null)
+        {
+            return etcd;
+        }
+
+        return etcd with
+        {
+            StandIn = [InstalledPrograms.Strongroom, "serve", "--part", LauncherUnit.EtcdPart, "--dir", layout.Root, "--"],
+            Environment = new Dictionary<string, string>(ServersProgram.Program(layout).Environment) { [Variable] = user },
+        };
+    }
+}

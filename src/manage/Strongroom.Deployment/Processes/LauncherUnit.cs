@@ -1,0 +1,20 @@
+namespace Strongroom.Deployment.Processes;
+
+/// <summary>A unit beside the service, whose launcher runs programs as another user.</summary>
+/// <param name="Name">The end of the unit's name.</param>
+/// <param name="Title">The unit's name at the beginning of a message.</param>
+/// <param name="Folder">The folder that its user shares with DIR's owner.</param>
+/// <param name="Parts">The programs that it runs.</param>
+public sealed record LauncherUnit(string Name, string Title, string Folder, IReadOnlyList<string> Parts)
+{
+    public const string EtcdPart = "etcd",
+        PortPart = "machine-port";
+
+    internal string SocketPath => Path.Combine(Folder, "launcher.sock");
+
+    public static LauncherUnit OfServers(Layout layout) => new("servers", "The servers' unit", layout.Servers, [ServersProgram.Name, ConsoleProgram.Name]);
+
+    public static LauncherUnit OfEtcd(Layout layout) => new("etcd", "etcd's unit", layout.OfEtcdUser, [EtcdPart, PortPart]);
+
+    internal string StartCommand(Layout layout) => $"systemctl start strongroom-{Name}{ServiceUnit.NameFor(layout.Root)?["strongroom".Length..]}";
+}

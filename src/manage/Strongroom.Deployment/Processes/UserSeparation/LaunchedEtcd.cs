@@ -1,0 +1,127 @@
+using Microsoft.Extensions.Logging;
+using Strongroom.Deployment.Disk.Processes;
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Machines.Etcd.Configuration;
+
+namespace Strongroom.Deployment.Processes.UserSeparation;
+
+/// <summary>The stand-in for a member of etcd that runs as <see cref="EtcdUser"/>. It runs as DIR's owner, and shares the files that etcd's options name.</summary>
+public static class LaunchedEtcd
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    /// <summary>Copies etcd's output until etcd has ended.</summary>
+    /// <returns>Whether etcd has ended with the exit code 0, as it does when its member was removed.</returns>
+    public static async Task<bool> RunAsync(Layout layout, string[] arguments, Stream output, ILogger log, CancellationToken stop)
+    {
+        var user = EtcdUser.Find(layout)
+            ?? throw new RefusalException($"{EtcdFolders.FindObstacle(layout) ?? $"Set {EtcdUser.Variable}"}, and restart the service.");
+        var folders = new EtcdFolders(layout, user);
+        folders.ShareSockets();
+        var running = LaunchAsync();
+        await KeepSharedAsync(AdmitToCertificates, Interval, running, log);
+        return await running;
+
+        // This waits for the launcher without a limit. A member that keeps ending would be taken for a damaged one, and be replaced.
+        async Task<bool> LaunchAsync()
+        {
+            while (true)
+            {
+                try
+                {
+                    return await LaunchedProgram.RunAsync(layout, LauncherUnit.OfEtcd(layout), LauncherUnit.EtcdPart, Prepare, output, stop);
+                }
+                catch (RefusalException missing)
+                {
+                    log.LaunchFailed(missing.Message);
+                    folders.ShareSockets();
+                }
+            }
+        }
+
+        // The unit gives all files back to the owner when it starts, so they are shared after that.
+        KeyValuePair<string, string>[] Prepare()
+        {
+            folders.ShareData(DataIn(arguments));
+            AdmitToCertificates();
+            return [LaunchedProgram.WithArguments(arguments)];
+        }
+
+        void AdmitToCertificates()
+        {
+            foreach (var file in ValuesOf("-file", arguments).Distinct())
+            {
+                folders.Admit(file);
+            }
+        }
+    }
+
+    internal static string DataIn(string[] arguments) =>
+        ValuesOf("--data-dir", arguments).FirstOrDefault() ?? throw new ArgumentException("etcd needs the option --data-dir.");
+
+    /// <summary>Shares files repeatedly while etcd runs, and once more after its end. A failure does not stop etcd.</summary>
+    internal static async Task KeepSharedAsync(Action share, TimeSpan interval, Task etcd, ILogger log)
+    {
+        string? logged = null;
+        bool hasEnded;
+        do
+        {
+            hasEnded = await Task.WhenAny(etcd, Task.Delay(interval, CancellationToken.None)) == etcd;
+            try
+            {
+                share();
+            }
+            catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
+            {
+                if (logged != failed.Message)
+                {
+                    log.NotShared(logged = failed.Message);
+                }
+            }
+        } while (!hasEnded);
+    }
+
+    /// <summary>Warns if a service's member of etcd runs as DIR's owner, or waits for its unit.</summary>
+    internal static IEnumerable<Finding> Check(Layout layout)
+    {
+        if (ServiceUnit.Running(layout) is null || MemberProgram.Wanted(layout, DeploymentFile.Read(layout)).FirstOrDefault() is not { } member)
+        {
+            return [];
+        }
+
+        using var process = member.Find();
+        if (process is null)
+        {
+            return [];
+        }
+
+        if (!ChildProgram.IsStandIn(process))
+        {
+            var step = EtcdFolders.FindObstacle(layout) ?? $"Use the units of the packages, which set {EtcdUser.Variable}";
+            return
+            [
+                new(
+                    FindingKind.HostAdvice,
+                    "etcd",
+                    "etcd runs as the HSMs' user, so a fault in etcd can expose the HSMs' files",
+                    $"{step}, and restart the service."
+                ),
+            ];
+        }
+
+        var unit = LauncherUnit.OfEtcd(layout);
+        if (UnixUser.Listening(unit.SocketPath) is null)
+        {
+            return [new(FindingKind.HostAdvice, "etcd", $"{unit.Title} does not run", $"As root, run:\n{unit.StartCommand(layout)}")];
+        }
+
+        return [Finding.Passed("etcd runs as another user than the HSMs")];
+    }
+
+    // An option's value follows it after "=", or is the next argument.
+    private static IEnumerable<string> ValuesOf(string ending, string[] arguments)
+    {
+        string[] words = [.. arguments.SelectMany(argument => argument.StartsWith('-') ? argument.Split('=', 2) : [argument])];
+        return words.Skip(1).Where((_, before) => words[before].StartsWith('-') && words[before].EndsWith(ending, StringComparison.Ordinal));
+    }
+}

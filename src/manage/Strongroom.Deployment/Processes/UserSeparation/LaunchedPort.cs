@@ -1,0 +1,55 @@
+using System.Net;
+using Microsoft.Extensions.Logging;
+using Strongroom.Deployment.Disk.Machines;
+using Strongroom.Deployment.Disk.Processes;
+using Strongroom.Deployment.Machines.Port;
+using Strongroom.Deployment.Servers.ControlPlane;
+
+namespace Strongroom.Deployment.Processes.UserSeparation;
+
+/// <summary>Runs the <see cref="MachineListener"/> as etcd's user, which has the machine's key anyway. Without that user, it runs in this process.</summary>
+/// <param name="fips">The variable that names the FIPS provider.</param>
+/// <param name="output">Gets the messages of the listener's process.</param>
+public sealed class LaunchedPort(Layout layout, KeyValuePair<string, string> fips, Stream output, ILoggerFactory loggers)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    /// <inheritdoc cref="MachineServer.Listen"/>
+    public async Task RunAsync(IPEndPoint place, MemberFiles files, ControlAnswers answers, CancellationToken stop)
+    {
+        string[] arguments = [place.ToString(), files.Certificate, files.Key];
+        if (EtcdUser.Find(layout) is not { } user)
+        {
+            await MachineListener.RunAsync(new ControlPlaneClient(layout, answers), arguments, loggers, stop);
+            return;
+        }
+
+        var (folders, log) = (new EtcdFolders(layout, user), loggers.CreateLogger("machines"));
+        folders.ShareSockets();
+        Admit();
+        using var ended = new CancellationTokenSource();
+        var answering = ControlPlaneSocket.ServeAsync(layout.MachinesSocket, answers, user, failed => log.MachineStep(failed.Message), ended.Token);
+        await (answering.IsFaulted ? answering : Task.CompletedTask);
+        var running = LaunchedProgram.RunAsync(
+            layout,
+            LauncherUnit.OfEtcd(layout),
+            LauncherUnit.PortPart,
+            () => [fips, LaunchedProgram.WithArguments(arguments)],
+            output,
+            stop
+        );
+        await LaunchedEtcd.KeepSharedAsync(Admit, Interval, running, log);
+        await ended.CancelAsync();
+        await Task.WhenAll(running, answering);
+        if (!stop.IsCancellationRequested)
+        {
+            throw new RefusalException("Its process has ended. The lines above say why.");
+        }
+
+        void Admit()
+        {
+            folders.Admit(files.Certificate);
+            folders.Admit(files.Key);
+        }
+    }
+}
