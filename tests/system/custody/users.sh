@@ -158,7 +158,12 @@ restored() {
 in_etcd() {
     (cd / && exec setpriv --reuid $member --regid "$(id -g $member)" --init-groups strongroom serve --part etcd-launcher --dir "$dir") &
     of_etcd=$!
-    strongroom stop && export STRONGROOM_ETCD_USER=$member && strongroom up && strongroom store move --machine a </dev/null && load && eventually decrypts first.json &&
+    chmod -R a+rX private # a restore lends no certificates
+    strongroom stop && export STRONGROOM_ETCD_USER=$member && strongroom up || return
+
+    # The move refuses a loopback address. The suite has a network of its own.
+    ip address add 192.0.2.1/32 dev lo && strongroom hsm set-address --hsm "$(basename d/hsms/hsm-*)" --address 192.0.2.1 || return
+    strongroom store move --machine a </dev/null && load && eventually decrypts first.json &&
         kms CreateKey '{}' && eventually "$here/as-etcd.sh" "$dir" $member && "$here/as-servers.sh" "$dir" $servers
 }
 
