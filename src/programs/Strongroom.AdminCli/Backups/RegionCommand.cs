@@ -140,7 +140,8 @@ internal static class RegionCommand
         using var approvals = new CommandApprovals(parsed) { ClusterId = cluster };
         await approvals.RunProcedureAsync(
             "to approve the expiry",
-            _ => backups.RequestAsync(cluster, parsed.GetValue(KeepDays), parsed.GetValue(IncludingLast), Confirm, Screen.Progress, TimeProvider.System, cancel),
+            _ =>
+                backups.RequestAsync(cluster, parsed.GetValue(KeepDays), parsed.GetValue(IncludingLast), Confirm, Screen.Progress, TimeProvider.System, cancel),
             answer: "",
             cancel
         );
@@ -149,8 +150,12 @@ internal static class RegionCommand
         // The request runs again after its approval, and must not ask again.
         bool Confirm()
         {
-            isConfirmed = isConfirmed
-                || Question.Confirm("Is the deployment that made them permanently lost?", "Nothing was changed: there is no terminal to confirm it on. Add --yes.");
+            isConfirmed =
+                isConfirmed
+                || Question.Confirm(
+                    "Is the deployment that made them permanently lost?",
+                    "Nothing was changed: there is no terminal to confirm it on. Add --yes."
+                );
             return isConfirmed;
         }
     }
