@@ -170,6 +170,7 @@ in_etcd() {
 lent_key() { # as release 0.9.0 has left it
     local file copy
     file=$(echo "$dir"/clusters/*/machine/machine.key) && copy=$dir/lent/$(printf %s "$file" | sha256sum | cut -c 1-32) && strongroom stop || return
+    ! grep "ended by signal" "$dir"/clusters/*/machine/etcd.log || return # an ordinary stop is not a fault
     ! pgrep -u $member -f "^etcd --data-dir $dir/" && as $owner cp "$file" "$copy" && printf %s "$file" | as $owner tee "$copy.source" && strongroom up &&
         eventually decrypts first.json && [ ! -e "$copy" ]
 }

@@ -17,8 +17,11 @@ public static class EtcdUser
     public static ChildProgram Apply(Layout layout, ChildProgram etcd) => Apply(layout, etcd, FindName(layout));
 
     /// <summary>The same for a temporary etcd. Commands lack the service's variable, so they use the launcher if it runs.</summary>
-    public static ChildProgram ApplyToTemporary(Layout layout, ChildProgram etcd) =>
-        Apply(layout, etcd, FindName(layout) ?? UnixUser.Listening(LauncherUnit.OfEtcd(layout).SocketPath)?.ToString(CultureInfo.InvariantCulture));
+    public static ChildProgram ApplyToTemporary(Layout layout, ChildProgram etcd)
+    {
+        var user = FindName(layout) ?? UnixUser.Listening(LauncherUnit.OfEtcd(layout).SocketPath)?.ToString(CultureInfo.InvariantCulture);
+        return user is not null && EtcdFolders.FindObstacle(layout) is null ? Apply(layout, etcd, user) : etcd;
+    }
 
     private static string? FindName(Layout layout) => layout.EtcdUserName is { Length: > 0 } name && EtcdFolders.FindObstacle(layout) is null ? name : null;
 

@@ -10,11 +10,22 @@ public sealed record LauncherUnit(string Name, string Title, string Folder, IRea
     public const string EtcdPart = "etcd",
         PortPart = "machine-port";
 
+    private static readonly string[] OfLibraries = ["SSL_CERT_", "OPENSSL_", "DOTNET_"];
+    private static readonly string[] OfProxies = ["HTTP_PROXY", "HTTPS_PROXY", "ALL_PROXY", "NO_PROXY"];
+
     internal string SocketPath => Path.Combine(Folder, "launcher.sock");
 
     public static LauncherUnit OfServers(Layout layout) => new("servers", "The servers' unit", layout.Servers, [ServersProgram.Name, ConsoleProgram.Name]);
 
     public static LauncherUnit OfEtcd(Layout layout) => new("etcd", "etcd's unit", layout.OfEtcdUser, [EtcdPart, PortPart]);
+
+    /// <summary>Whether the unit's user gets a variable of the service. Variables can contain secrets, such as a proxy's password.</summary>
+    internal bool Gets(string variable)
+    {
+        return Array.Exists(OfLibraries, Matches) || (Parts.Contains(ServersProgram.Name) && Array.Exists(OfProxies, Matches));
+
+        bool Matches(string beginning) => variable.StartsWith(beginning, StringComparison.OrdinalIgnoreCase);
+    }
 
     internal string StartCommand(Layout layout) => $"systemctl start strongroom-{Name}{ServiceUnit.NameFor(layout.Root)?["strongroom".Length..]}";
 }

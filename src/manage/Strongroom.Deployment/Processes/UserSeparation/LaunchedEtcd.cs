@@ -14,46 +14,26 @@ public static class LaunchedEtcd
     /// <returns>Whether etcd has ended with the exit code 0, as it does when its member was removed.</returns>
     public static async Task<bool> RunAsync(Layout layout, string[] arguments, Stream output, ILogger log, CancellationToken stop)
     {
-        var user = EtcdUser.Find(layout)
-            ?? throw new RefusalException($"{EtcdFolders.FindObstacle(layout) ?? $"Set {EtcdUser.Variable}"}, and restart the service.");
-        var folders = new EtcdFolders(layout, user);
-        folders.ShareSockets();
-        var running = LaunchAsync();
-        await KeepSharedAsync(AdmitToCertificates, Interval, running, log);
-        return await running;
-
-        // This waits for the launcher without a limit. A member that keeps ending would be taken for a damaged one, and be replaced.
-        async Task<bool> LaunchAsync()
+        // A member that keeps ending counts as damaged, and is replaced. So the stand-in does not end when it can't start etcd.
+        string? logged = null;
+        while (!stop.IsCancellationRequested)
         {
-            while (true)
+            try
             {
-                try
+                return await LaunchAsync(layout, arguments, output, log, stop);
+            }
+            catch (Exception failed) when (failed is RefusalException or IOException or UnauthorizedAccessException)
+            {
+                if (logged != failed.Message)
                 {
-                    return await LaunchedProgram.RunAsync(layout, LauncherUnit.OfEtcd(layout), LauncherUnit.EtcdPart, Prepare, output, stop);
-                }
-                catch (RefusalException missing)
-                {
-                    log.LaunchFailed(missing.Message);
-                    folders.ShareSockets();
+                    log.LaunchFailed(logged = failed.Message);
                 }
             }
+
+            await Background.PauseAsync(Interval, TimeProvider.System, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
-        // The unit gives all files back to the owner when it starts, so they are shared after that.
-        KeyValuePair<string, string>[] Prepare()
-        {
-            folders.ShareData(DataIn(arguments));
-            AdmitToCertificates();
-            return [LaunchedProgram.WithArguments(arguments)];
-        }
-
-        void AdmitToCertificates()
-        {
-            foreach (var file in ValuesOf("-file", arguments).Distinct())
-            {
-                folders.Admit(file);
-            }
-        }
+        return false;
     }
 
     internal static string DataIn(string[] arguments) =>
@@ -116,6 +96,33 @@ public static class LaunchedEtcd
         }
 
         return [Finding.Passed("etcd runs as another user than the HSMs")];
+    }
+
+    private static async Task<bool> LaunchAsync(Layout layout, string[] arguments, Stream output, ILogger log, CancellationToken stop)
+    {
+        var user = EtcdUser.Find(layout)
+            ?? throw new RefusalException($"{EtcdFolders.FindObstacle(layout) ?? $"Set {EtcdUser.Variable}"}, and restart the service.");
+        var folders = new EtcdFolders(layout, user);
+        folders.ShareSockets();
+        var running = LaunchedProgram.RunAsync(layout, LauncherUnit.OfEtcd(layout), LauncherUnit.EtcdPart, Prepare, output, stop);
+        await KeepSharedAsync(AdmitToCertificates, Interval, running, log);
+        return await running;
+
+        // The unit gives all files back to the owner when it starts, so they are shared after that.
+        KeyValuePair<string, string>[] Prepare()
+        {
+            folders.ShareData(DataIn(arguments));
+            AdmitToCertificates();
+            return [LaunchedProgram.WithArguments(arguments)];
+        }
+
+        void AdmitToCertificates()
+        {
+            foreach (var file in ValuesOf("-file", arguments).Distinct())
+            {
+                folders.Admit(file);
+            }
+        }
     }
 
     // An option's value follows it after "=", or is the next argument.

@@ -10,9 +10,6 @@ public static class LaunchedProgram
 {
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(10);
 
-    // The service's other variables may have secrets, such as those of the store for backups.
-    private static readonly string[] PassedOn = ["HTTP_PROXY", "HTTPS_PROXY", "ALL_PROXY", "NO_PROXY", "SSL_CERT_", "OPENSSL_", "DOTNET_"];
-
     /// <summary>Copies the program's output until the program has ended.</summary>
     /// <param name="fips">The variable that names the FIPS provider.</param>
     /// <param name="stop">Ends the program.</param>
@@ -43,7 +40,7 @@ public static class LaunchedProgram
 
         var variables = ServersProgram
             .Program(layout)
-            .Environment.Where(variable => Array.Exists(PassedOn, beginning => variable.Key.StartsWith(beginning, StringComparison.OrdinalIgnoreCase)))
+            .Environment.Where(variable => unit.Gets(variable.Key))
             .Concat(prepare())
             .ToDictionary();
 

@@ -149,7 +149,8 @@ public sealed class Launcher(Layout layout, LauncherUnit unit, ILogger log)
         }
 
         await Task.WhenAll(ended, output);
-        if (process.ExitCode > 128)
+        var isOrdinaryStop = part == LauncherUnit.EtcdPart && unwanted.IsCompleted;
+        if (process.ExitCode > 128 && !isOrdinaryStop)
         {
             using var line = new MemoryStream(Encoding.ASCII.GetBytes($"the process of the {part} was ended by signal {process.ExitCode - 128}\n"));
             await CopyAsync(line, caller);

@@ -1,10 +1,13 @@
 using System.Net.Sockets;
 using System.Text;
+using Microsoft.Extensions.Logging.Abstractions;
 using Strongroom.Aws;
 using Strongroom.Client;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Processes;
+using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.Processes.UserSeparation;
 using Strongroom.Deployment.Servers.ControlPlane;
 using Strongroom.Files;
 
@@ -20,6 +23,35 @@ public sealed class SeparationTests : IDisposable
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [InlineData("OPENSSL_CONF", true, true)]
+    [InlineData("https_proxy", true, false)]
+    [InlineData("AWS_SECRET_ACCESS_KEY", false, false)]
+    public void A_unit_gets_only_the_variables_that_it_needs(string variable, bool servers, bool etcd) =>
+        Assert.Equal((servers, etcd), (LauncherUnit.OfServers(Layout).Gets(variable), LauncherUnit.OfEtcd(Layout).Gets(variable)));
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("no-such-user")]
+    public async Task The_stand_in_waits_when_it_cannot_start_etcd(string user)
+    {
+        using var stop = new CancellationTokenSource();
+        var running = LaunchedEtcd.RunAsync(new(_folder.Path) { EtcdUserName = user }, [], Stream.Null, NullLogger.Instance, stop.Token);
+        Assert.False(running.IsCompleted);
+        await stop.CancelAsync();
+        Assert.False(await running);
+    }
+
+    [Fact]
+    public void A_temporary_etcd_runs_as_the_owner_when_its_folder_cannot_be_shared()
+    {
+        Directory.CreateDirectory(Layout.OfEtcdUser);
+        Directory.CreateSymbolicLink(Layout.Clusters, Directory.CreateDirectory(Path.Combine(_folder.Path, "disk")).FullName);
+        using var launcher = new UnixSocketServer(LauncherUnit.OfEtcd(Layout).SocketPath, backlog: 1);
+        var etcd = new ChildProgram("etcd", "etcd", [], new Dictionary<string, string>(), "etcd.log");
+        Assert.Null(EtcdUser.ApplyToTemporary(Layout, etcd).StandIn);
+    }
 
     [Theory]
     [InlineData(false)]
