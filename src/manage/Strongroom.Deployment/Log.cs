@@ -75,6 +75,9 @@ internal static partial class Log
     [LoggerMessage(1090, LogLevel.Warning, "a program was not started: {Cause}")]
     public static partial void LaunchFailed(this ILogger log, string cause);
 
+    [LoggerMessage(1098, LogLevel.Error, "a call on the port for other machines failed")]
+    public static partial void PortCallFailed(this ILogger log, Exception cause);
+
     [LoggerMessage(1099, LogLevel.Warning, "etcd's files were not shared: {Cause}")]
     public static partial void NotShared(this ILogger log, string cause);
 

@@ -6165,7 +6165,7 @@ public readonly record struct PermitRightsRequest(string Act) : IWireRequest<Per
 
     public static PermitRightsRequest Read(CborReader reader)
     {
-        var @act = Fields.Text(reader, 4000, "PermitRightsRequest.Act");
+        var @act = Fields.Text(reader, 60000, "PermitRightsRequest.Act");
         return new PermitRightsRequest(@act);
     }
 
@@ -8962,7 +8962,7 @@ public readonly record struct ApproveRepairRequest(string Statement, WireAdminWo
 
     public static ApproveRepairRequest Read(CborReader reader)
     {
-        var @statement = Fields.Text(reader, 4096, "ApproveRepairRequest.Statement");
+        var @statement = Fields.Text(reader, 60000, "ApproveRepairRequest.Statement");
         var @words = Fields.List(reader, 16, WireAdminWord.Read, "ApproveRepairRequest.Words");
         return new ApproveRepairRequest(@statement, @words);
     }

@@ -117,13 +117,13 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
             return permitted;
         }
 
-        Outcome<RequestInfo> opened = await requests.OpenAsync(statement, "", QuorumService.Cluster, cancel);
+        Outcome<RequestInfo> opened = await requests.OpenPartsAsync(statement, QuorumService.Cluster, cancel);
         if (!opened.IsOk)
         {
             return tooFew ?? opened.Cause;
         }
 
-        Cause waits = AdminRefusals.RequestWaits(opened.Value.Number, statement, opened.Value.Missing);
+        Cause waits = AdminRefusals.RequestWaits(opened.Value.Number, opened.Value.Acts, opened.Value.Missing);
         return tooFew is null ? waits : tooFew with { Text = $"{tooFew.Text}: {waits.Text}" };
     }
 

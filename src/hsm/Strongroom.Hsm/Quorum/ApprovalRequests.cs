@@ -173,13 +173,46 @@ public sealed class ApprovalRequests
             return mandate;
         }
 
-        Outcome<RequestInfo> opened = await OpenAsync(act, "", service, cancel);
-        return opened.IsOk ? AdminRefusals.RequestWaits(opened.Value.Number, act, opened.Value.Missing) : opened.Cause;
+        Outcome<RequestInfo> opened = await OpenPartsAsync(act, service, cancel);
+        return opened.IsOk ? AdminRefusals.RequestWaits(opened.Value.Number, opened.Value.Acts, opened.Value.Missing) : opened.Cause;
+    }
+
+    /// <summary>Opens the requests for one act, and returns the first that lacks approvals.</summary>
+    internal async ValueTask<Outcome<RequestInfo>> OpenPartsAsync(string act, QuorumService service, CancellationToken cancel)
+    {
+        List<RequestInfo> requests = [];
+        foreach (string part in ApprovalActs.Split(act))
+        {
+            Outcome<RequestInfo> opened = await OpenAsync(part, "", service, cancel);
+            if (!opened.IsOk)
+            {
+                return opened;
+            }
+
+            requests.Add(opened.Value);
+        }
+
+        return requests.Find(request => request.Missing > 0) ?? requests[0];
     }
 
     /// <summary>Returns the permission for an act if enough admins have approved a request with it. Otherwise returns null.</summary>
     /// <param name="isFinal">False for a step that only prepares the act, or repeats it without a change. It does not use the act up.</param>
     internal Mandate? Permit(string act, QuorumService service, bool isFinal = true)
+    {
+        string[] parts = ApprovalActs.Split(act);
+        Mandate[] mandates = [.. parts.Select(part => PermitPart(part, service, isFinal)).OfType<Mandate>()];
+        if (mandates.Length < parts.Length)
+        {
+            return null;
+        }
+
+        return new Mandate(
+            view => mandates.Select(part => part.Refuse(view)).FirstOrDefault(cause => cause is not null),
+            use: view => [.. mandates.SelectMany(part => part.UseUp(view))]
+        );
+    }
+
+    private Mandate? PermitPart(string act, QuorumService service, bool isFinal)
     {
         ulong use = Draw() | 1;
         return Valid.FirstOrDefault(Allows) is { } found ? new Mandate(Refuse, use: UseUp) : null;
@@ -201,7 +234,7 @@ public sealed class ApprovalRequests
     internal Change[] EndRequestsFor(ISealedView view, string act) =>
         [
             .. Valid
-                .Where(request => request.Text == act && request.Uses.Contains(0ul) && view.Version(request.Path) is not null)
+                .Where(request => request.Uses.Contains(0ul) && ApprovalActs.Split(act).Contains(request.Text) && view.Version(request.Path) is not null)
                 .Select(request => (request with { Expires = 0 }).Put()),
         ];
 

@@ -15,8 +15,6 @@ public static class RightsGain
     /// <summary>The <see cref="Setting"/> in which the KMS repeats the cluster's setting, for commands that run while it is stopped.</summary>
     public const string SettingName = "approve-rights";
 
-    private const int MaxLength = 3800;
-
     // Writing these gives nobody the use of a key. A console login is set up only with an address, which needs the approval. All other kinds need one.
     private static readonly string[] Harmless =
     [
@@ -55,10 +53,7 @@ public static class RightsGain
             .. after.SharesIdentities(before) ? [] : OfIdentities(before.Identities(), after.Identities()),
             .. writes.Select(OfOther).OfType<string>(),
         ];
-        var text = string.Join("; ", gains);
-        return gains is [] ? null
-            : Encoding.UTF8.GetByteCount(text) <= MaxLength ? text
-            : $"{string.Concat(text.EnumerateRunes().Take(MaxLength / 4))}… (all of it has the SHA-256 {Hash(text)})";
+        return gains is [] ? null : string.Join("; ", gains);
 
         string? OfOther(RecordWrite write)
         {

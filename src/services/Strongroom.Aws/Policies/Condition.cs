@@ -1,4 +1,3 @@
-using System.Text;
 using Strongroom.Files;
 
 namespace Strongroom.Aws.Policies;

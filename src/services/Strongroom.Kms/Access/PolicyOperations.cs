@@ -11,9 +11,6 @@ namespace Strongroom.Kms.Access;
 /// </summary>
 internal sealed class PolicyOperations(RecordStore records, KeyAccess access, KeyChange changes)
 {
-    // Released clients can't list a longer request.
-    private const int MaxStatementLength = 4096;
-
     public Task<JsonObject> GetAsync(AwsCall call, CancellationToken cancel)
     {
         var key = access.Require(call);
@@ -87,7 +84,7 @@ internal sealed class PolicyOperations(RecordStore records, KeyAccess access, Ke
     private static string StatementOf(KeyRecord old, KeyRecord wanted) =>
         ApprovalActs.Shorten(
             $"replace the policy of KMS key {old.Arn}: SHA-256 of the new one {HashOf(wanted.Policy)}, of the old one {HashOf(old.Policy)}. The new policy: {ApprovalActs.Escape(PolicyText.Format(wanted.Policy))}",
-            MaxStatementLength
+            ApprovalActs.MaxLength
         );
 
     private static string HashOf(string policy) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(policy)));

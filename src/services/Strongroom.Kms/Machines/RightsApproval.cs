@@ -1,6 +1,8 @@
+using System.Text;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Client;
+using Strongroom.Files;
 using Strongroom.Kms.HsmCalls;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
@@ -11,6 +13,9 @@ namespace Strongroom.Kms.Machines;
 internal sealed class RightsApproval(KeyFleet fleet, RecordStore store)
 {
     public const string Refused = "AccessDeniedException";
+
+    // HSMs before release 0.10 refuse a longer act, even if the setting is off.
+    private const int MaxReleasedLength = 4000;
 
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(4);
 
@@ -26,6 +31,20 @@ internal sealed class RightsApproval(KeyFleet fleet, RecordStore store)
         if (Interlocked.Exchange(ref _unused, null) == act)
         {
             return;
+        }
+
+        var length = Encoding.UTF8.GetByteCount(act);
+        if (length > MaxReleasedLength && !(await IsRequiredAsync(cancel) ?? RightsGain.NeedsApproval(store.State.Deployment.Records)))
+        {
+            return;
+        }
+
+        if (length > ApprovalActs.MaxLength)
+        {
+            throw new AwsException(
+                Refused,
+                "Admins must approve new credentials and rights, and this change is too long to show to them. Give fewer policies at a time."
+            );
         }
 
         var (isRequired, refusal) = await AskAsync(act, cancel);

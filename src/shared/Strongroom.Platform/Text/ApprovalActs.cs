@@ -2,12 +2,20 @@ using System.Buffers.Binary;
 using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.Unicode;
 
 namespace Strongroom.Files;
 
 /// <summary>The texts that admins approve. An HSM carries out an act only if the approved text is exactly its own text for that act.</summary>
 public static class ApprovalActs
 {
+    /// <summary>The most bytes of one act.</summary>
+    public const int MaxLength = 60_000;
+
+    // Released clients can't read a longer request.
+    private const int MaxRequestLength = 4096,
+        PartLength = 3900;
+
     private const string CutMark = "... (TOO LONG TO SHOW;";
 
     /// <param name="identityKey">The SubjectPublicKeyInfo of the HSM's hardware identity.</param>
@@ -17,6 +25,28 @@ public static class ApprovalActs
     /// <summary>The target of an operation that enrols a public key under a name. Without a key, it is only the name.</summary>
     public static string Target(string name, ReadOnlySpan<byte> publicKey) =>
         publicKey.IsEmpty ? name : $"{name} with the key {Convert.ToHexStringLower(publicKey)}";
+
+    /// <summary>Returns the texts of the requests for an act. A long act needs several, so that admins see all of it.</summary>
+    public static string[] Split(string act)
+    {
+        var bytes = Encoding.UTF8.GetBytes(act);
+        if (bytes.Length <= MaxRequestLength)
+        {
+            return [act];
+        }
+
+        List<string> parts = [];
+        var buffer = new byte[PartLength];
+        for (var rest = act.AsSpan(); !rest.IsEmpty; )
+        {
+            Utf8.FromUtf16(rest, buffer, out var fitting, out _);
+            parts.Add(rest[..fitting].ToString());
+            rest = rest[fitting..];
+        }
+
+        var hash = Convert.ToHexStringLower(SHA256.HashData(bytes));
+        return [.. parts.Select((part, index) => $"part {index + 1} of {parts.Count} of the change with the SHA-256 {hash}: {part}")];
+    }
 
     /// <summary>Returns the text if it has at most this many characters. Otherwise returns its beginning, and the hash of the whole text.</summary>
     public static string Shorten(string text, int maxLength)

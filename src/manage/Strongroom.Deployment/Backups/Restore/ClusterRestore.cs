@@ -20,8 +20,9 @@ namespace Strongroom.Deployment.Backups.Restore;
 
 /// <summary>
 /// The procedure of <c>strongroom restore</c>: loads a backup into a new HSM, and puts its KMS and settings into use. With <c>--from</c>,
-/// <see cref="RepositoryRestore"/> has chosen and fetched the backup. The restored HSM serves only after admins have accepted it, because a backup brings back
-/// deleted users and keys. Their passwords are in the backup, so they can't be checked earlier.
+/// <see cref="RepositoryRestore"/> fetches the newest backup, and repeats this procedure with the next one if that is damaged. The restored HSM serves only
+/// after admins have accepted it, because a backup brings back deleted users and keys.
+/// Their passwords are in the backup, so they can't be checked earlier.
 /// </summary>
 public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmCommands commands, IProgress<ProgressReport> progress, TimeProvider time)
 {
@@ -55,7 +56,7 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
                 Prepare("certify the HSM", cancel => _provisioner.CertifyAsync(Hsm, _wanted.Ceremony, input.RootsPassphrase, cancel)).Unless(WasLoaded),
                 Change("load the backup", LoadAsync).Unless(WasLoaded),
                 Ensure("forget the secrets", ForgetSecrets),
-                Change("put the KMS into use", InstallKmsAsync).Unless(() => _wasAccepted),
+                Change("install the KMS", InstallKmsAsync).Unless(() => _wasAccepted),
                 // If the repository answers, this also raises the epoch above that of its backups, so that the next restore prefers the new ones.
                 Change("put the repository and the audit settings into use", InstallRepositoryAsync).Unless(() => _wasAccepted),
                 // The choice is doubtful if the repository has a later upload that claims to be older. A person must compare the two first.

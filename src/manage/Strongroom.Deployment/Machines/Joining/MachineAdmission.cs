@@ -11,7 +11,7 @@ using Strongroom.Wire;
 namespace Strongroom.Deployment.Machines.Joining;
 
 /// <summary>
-/// On a machine of the cluster: takes the next step for a <see cref="JoinRequest"/>. All state is in the cluster, so any machine can continue. The HSM is
+/// On a machine of the cluster: takes the next step for a <see cref="JoinRequest"/>. All state is in the cluster, so a join survives a restart. The HSM is
 /// admitted last, because only admins can undo that.
 /// </summary>
 internal sealed class MachineAdmission(Layout layout, MachineList list, TimeProvider time)

@@ -36,7 +36,7 @@ public sealed class MachineJoin(
 {
     private static readonly TimeSpan ServesWithin = TimeSpan.FromMinutes(2);
 
-    private readonly JoinChecks _checks = new(layout, inviter, token, name, wanted, time);
+    private readonly NewMachineChecks _checks = new(layout, inviter, token, name, wanted, time);
     private readonly JoinFiles _files = new(layout, token.Cluster);
     private readonly HsmProvisioner _provisioner = new(layout, commands, progress, time);
     private readonly HsmApplicant _applicant = new(layout, time);

@@ -171,6 +171,12 @@ public sealed class MachineServer(
         {
             return new(StatusCodes.Status503ServiceUnavailable, Encoding.UTF8.GetBytes(failed.Message.ReplaceLineEndings(" ")));
         }
+        catch (Exception unexpected) when (unexpected is not OperationCanceledException)
+        {
+            // Anybody can call, so only the log gets the cause.
+            _log.PortCallFailed(unexpected);
+            return new(StatusCodes.Status500InternalServerError, "The other machine has failed. Its servers.log has the cause."u8.ToArray());
+        }
     }
 
     // Lets an HSM destroy its keys if admins have approved the removal of this machine. Returns its receipt.

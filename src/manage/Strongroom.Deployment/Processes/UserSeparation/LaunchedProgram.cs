@@ -38,11 +38,7 @@ public static class LaunchedProgram
             return false;
         }
 
-        var variables = ServersProgram
-            .Program(layout)
-            .Environment.Where(variable => unit.Gets(variable.Key))
-            .Concat(prepare())
-            .ToDictionary();
+        var variables = ServersProgram.Program(layout).Environment.Where(variable => unit.Gets(variable.Key)).Concat(prepare()).ToDictionary();
 
         using var stream = new NetworkStream(socket);
 

@@ -40,12 +40,7 @@ public sealed partial class WholeRequestTests
             await world.Module.Approvals.OpenAsync($"as admin {function} {row.Act}", "", QuorumService.Cluster, Cancel);
         }
 
-        RequestInfo request = Assert.Single(world.Module.Approvals.Waiting);
-        foreach (string admin in (string[])["admin2", "admin3"])
-        {
-            byte[] signature = world.Signer(admin).Sign(ApprovalActs.Digest(TestHsm.ClusterName, request.Id, request.Expires, request.Acts));
-            Assert.Null((await world.Module.Approvals.ApproveAsync(request.Id, admin, signature, "", Cancel)).Cause);
-        }
+        await ApproveAsync(world, Assert.Single(world.Module.Approvals.Waiting));
 
         Assert.Equal(Protocol[function].Except(Unsigned.Keys).Order(), approved.Fields.Order());
         foreach (string name in approved.Fields)
@@ -96,6 +91,41 @@ public sealed partial class WholeRequestTests
 
         Assert.Contains("too long for a request", refusal?.Text, StringComparison.Ordinal);
         Assert.Empty(world.Module.Approvals.Waiting);
+    }
+
+    [Theory]
+    [InlineData("a", 4097)]
+    [InlineData("a", ApprovalActs.MaxLength)]
+    [InlineData("a\u00e4\U0001F511", 3000)]
+    public async Task Long_act_is_shown_whole_and_needs_the_approval_of_each_part(string piece, int count)
+    {
+        await using QuorumWorld world = await StartAsync();
+        string act = string.Concat(Enumerable.Repeat(piece, count));
+        Assert.False(await TakesAsync(act));
+        RequestInfo[] parts = [.. world.Module.Approvals.Waiting];
+        Assert.Equal(act, string.Concat(parts.Select(part => part.Acts.Split(": ", 2)[1])));
+
+        foreach (RequestInfo part in parts)
+        {
+            Assert.InRange(TestHsm.Bytes(part.Acts).Length, 1, 4096);
+            Assert.False(await TakesAsync(act));
+            await ApproveAsync(world, part);
+        }
+
+        Assert.False(await TakesAsync(act + "b"));
+        Assert.True(await TakesAsync(act));
+        Assert.False(await TakesAsync(act));
+
+        async Task<bool> TakesAsync(string text) => (await world.Module.Approvals.TakeAsync(text, QuorumService.Cluster, Cancel)).IsOk;
+    }
+
+    private static async Task ApproveAsync(QuorumWorld world, RequestInfo request)
+    {
+        foreach (string admin in (string[])["admin2", "admin3"])
+        {
+            byte[] signature = world.Signer(admin).Sign(ApprovalActs.Digest(TestHsm.ClusterName, request.Id, request.Expires, request.Acts));
+            Assert.Null((await world.Module.Approvals.ApproveAsync(request.Id, admin, signature, "", Cancel)).Cause);
+        }
     }
 
     private static async Task<QuorumWorld> StartAsync()

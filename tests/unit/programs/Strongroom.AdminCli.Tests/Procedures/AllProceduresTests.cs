@@ -44,7 +44,7 @@ public sealed class AllProceduresTests : IDisposable
             "check that the other!, check that no backup!, check the admins' passwords, stop the HSM!, copy the records!, let the admins accept, withdraw the lost, delete the old etcd, make a backup",
         ["store move"] = "check the store!, make a backup!, stop the HSMs!, copy the records!, start and unseal, delete the SQLite",
         ["restore"] =
-            "check that the backup, create the HSM!, check that the HSM, load the backup!, forget the secrets, put the KMS, put the repository, let the admins accept",
+            "check that the backup, create the HSM!, check that the HSM, load the backup!, forget the secrets, install the KMS, put the repository, let the admins accept",
         ["backup test"] = "create the temporary folder, fetch, load the backup, let the admins accept, open every key, use a key, keep the HSM's audit log",
         ["cluster rotate-key"] = "check that the HSMs, begin a new epoch, wait until all records",
         ["kms rotate-key"] = "check that this server, enrol a new identity, wait until all records",

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text.Json;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
@@ -168,7 +169,8 @@ public sealed class IamApiTests(IamWorld world) : IClassFixture<IamWorld>
         Task MoveAsync(RecordHome next)
         {
             records.Update(local => local with { Home = next });
-            return Task.Delay(50, TestContext.Current.CancellationToken);
+            var written = Stopwatch.StartNew();
+            return Waiting.UntilAsync(() => written.ElapsedMilliseconds > 50);
         }
     }
 

@@ -11,7 +11,7 @@ using Strongroom.Deployment.Machines.Etcd.Configuration;
 namespace Strongroom.Deployment.Machines.Joining;
 
 /// <summary>On a new machine: refuses a join that can't succeed. It changes nothing.</summary>
-internal sealed class JoinChecks(Layout layout, IPAddress inviter, JoinToken token, string name, NewHsm wanted, TimeProvider time)
+internal sealed class NewMachineChecks(Layout layout, IPAddress inviter, JoinToken token, string name, NewHsm wanted, TimeProvider time)
 {
     private readonly MachinePort _port = new(inviter, token.Pin);
 
