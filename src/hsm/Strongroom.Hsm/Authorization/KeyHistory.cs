@@ -22,7 +22,8 @@ internal sealed class KeyHistory(TokenObjects objects, Func<ClusterSettings> set
     /// <summary>Names each trusted key that could not become trusted now.</summary>
     public IEnumerable<Counter> ReadCounters() =>
         from key in objects.TrustedKeys
-        where settings().WrapWithTrusted && _reported.GetValue(key, FindFlaw) is not null
+        where settings().WrapWithTrusted
+        where _reported.GetValue(key, FindFlaw) is not null
         select new Counter($"strongroom_older_trusted_key{{key=\"0x{key.Handle.Value:x16}\"}}", 1, IsGauge: true);
 
     private Cause? FindFlaw(HsmObject item)
