@@ -120,10 +120,10 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
         Outcome<RequestInfo> opened = await requests.OpenPartsAsync(statement, QuorumService.Cluster, cancel);
         if (!opened.IsOk)
         {
-            return tooFew ?? opened.Cause;
+            return opened.Rv == Rv.DeviceMemory ? opened.Cause : tooFew ?? opened.Cause;
         }
 
-        Cause waits = AdminRefusals.RequestWaits(opened.Value.Number, opened.Value.Acts, opened.Value.Missing);
+        Cause waits = AdminRefusals.RequestWaits(opened.Value.Number, opened.Value.Acts, opened.Value.Missing, statement);
         return tooFew is null ? waits : tooFew with { Text = $"{tooFew.Text}: {waits.Text}" };
     }
 

@@ -174,14 +174,16 @@ public sealed class ApprovalRequests
         }
 
         Outcome<RequestInfo> opened = await OpenPartsAsync(act, service, cancel);
-        return opened.IsOk ? AdminRefusals.RequestWaits(opened.Value.Number, opened.Value.Acts, opened.Value.Missing) : opened.Cause;
+        return opened.IsOk ? AdminRefusals.RequestWaits(opened.Value.Number, opened.Value.Acts, opened.Value.Missing, act) : opened.Cause;
     }
 
     /// <summary>Opens the requests for one act, and returns the first that lacks approvals.</summary>
     internal async ValueTask<Outcome<RequestInfo>> OpenPartsAsync(string act, QuorumService service, CancellationToken cancel)
     {
-        List<RequestInfo> requests = [];
-        foreach (string part in ApprovalActs.Split(act))
+        string[] parts = ApprovalActs.Split(act);
+if (Waiting.Count() + parts.Count(part => Find(part, service) is null) > MaxWaiting) { return TooMany; }
+
+List<RequestInfo> requests = []; foreach (string part in parts)
         {
             Outcome<RequestInfo> opened = await OpenAsync(part, "", service, cancel);
             if (!opened.IsOk)
@@ -306,7 +308,8 @@ public sealed class ApprovalRequests
             return Proposal.Refuse<Outcome>(Begun);
         }
 
-        return Proposal.Write(Outcome.Ok, (request with { Expires = 0 }).Put());
+        IEnumerable<RequestRecord> otherParts = Valid.Where(other => other.Id != request.Id && other.Uses.Contains(0ul) && ApprovalActs.ArePartsOfOneAct(request.Text, other.Text) && view.Version(other.Path) is not null);
+return Proposal.Write(Outcome.Ok, [.. otherParts.Prepend(request).Select(ended => (ended with { Expires = 0 }).Put())]);
     }
 
     // The release of an HSM does not use its act up, but the HSM may have destroyed its keys since.

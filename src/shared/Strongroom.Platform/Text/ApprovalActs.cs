@@ -48,6 +48,9 @@ public static class ApprovalActs
         return [.. parts.Select((part, index) => $"part {index + 1} of {parts.Count} of the change with the SHA-256 {hash}: {part}")];
     }
 
+    /// <summary>Whether two texts are results of <see cref="Split"/> for the same long act.</summary>
+    public static bool ArePartsOfOneAct(string one, string other) => FindWhole(one) is { } whole && whole == FindWhole(other);
+
     /// <summary>Returns the text if it has at most this many characters. Otherwise returns its beginning, and the hash of the whole text.</summary>
     public static string Shorten(string text, int maxLength)
     {
@@ -95,4 +98,7 @@ public static class ApprovalActs
             "0000-0000-0000",
             CultureInfo.InvariantCulture
         );
+
+    // Returns the heading of a part without its number.
+private static string? FindWhole(string text) => text.Split(':', 2)[0].Split(' ', 3) is ["part", _, var whole] ? whole : null;
 }
