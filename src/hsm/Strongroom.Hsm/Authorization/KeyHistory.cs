@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using Strongroom.Hsm.Mechanisms;
 using Strongroom.Hsm.Mechanisms.Aes;
 using Strongroom.Hsm.Settings;
@@ -12,9 +11,6 @@ namespace Strongroom.Hsm.Authorization;
 /// </summary>
 internal sealed class KeyHistory(TokenObjects objects, Func<ClusterSettings> settings)
 {
-    // Metrics are read often, and finding a private half scans all objects.
-    private readonly ConditionalWeakTable<HsmObject, Cause?> _reported = [];
-
     /// <summary>Returns why a key can't get its mark as trusted in this cluster, or null.</summary>
     /// <param name="item">The object as it would be stored.</param>
     public Cause? RefuseMark(HsmObject item) => settings().WrapWithTrusted && item.Has(ObjectFlags.Trusted) ? FindFlaw(item) : null;
@@ -23,7 +19,7 @@ internal sealed class KeyHistory(TokenObjects objects, Func<ClusterSettings> set
     public IEnumerable<Counter> ReadCounters() =>
         from key in objects.TrustedKeys
         where settings().WrapWithTrusted
-        where _reported.GetValue(key, FindFlaw) is not null
+        where FindFlaw(key) is not null
         select new Counter($"strongroom_older_trusted_key{{key=\"0x{key.Handle.Value:x16}\"}}", 1, IsGauge: true);
 
     private Cause? FindFlaw(HsmObject item)
@@ -55,8 +51,5 @@ internal sealed class KeyHistory(TokenObjects objects, Func<ClusterSettings> set
         return onlyWraps ? null : Refusals.TrustNeedsWrappingKey;
     }
 
-    private bool HasHiddenPrivateHalf(HsmObject publicKey) =>
-        objects.Handles.Any(handle =>
-            objects.TryGet(handle, out HsmObject? other) && other.Has(ObjectFlags.NeverExtractable) && other.IsPrivateHalfOf(publicKey)
-        );
+    private bool HasHiddenPrivateHalf(HsmObject publicKey) => objects.PrivateHalvesOf(publicKey).Any(half => half.Has(ObjectFlags.NeverExtractable));
 }

@@ -9,6 +9,7 @@ namespace Strongroom.Hsm.Authorization;
 /// (CKA_TRUSTED). To protect them, nobody must be able to get a wrapped key in plaintext. So a trusted secret key can only wrap and unwrap.
 /// It can't be read, copied or wrapped itself, and every unwrapped key must be sensitive. The same applies to each key with the value of a
 /// trusted AES key, such as an earlier copy, and to the private half of a trusted RSA key. Only an admin can end this protection.
+/// The wrapped keys must also stay recoverable, so the owner can't destroy or disable the key that unwraps them.
 /// Derivation needs no rule, because no mechanism of this HSM returns bytes of the base key.
 /// </summary>
 internal sealed class TrustedWrapping(Func<ClusterSettings> settings, TokenObjects tokenObjects, SealedKeys sealedKeys)
@@ -47,6 +48,12 @@ internal sealed class TrustedWrapping(Func<ClusterSettings> settings, TokenObjec
             return RefuseTrustedValue(item, Refusals.TrustedKeyOnlyWraps);
         }
 
+        // The private half would refuse to unwrap the result.
+        if (number == Pkcs11.Ckm.RsaPkcsOaep && item.Has(ObjectFlags.Trusted) && tokenObjects.PrivateHalvesOf(item).Any())
+        {
+            return Refusals.TrustedPairNeedsRsaAes;
+        }
+
         if (MechanismCatalog.Find(number, use) is { HidesWrappedKeys: true })
         {
             return null;
@@ -62,7 +69,20 @@ internal sealed class TrustedWrapping(Func<ClusterSettings> settings, TokenObjec
     }
 
     /// <summary>Returns why an admin can't change an object's mark in this way, or null. A key that is already trusted keeps its mark.</summary>
-    public Cause? RefuseMark(HsmObject item, HsmObject changed) => item.Has(ObjectFlags.Trusted) ? null : History.RefuseMark(changed);
+    public Cause? RefuseMark(HsmObject item, HsmObject changed)
+    {
+        if (item.Has(ObjectFlags.Trusted))
+        {
+            return null;
+        }
+
+        if (settings().WrapWithTrusted && changed.Has(ObjectFlags.Trusted) && IsUnrecoverable(changed))
+        {
+            return Refusals.TrustNeedsUnwrapping;
+        }
+
+        return History.RefuseMark(changed);
+    }
 
     /// <summary>Returns why a key can't unwrap with this tag, or null if it can. Forging short tags reveals the hash key (SP 800-38D, appendix C).</summary>
     public Cause? RefuseTag(HsmObject item, in MechanismCall call) =>
@@ -78,12 +98,53 @@ internal sealed class TrustedWrapping(Func<ClusterSettings> settings, TokenObjec
         settings().WrapWithTrusted && (flags & ObjectFlags.Sensitive) == 0 ? Refusals.UnwrappedIsSensitive : null;
 
     /// <summary>Returns why the owner can't change an object in this way, or null if the owner can.</summary>
-    public Cause? RefuseChange(HsmObject item, HsmObject changed) =>
-        settings().WrapWithTrusted && item.Has(ObjectFlags.Trusted) && !changed.Has(ObjectFlags.Trusted) ? Refusals.AdminClearsTrusted : null;
+    public Cause? RefuseChange(HsmObject item, HsmObject changed)
+    {
+        if (!settings().WrapWithTrusted)
+        {
+            return null;
+        }
+
+        if (item.Has(ObjectFlags.Trusted) && !changed.Has(ObjectFlags.Trusted))
+        {
+            return Refusals.AdminClearsTrusted;
+        }
+
+        if (IsEscrow(item) && !EscrowAttributes.Permits(item, changed))
+        {
+            return Refusals.TrustedKeyNotChanged;
+        }
+
+        return null;
+    }
 
     /// <summary>Returns why the owner can't destroy an object, or null if the owner can. Without the trusted key, its copies could decrypt.</summary>
-    public Cause? RefuseDestruction(HsmObject item) =>
-        settings().WrapWithTrusted && item.Has(ObjectFlags.Trusted) && item.KeyType is KeyType.Aes or KeyType.Rsa ? Refusals.TrustedKeyNotDestroyed : null;
+    public Cause? RefuseDestruction(HsmObject item)
+    {
+        if (settings().WrapWithTrusted && IsEscrow(item))
+        {
+            return Refusals.TrustedKeyNotDestroyed;
+        }
+
+        return null;
+    }
+
+    private bool IsEscrow(HsmObject item)
+    {
+        if (item.Has(ObjectFlags.Token) && IsPrivateHalf(item))
+        {
+            return true;
+        }
+
+        return item.Has(ObjectFlags.Trusted) && item.KeyType is KeyType.Aes or KeyType.Rsa;
+    }
+
+    // A secret key needs no such check: only a modifiable key can become trusted, so CKA_UNWRAP can be turned on.
+    private bool IsUnrecoverable(HsmObject key)
+    {
+        HsmObject[] halves = [.. tokenObjects.PrivateHalvesOf(key)];
+        return halves.Length > 0 && Array.TrueForAll(halves, EscrowAttributes.NeverUnwraps);
+    }
 
     // Such a key must not unwrap with OAEP. That would give its owner the temporary AES key of a blob of CKM_RSA_AES_KEY_WRAP.
     private bool IsPrivateHalf(HsmObject item) => Array.Exists(tokenObjects.TrustedKeys, item.IsPrivateHalfOf);

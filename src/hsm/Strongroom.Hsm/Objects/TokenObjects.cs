@@ -12,6 +12,7 @@ internal sealed class TokenObjects
     private readonly ConcurrentDictionary<ObjectHandle, HsmObject> _byHandle = new();
     private readonly ConcurrentDictionary<Viewer, ObjectIndex> _indexes = new();
     private readonly ConcurrentDictionary<UserId, int> _owned = new();
+    private readonly ModulusIndex _byModulus = new();
     private long _count;
 
     // Replaced as a whole by the thread that applies commits.
@@ -30,6 +31,18 @@ internal sealed class TokenObjects
     public HsmObject[] TrustedKeys => _trustedKeys;
 
     public bool TryGet(ObjectHandle handle, [NotNullWhen(true)] out HsmObject? item) => _byHandle.TryGetValue(handle, out item);
+
+    /// <summary>Returns the private RSA keys that have this key's modulus. It does not scan the objects.</summary>
+    public IEnumerable<HsmObject> PrivateHalvesOf(HsmObject key)
+    {
+        foreach (ObjectHandle handle in _byModulus.Find(key))
+        {
+            if (TryGet(handle, out HsmObject? other) && other.IsPrivateHalfOf(key))
+            {
+                yield return other;
+            }
+        }
+    }
 
     /// <summary>Counts the keys that were written after a commit. It scans all objects of the cluster.</summary>
     public long CountKeysAfter(ulong sequence) => _byHandle.LongCount(item => item.Value.IsKey && item.Value.Version > sequence);
@@ -72,6 +85,7 @@ internal sealed class TokenObjects
         HsmObject? old = _byHandle.GetValueOrDefault(item.Handle);
         ReplaceTrusted(old, item);
         _byHandle[item.Handle] = item;
+        _byModulus.Add(item);
         if (old?.Owner != item.Owner)
         {
             Account(item.Owner, 1);
@@ -100,6 +114,7 @@ internal sealed class TokenObjects
         {
             InUse.Destroying(item);
             _byHandle.TryRemove(handle, out _);
+            _byModulus.Remove(item);
             ReplaceTrusted(item, null);
             foreach (Viewer viewer in Viewer.Of(item))
             {

@@ -99,9 +99,21 @@ public static class Refusals
         Rv.AttributeReadOnly,
         "in this cluster only an admin can set CKA_TRUSTED to false (setting wrap-with-trusted)"
     );
+    public static readonly Cause TrustedKeyNotChanged = new(
+        Rv.AttributeReadOnly,
+        "in this cluster a trusted key, or its private half, can't be changed in this way (setting wrap-with-trusted): an admin must first set CKA_TRUSTED to false"
+    );
+    public static readonly Cause TrustedPairNeedsRsaAes = new(
+        Rv.MechanismInvalid,
+        "the private half of this trusted key can't unwrap RSA-OAEP (setting wrap-with-trusted). Wrap with CKM_RSA_AES_KEY_WRAP (rsa-aes)"
+    );
+    public static readonly Cause TrustNeedsUnwrapping = new(
+        Rv.ActionProhibited,
+        "the key can't be trusted, because its private half can never unwrap (setting wrap-with-trusted). Generate a pair whose private key has unwrap=true and allows CKM_RSA_AES_KEY_WRAP"
+    );
     public static readonly Cause TrustedKeyNotDestroyed = new(
         Rv.ActionProhibited,
-        "in this cluster a trusted AES or RSA key can't be destroyed (setting wrap-with-trusted): an admin must first set CKA_TRUSTED to false"
+        "in this cluster a trusted AES or RSA key, or its private half, can't be destroyed (setting wrap-with-trusted): an admin must first set CKA_TRUSTED to false"
     );
     public static readonly Cause SensitiveNotDigested = new(Rv.KeyIndigestible, "in this cluster sensitive keys can't be digested (setting wrap-with-trusted)");
     public static readonly Cause UnwrappedIsSensitive = new(

@@ -99,6 +99,20 @@ public sealed class KeyHistoryTests : IAsyncLifetime
         Assert.Equal(Refusals.TrustNeedsRandomKey, world.Ring.Marked(key, key with { Flags = key.Flags | ObjectFlags.Trusted }).Cause);
     }
 
+    [Fact]
+    public async Task Trusted_key_is_named_when_its_private_half_is_deleted_later()
+    {
+        KeyPairHandles pair = await EscrowTests.GenerateAsync(_hsm, _alice, isRsa: true);
+        await SetAsync("on");
+        Assert.Null(await MarkAsync(pair.Public, true));
+        Assert.False(IsNamed(pair.Public));
+
+        await SetAsync("off");
+        Assert.Equal(Outcome.Ok, await _hsm.DestroyAsync(_alice, pair.Private));
+        await SetAsync("on");
+        Assert.True(IsNamed(pair.Public));
+    }
+
     private bool IsNamed(ObjectHandle key) =>
         _hsm.Module.ReadCounters().Any(counter => counter.Name == $"strongroom_older_trusted_key{{key=\"0x{key.Value:x16}\"}}");
 

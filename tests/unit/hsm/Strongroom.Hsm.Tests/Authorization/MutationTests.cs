@@ -28,7 +28,7 @@ public sealed class MutationTests
     private static readonly string[][] AllJudges =
     [
         .. QuickJudges,
-        ["Authorization.OracleGuardTests", "Authorization.KeyHistoryTests"],
+        ["Authorization.OracleGuardTests", "Authorization.KeyHistoryTests", "Authorization.EscrowTests"],
         ["KeyLifecycle.SharingTests", "Quorum.QuorumTests"],
         ["Quorum.ApprovalRequestsTests", "Cluster.FormerPasswordTests"],
     ];

@@ -1,0 +1,129 @@
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.KeyLifecycle;
+using Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Objects;
+using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Tests.Cluster;
+using Strongroom.Pkcs11;
+
+namespace Strongroom.Hsm.Tests.Authorization;
+
+/// <summary>Under wrap-with-trusted, the owner of a trusted key can't make the keys that it has wrapped unrecoverable.</summary>
+public sealed class EscrowTests : IAsyncLifetime
+{
+    private static readonly MechanismCall Oaep = new(Ckm.RsaPkcsOaep, ParameterShape.Oaep, Hash: 0x250, Mgf: 2);
+    private static readonly MechanismCall RsaAes = Oaep with { Number = Ckm.RsaAesKeyWrap, Shape = ParameterShape.RsaAesWrap, Bits = 256 };
+
+    private TestHsm _hsm = null!;
+    private TestInstance _admin = null!,
+        _alice = null!;
+
+    public async ValueTask InitializeAsync()
+    {
+        _hsm = await TestHsm.StartAsync("alice");
+        (_admin, _alice) = (await _hsm.AdminAsync(), await _hsm.UserAsync("alice"));
+        Assert.Equal(Outcome.Ok, await _hsm.Module.Cluster.ChangeSettingsAsync(_admin.Caller, [("wrap-with-trusted", "on")], TestHsm.Cancel));
+    }
+
+    public ValueTask DisposeAsync() => _hsm.DisposeAsync();
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Escrow_unwraps_after_its_owner_tries_every_attribute_and_deletion(bool isRsa)
+    {
+        KeyPairHandles pair = await GenerateAsync(_hsm, _alice, isRsa);
+        Assert.Null(await MarkAsync(pair, true));
+        MechanismCall call = isRsa ? RsaAes : TestCalls.AesKeyWrap;
+        ObjectHandle secret = await _hsm.AesAsync(_alice);
+        byte[] wrapped = _hsm.Module.Keys.Wrap(_alice.Caller, _alice.ReadWrite, call, pair.Public, secret).Value.Bytes.ToArray();
+        Assert.Equal(Refusals.TrustedKeyNotChanged, (await _hsm.SetAsync(_alice, pair.Private, AttributeType.Modifiable.Is(false))).Cause);
+        Assert.Equal(Outcome.Ok, await _hsm.SetAsync(_alice, pair.Private, AttributeType.Unwrap.Is(true), AttributeType.Label.Is("renamed")));
+
+        ObjectHandle[] keys = [pair.Public, pair.Private];
+        foreach (RawAttribute change in Enum.GetValues<AttributeType>().SelectMany(ChangesOf))
+        {
+            foreach (ObjectHandle key in keys)
+            {
+                _ = await _hsm.SetAsync(_alice, key, change);
+                Assert.False((await _hsm.DestroyAsync(_alice, key)).IsOk);
+            }
+
+            Outcome<ObjectHandle> recovered = await UnwrapAsync(call, pair.Private, wrapped);
+            Assert.True(recovered.IsOk, $"after setting {change.Type}: {recovered.Cause}");
+        }
+
+        Assert.Null(await MarkAsync(pair, false));
+        Assert.Equal(Outcome.Ok, await _hsm.SetAsync(_alice, pair.Private, AttributeType.Unwrap.Is(false)));
+        Assert.Equal(Outcome.Ok, await _hsm.DestroyAsync(_alice, pair.Private));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Key_cannot_become_trusted_when_it_can_never_unwrap(bool isRsa)
+    {
+        KeyPairHandles pair = await GenerateAsync(_hsm, _alice, isRsa);
+        Assert.Equal(Outcome.Ok, await _hsm.SetAsync(_alice, pair.Private, AttributeType.Unwrap.Is(false), AttributeType.Modifiable.Is(false)));
+        Assert.Equal(isRsa ? Refusals.TrustNeedsUnwrapping : Refusals.NotModifiable, await MarkAsync(pair, true));
+    }
+
+    [Fact]
+    public async Task Trusted_pair_refuses_OAEP_when_its_private_half_is_in_the_cluster()
+    {
+        KeyPairHandles pair = await GenerateAsync(_hsm, _alice, isRsa: true);
+        ObjectHandle open = await _hsm.AesAsync(_alice, AttributeType.Sensitive.Is(false));
+        Assert.True(_hsm.Module.Keys.Wrap(_alice.Caller, _alice.ReadWrite, Oaep, pair.Public, open).IsOk);
+        Assert.Null(await MarkAsync(pair, true));
+        Assert.Equal(Refusals.TrustedPairNeedsRsaAes, _hsm.Module.Keys.Wrap(_alice.Caller, _alice.ReadWrite, Oaep, pair.Public, open).Cause);
+    }
+
+    /// <summary>Generates a key that can become trusted. For AES, both handles are the same.</summary>
+    internal static async Task<KeyPairHandles> GenerateAsync(TestHsm hsm, TestInstance owner, bool isRsa)
+    {
+        RawAttribute token = AttributeType.Token.Is(true),
+            wrap = AttributeType.Wrap.Is(true),
+            hidden = AttributeType.Extractable.Is(false);
+        if (!isRsa)
+        {
+            ObjectHandle key = await hsm.AesAsync(owner, token, wrap, hidden, Templates.OnlyKeyWrap);
+            return new KeyPairHandles(key, key);
+        }
+
+        Outcome<KeyPairHandles> pair = await hsm.Module.Keys.GeneratePairAsync(
+            owner.Caller,
+            owner.ReadWrite,
+            owner.NextCreation(),
+            TestCalls.RsaKeyPairGen,
+            [token, wrap, AttributeType.ModulusBits.Is(2048UL)],
+            [token, hidden],
+            TestHsm.Cancel
+        );
+        return pair.Value;
+    }
+
+    private static RawAttribute[] ChangesOf(AttributeType type) =>
+        AttributeKinds.Find(type)?.Kind switch
+        {
+            ValueKind.Boolean => [type.Is(false), type.Is(true)],
+            ValueKind.Template => [new RawAttribute(type, default, [AttributeType.Sensitive.Is(false)])],
+            ValueKind.Date => [type.Is("20000101"), type.Is("29990101")],
+            _ => [type.Is(1UL)],
+        };
+
+    private async Task<Cause?> MarkAsync(KeyPairHandles pair, bool isTrusted) =>
+        (await _hsm.SetAsync(_admin, pair.Public, AttributeType.Trusted.Is(isTrusted))).Cause;
+
+    private ValueTask<Outcome<ObjectHandle>> UnwrapAsync(MechanismCall call, ObjectHandle key, byte[] wrapped) =>
+        _hsm.Module.Keys.UnwrapAsync(
+            _alice.Caller,
+            _alice.ReadWrite,
+            _alice.NextCreation(),
+            call,
+            key,
+            wrapped,
+            [AttributeType.Class.Is(ObjectClass.SecretKey), AttributeType.KeyType.Is(KeyType.Aes), AttributeType.Sensitive.Is(true)],
+            KeyTerms.None,
+            TestHsm.Cancel
+        );
+}
