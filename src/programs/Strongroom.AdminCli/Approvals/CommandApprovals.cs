@@ -175,6 +175,7 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
     // An act can need several requests, one after the other. Each is approved only once, so the loop ends.
     private async Task RepeatAsync(Func<Task> act, Func<WirePendingRequest, Task> approve, CancellationToken cancel)
     {
+        RepeatedInput.Keep();
         HashSet<string> approved = [];
         while (true)
         {

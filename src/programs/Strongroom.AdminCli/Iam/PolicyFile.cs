@@ -30,7 +30,7 @@ internal static class PolicyFile
             throw new RefusalException($"{file} is too long for a policy, which has at most {Policy.MaxDocumentLength} characters.");
         }
 
-        var text = await SavedText.ReadFileAsync(file, cancel);
+        var text = await RepeatedInput.ReadTextAsync(file, cancel);
         try
         {
             var document = SavedJson.ParseNode(text);

@@ -120,7 +120,7 @@ internal static class ProviderCommands
             throw new RefusalException($"{file} has more than {IssuerFiles.MaxLength} bytes.");
         }
 
-        return check(await SavedText.ReadFileAsync(file, cancel));
+        return check(await RepeatedInput.ReadTextAsync(file, cancel));
     }
 
     private static async Task<int> DeleteAsync(ParseResult parsed, CancellationToken cancel)

@@ -91,8 +91,8 @@ internal static class ProviderCommand
         return new ProviderSettings(issuer, client, parsed.GetValue(Claim)!, parsed.GetValue(Scopes)!, [.. roles.Select(Map)])
         {
             NameClaim = parsed.GetValue(NameClaim),
-            ClientSecret = parsed.GetValue(SecretFile) is { } file ? Encoding.UTF8.GetString(SecretInput.Read(file, "Client secret")) : null,
-            Authorities = parsed.GetValue(Authority) is { } authority ? ReadAuthorities(authority) : null,
+            ClientSecret = parsed.GetValue(SecretFile) is { } file ? RepeatedInput.Read("secret", file, ReadSecret) : null,
+            Authorities = parsed.GetValue(Authority) is { } authority ? RepeatedInput.Read("authorities", authority, ReadAuthorities) : null,
         };
 
         // Groups from a directory may contain =.
@@ -101,6 +101,8 @@ internal static class ProviderCommand
                 ? new GroupRole(pair[..at], record.FindRole(account, pair[(at + 1)..]).Id)
                 : throw new RefusalException($"--role {pair} does not have the form GROUP=ROLE.");
     }
+
+    private static string ReadSecret(string file) => Encoding.UTF8.GetString(SecretInput.Read(file, "Client secret"));
 
     private static string ReadAuthorities(string file)
     {

@@ -80,7 +80,7 @@ public static class RightsGain
                     ? $"believe the callers' addresses that these proxies name: {now["value"]}"
                     : null,
                 "shared-settings" => ProviderIn(now) is { } provider && !JsonNode.DeepEquals(provider, ProviderIn(old))
-                    ? $"let {provider["issuer"]} log people in to the console (SHA-256 of the settings: {Hash(provider.ToJsonString())})"
+                    ? RightsText.OfSingleSignOn(provider, after.Identities())
                     : null,
                 _ => $"write {write.Path}",
             };
@@ -115,8 +115,8 @@ public static class RightsGain
 
             Compare(
                 user.Arn,
-                old is null ? [] : [.. before!.PoliciesOf(old), .. oldGroups[(old.Account, old.Name)]],
-                [.. after!.PoliciesOf(user), .. newGroups[(user.Account, user.Name)]]
+                old is null ? [] : [.. before!.PoliciesOf(old).Select(Label), .. oldGroups[(old.Account, old.Name)]],
+                [.. after!.PoliciesOf(user).Select(Label), .. newGroups[(user.Account, user.Name)]]
             );
             CompareTags(old, user);
         }
@@ -136,7 +136,7 @@ public static class RightsGain
                 gains.Add(($"set the trust policy {Compact(role.Trust)}, with sessions of up to {role.LongestSession} s, of", role.Arn));
             }
 
-            Compare(role.Arn, old is null ? [] : [.. before!.PoliciesOf(old)], [.. after!.PoliciesOf(role)]);
+            Compare(role.Arn, old is null ? [] : [.. before!.PoliciesOf(old).Select(Label)], [.. after!.PoliciesOf(role).Select(Label)]);
             CompareTags(old, role);
         }
 
@@ -158,17 +158,19 @@ public static class RightsGain
         }
 
         // Removing a Deny gives a right too.
-        void Compare(string holder, UserPolicy[] old, UserPolicy[] now)
+        void Compare(string holder, LabelledPolicy[] old, LabelledPolicy[] now)
         {
-            var (had, has) = (old.Select(policy => policy.Document).ToArray(), now.Select(policy => policy.Document).ToArray());
-            gains.AddRange(
-                has.Except(had).Where(policy => Policy.Parse(policy).Has(denial: false)).Select(policy => ($"give the policy {Compact(policy)} to", holder))
-            );
-            gains.AddRange(
-                had.Except(has).Where(policy => Policy.Parse(policy).Has(denial: true)).Select(policy => ($"take the policy {Compact(policy)} from", holder))
-            );
+            gains.AddRange(OnlyIn(now, old, denial: false).Select(policy => ($"give the policy {policy} to", holder)));
+            gains.AddRange(OnlyIn(old, now, denial: true).Select(policy => ($"take the policy {policy} from", holder)));
         }
     }
+
+    private static LabelledPolicy Label(UserPolicy policy) => new(RightsText.Quote(policy.Name), policy.Document);
+
+    private static IEnumerable<string> OnlyIn(LabelledPolicy[] policies, LabelledPolicy[] others, bool denial) =>
+        policies
+            .Where(policy => !Array.Exists(others, other => other.Document == policy.Document) && Policy.Parse(policy.Document).Has(denial))
+            .Select(policy => $"{policy.Label} with the text {Compact(policy.Document)}");
 
     private static string TagsOf(IIamEntity? entity) => entity?.Tags is { } tags ? string.Join(", ", tags.Select(tag => $"'{tag.Key}': '{tag.Value}'")) : "";
 
@@ -178,16 +180,16 @@ public static class RightsGain
         where old?.KeySource != provider.KeySource || provider.Audiences.Except(old!.Audiences).Any() || old.ChecksAzp != provider.ChecksAzp
         let audiences = Members.Array(provider.Audiences.Select(audience => (JsonNode)audience)).ToJsonString()
         let keys = provider.Keys is { } stored ? $"the key set with the SHA-256 {Hash(stored)}" : "the issuer's published keys"
-        let authorities = provider.Authorities is { } pem ? $", trusting the CAs with the SHA-256 {Hash(pem)}" : ""
+        let authorities = RightsText.OfAuthorities(provider.Authorities)
         let pins = provider.Thumbprints is [] ? "" : $", trusting the thumbprints {string.Join(' ', provider.Thumbprints)}"
         select ($"accept tokens for the audiences {audiences}, signed with {keys}{authorities}{pins}, from", provider.Arn);
 
-    private static ILookup<(string Account, string Name), UserPolicy> PoliciesByMember(IdentityRecord? record) =>
+    private static ILookup<(string Account, string Name), LabelledPolicy> PoliciesByMember(IdentityRecord? record) =>
         (
             from @group in record?.AllGroups() ?? []
             from member in @group.Members
             from policy in record!.PoliciesOf(@group)
-            select (@group.Account, member, policy)
+            select (@group.Account, member, policy: new LabelledPolicy($"{RightsText.Quote(policy.Name)} of the group {@group.Name}", policy.Document))
         ).ToLookup(one => (one.Account, one.member), one => one.policy);
 
     private static JsonNode? ProviderIn(JsonNode? shared) =>
@@ -196,4 +198,6 @@ public static class RightsGain
     private static string Hash(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
 
     private static string Compact(string policy) => PolicyText.Format(policy);
+
+    private sealed record LabelledPolicy(string Label, string Document);
 }

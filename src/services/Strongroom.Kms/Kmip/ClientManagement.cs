@@ -27,7 +27,7 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
         var wanted = new KmipClient(account, call.Region, call.Input.Text("ClientName"), user.Id, user.Arn, scope.Name, key.Id, []);
         RequireKeyOf(scope, key.Id);
         var certificate = ReadCertificate(call);
-        await rights.RequireAsync($"create the KMIP client {wanted.Name} for {user.Arn}, with the scope {wanted.Scope} in {call.Region}", cancel);
+        await rights.RequireAsync(KmipActs.CreateClient(wanted, call.Input.Blob("Certificate")!), cancel);
         return Show(
             call,
             await records.ChangeInTurnAsync(
@@ -63,7 +63,7 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
         var present = Find(call, records.State.Kmip.Client);
         var certificate = ReadCertificate(call);
         RequireCredential(call, present.UserArn);
-        await rights.RequireAsync($"create another certificate for the KMIP client {present.Name} of {present.UserArn} in {call.Region}", cancel);
+        await rights.RequireAsync(KmipActs.RenewClient(present, call.Input.Blob("Certificate")!), cancel);
         return Show(
             call,
             await records.ChangeInTurnAsync(
@@ -72,6 +72,11 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
                 {
                     var old = Find(call, set.KmipClient);
                     RequireCredential(call, old.UserArn);
+                    if ((old.UserId, old.Scope) != (present.UserId, present.Scope))
+                    {
+                        throw KmsErrors.NotFound($"The KMIP client {old.Name} was replaced during its renewal. Check its user and scope, and try again.");
+                    }
+
                     return !old.HasUser(call)
                             ? throw KmsErrors.NotFound($"The user {old.UserName} was deleted. Create a client for another user, with the scope {old.Scope}.")
                         : old.Certificate(certificate.Fingerprint) is not null ? old

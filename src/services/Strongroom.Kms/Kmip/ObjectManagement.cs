@@ -130,7 +130,7 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
         {
             var named = Find(call, index.Object);
             KmipAccess.RequireOperator(call, named.Scope, "UnlockKmipObject");
-            await rights.RequireAsync($"let KMIP clients fetch {named.Arn}", cancel);
+            await rights.RequireAsync(KmipActs.AllowGet(named.Arn, call.Input.Flag("Activate"), call.Input.Flag("KeepNames")), cancel);
         }
 
         string[] lost = [];

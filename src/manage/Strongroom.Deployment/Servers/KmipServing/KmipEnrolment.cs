@@ -60,8 +60,17 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
             throw new RefusalException($"There is no KMIP client {name}.", OwnCommand.In(layout, "kmip list-clients"));
         }
 
-        var folder = new KmipClientFolder(Folder ?? FormattableString.Invariant($"kmip-{name}-{time.GetUtcNow():yyyy-MM-dd}"));
-        return await RegisterAsync([], folder, isRenewal: true, cancel);
+        // Admins may have approved the certificate that this command generated before midnight.
+        var yesterday = FolderOf(time.GetUtcNow().AddDays(-1));
+        return await RegisterAsync([], yesterday.IsPending ? yesterday : FolderOf(time.GetUtcNow()), isRenewal: true, cancel);
+
+        KmipClientFolder FolderOf(DateTimeOffset day) => new(Folder ?? FormattableString.Invariant($"kmip-{name}-{day:yyyy-MM-dd}"));
+    }
+
+    private static byte[] ReadCertificate(string file)
+    {
+        using var certificate = KmipClientFolder.Read(file);
+        return certificate.RawData;
     }
 
     private static string[] Fingerprints(JsonObject? client) => [.. client?["Certificates"]!.AsArray().Select(one => $"{one!["Fingerprint"]}") ?? []];
@@ -84,7 +93,7 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
 
         using var held = folder.Lock();
         folder.WriteAuthority(endpoint.ReadAuthority());
-        using var certificate = OwnCertificate is null ? folder.Prepare(name, Days ?? DefaultDays, time.GetUtcNow()) : KmipClientFolder.Read(OwnCertificate);
+        using var certificate = OwnCertificate is null ? folder.Prepare(name, Days ?? DefaultDays, time.GetUtcNow()) : X509CertificateLoader.LoadCertificate(RepeatedInput.Read("certificate", OwnCertificate, ReadCertificate));
         if (OwnCertificate is null && !folder.IsPending)
         {
             RequireRepetition(folder, certificate, Fingerprints(await FindAsync(cancel)), isRenewal);

@@ -1,0 +1,67 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using System.Text.Json.Nodes;
+using Strongroom.Files;
+
+namespace Strongroom.Aws.Identities;
+
+/// <summary>Parts of the texts that admins approve under the setting approve-rights.</summary>
+public static class RightsText
+{
+    /// <summary>Quotes a text that the requester has chosen, so that it can't imitate the words around it.</summary>
+    public static string Quote(string text) =>
+        '"' + ApprovalActs.Escape(text.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)) + '"';
+
+    /// <summary>The fingerprint has the form that <c>openssl x509 -fingerprint -sha256</c> prints.</summary>
+    public static string OfCertificate(X509Certificate2 certificate)
+    {
+        var fingerprint = BitConverter.ToString(certificate.GetCertHash(HashAlgorithmName.SHA256)).Replace('-', ':');
+        return $"{Quote(certificate.Subject)} (SHA-256 fingerprint {fingerprint})";
+    }
+
+    /// <param name="pem">Null: the CAs that the machine trusts, for which the text is empty.</param>
+    internal static string OfAuthorities(string? pem)
+    {
+        if (pem is null)
+        {
+            return "";
+        }
+
+        var found = new X509Certificate2Collection();
+        try
+        {
+            found.ImportFromPem(pem);
+            return $", trusting the CAs [{string.Join(", ", found.Select(OfCertificate))}]";
+        }
+        catch (CryptographicException)
+        {
+            return $", trusting the unreadable CAs {Quote(pem)}";
+        }
+        finally
+        {
+            foreach (var certificate in found)
+            {
+                certificate.Dispose();
+            }
+        }
+    }
+
+    /// <summary>The client secret can verify ID tokens, so its hash is signed too.</summary>
+    internal static string OfSingleSignOn(JsonNode provider, IdentityRecord? identities)
+    {
+        var roles = (provider["roles"] as JsonArray ?? []).Select(pair => $"the group {Show(pair?["group"])} gets {RoleOf(pair?["role_id"])}");
+        var secret = provider["client_secret"] is { } hidden ? $"the client secret with the hash {HashOf(hidden)}" : "no client secret";
+        var names = provider["name_claim"] is { } claim ? $"the claim {Show(claim)}" : "the verified e-mail address or the subject";
+        return $"let {Show(provider["issuer"])} log people in to the console, with the client id {Show(provider["client_id"])}, {secret}, "
+            + $"the scopes {Show(provider["scopes"])}, names from {names}, and groups from the claim {Show(provider["groups_claim"])}"
+            + $"{OfAuthorities((string?)provider["authorities"])}: {string.Join(", or else ", roles)}";
+
+        // Without the prefix, the hash of a long secret would be its HMAC key (RFC 2104, section 2).
+        static string HashOf(JsonNode value) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"client-secret:{value}")));
+
+        static string Show(JsonNode? value) => Quote($"{value}");
+
+        string RoleOf(JsonNode? id) => identities?.AllRoles().FirstOrDefault(role => role.Id == $"{id}")?.Arn ?? Show(id);
+    }
+}

@@ -1,0 +1,154 @@
+using System.Buffers.Text;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Strongroom.Aws.Identities;
+
+namespace Strongroom.Aws.Tests.Iam;
+
+/// <summary>An approval signs the whole request, and a repeated command gets the same text.</summary>
+public sealed partial class RightsTextTests(IamWorld world) : IClassFixture<IamWorld>
+{
+    private const string Allow = "PolicyDocument=" + IamWorld.All,
+        Deny = "PolicyDocument={'Statement':{'Effect':'Deny','Action':'*','Resource':'*'}}",
+        Trust = "PolicyDocument={'Statement':{'Effect':'Allow','Principal':'*','Action':'<--trust|sts:AssumeRole|sts:Assume*>'}}",
+        Session = "MaxSessionDuration=<--longest-session|7200|7300>",
+        Provider = "PutOpenIDConnectProvider&Url=https://<--issuer|a|b>.example&ClientIDList=['<--audience|a|b>']";
+
+    // A request is an IAM operation, or a record's path and content. <OPTION|A|B> gives two values of a field.
+    private static readonly (string Command, string Request)[] Rows =
+    [
+        ("console", "console-addresses/x {'user_id':'<--user|a|b>'}"),
+        ("console enable", "settings/new-console-proxies {'name':'new-console-proxies','value':'<--proxy|a|b>'}"),
+        (
+            "console oidc",
+            "shared-settings/console {'provider':{'issuer':'<--issuer|a|b>','client_id':'<--client-id|a|b>','scopes':'<--scopes|a|b>',"
+                + "'client_secret':<--client-secret-file|'hidden1'|'hidden2'>,'groups_claim':'<--groups-claim|a|b>','name_claim':'<--name-claim|a|b>',"
+                + $"'authorities':'<--authority|{Ca()}|{Ca()}>',"
+                + "'roles':[{'group':'<--role|a|b>','role_id':'<--role|a|b>'}]}}"
+        ),
+        ("endpoint proxies", "settings/proxies {'name':'proxies','value':'<--allow|a|b>'}"),
+        ("iam group add", "AddUserToGroup&GroupName=<--group|a|b>&UserName=<--username|c|d>"),
+        ("iam group remove", "RemoveUserFromGroup&GroupName=<--group|c|d>&UserName=<--username|a|b>"),
+        ("iam key create", "CreateAccessKey&UserName=<--username|a|b>"),
+        ("iam policy delete", "DeleteUserPolicy&UserName=<--username|a|b>&PolicyName=<--name|c|d>"),
+        ("iam policy delete", "DeleteRolePolicy&RoleName=<--role|a|b>&PolicyName=c"),
+        ("iam policy delete", "DeleteGroupPolicy&GroupName=<--group|c|d>&PolicyName=p"),
+        ("iam policy put", "PutUserPolicy&UserName=<--username|a|b>&PolicyName=<--name|a|b>&" + Allow),
+        ("iam policy put", "PutGroupPolicy&GroupName=<--group|c|d>&PolicyName=<--name|a|b>&" + Allow),
+        ("iam policy put", "PutRolePolicy&RoleName=<--role|a|b>&PolicyName=a&" + WithSid(Allow, "<--file|a|b>")),
+        ("iam provider put", $"{Provider}&Authorities=<--ca|{Ca()}|{Ca()}>"),
+        ("iam provider put", $"{Provider}&<--system-cas|TrustsSystem=true|Authorities={Ca()}>"),
+        ("iam provider put", $"{Provider}&Keys=<--keys|{KeySet()}|{KeySet()}>"),
+        ("iam role create", $"CreateRole&RoleName=<--role|x|y>&Path=<--path|/a/|/b/>&{Trust}&{Session}"),
+        ("iam role update", $"UpdateAssumeRolePolicy&RoleName=<--role|a|b>&{Trust}"),
+        ("iam role update", $"UpdateRole&RoleName=a&{Session}"),
+        ("vault create-token", "vault-tokens/x {'Name':'<--name|a|b>','UserId':'<--username|a|b>'}"),
+        ("xks add-credential", "xks-stores/x {'Path':'<--prefix|a|b>','Credentials':[1],'Keys':[],'Principals':[]}"),
+        ("xks add-store", "xks-stores/x {'Path':'<--prefix|a|b>','Credentials':[],'Keys':['<--key|a|b>'],'Principals':['<--principal|a|b>']}"),
+    ];
+
+    private static readonly (string Command, string Options, string Reason)[] Others =
+    [
+        ("*", "--dir --json --out --for", "concerns only local files and output"),
+        ("*", "--account", "is part of each ARN"),
+        ("console enable", "--listen --public-url --certificate --certificate-key --idle-minutes", "needs no approval"),
+        ("console oidc", "--remove", "needs no approval"),
+        ("endpoint proxies", "--none", "needs no approval"),
+        ("iam group delete", "--group", "has the text of `iam group remove`"),
+        ("iam key enable", "--access-key-id", "is in the text, but is random"),
+        ("kmip create-client", "--username --name --scope --key --days --certificate", "KmipActsTests"),
+        ("kmip renew-client", "--name --days --certificate", "KmipActsTests"),
+        ("kmip move-scope", "--scope --key", "KmipActsTests"),
+        ("kmip restore", "--id --scope --activate --allow-get --without-taken-names", "KmipActsTests"),
+    ];
+
+    [Fact]
+    public void Each_field_changes_the_text()
+    {
+        CreateIdentities();
+
+        Assert.All(Rows, row =>
+        {
+            var text = TextOf(row.Request, changedAt: -1);
+            Assert.Equal(text, TextOf(row.Request, changedAt: -1));
+            Assert.DoesNotContain("hidden", text, StringComparison.Ordinal);
+            Assert.All(Field().Matches(row.Request).ToArray(), one => Assert.NotEqual(text, TextOf(row.Request, one.Index)));
+        });
+    }
+
+    [Fact]
+    public void Each_option_of_a_guarded_command_has_a_row()
+    {
+        var guarded = File.ReadAllText(Path.Combine(Repository.Folder, "src/programs/Strongroom.AdminCli/Approvals/RightsCommands.cs"));
+        var options = (
+            from section in File.ReadAllText(Path.Combine(Repository.Folder, "docs/reference/commands-strongroom.md")).Split("# strongroom ")
+            let command = section.Split('\n')[0]
+            where guarded.Contains($"\"{command}\",", StringComparison.Ordinal)
+            from line in section.Split('\n')
+            where line.StartsWith("| `-", StringComparison.Ordinal)
+            select (Command: command, Name: line.Split('`')[1].Split(' ').Last(word => word.StartsWith('-')))
+        ).ToArray();
+
+        Assert.NotEmpty(options);
+        Assert.All(options, option => Assert.True(
+            Rows.Any(row => row.Command == option.Command && row.Request.Contains($"<{option.Name}|", StringComparison.Ordinal))
+                || Others.Any(row => (row.Command == "*" || row.Command == option.Command) && row.Options.Split(' ').Contains(option.Name)),
+            "Put this option into the approved text, and add it to Rows."));
+    }
+
+    private static string WithSid(string policy, string sid) => policy.Replace("'Effect'", $"'Sid':'{sid}','Effect'", StringComparison.Ordinal);
+
+    private static string Ca()
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        using var certificate = new CertificateRequest("CN=ca", key, HashAlgorithmName.SHA256).CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddYears(70));
+        return certificate.ExportCertificatePem().ReplaceLineEndings(" ");
+    }
+
+    private static string KeySet()
+    {
+        using var key = RSA.Create(2048);
+        return "{'keys':[{'kty':'RSA','kid':'a','e':'AQAB','n':'" + Base64Url.EncodeToString(key.ExportParameters(false).Modulus) + "'}]}";
+    }
+
+    [GeneratedRegex(@"<--[a-z-]+\|([^|]*)\|([^>]*)>")]
+    private static partial Regex Field();
+
+    // The groups a and b allow everything. The users a and b are in the groups c and d, which deny everything.
+    private void CreateIdentities()
+    {
+        foreach (var name in "abcd")
+        {
+            world.Run($"CreateUser&UserName={name}");
+            world.Run($"CreateRole&RoleName={name}&PolicyDocument={IamWorld.Trust}");
+            world.Run($"CreateGroup&GroupName={name}");
+            world.Run($"PutGroupPolicy&GroupName={name}&PolicyName=p&" + (name < 'c' ? Allow : WithSid(Deny, $"group{name}")));
+        }
+
+        foreach (var (holder, name) in "ab".SelectMany(_ => "cd", (first, second) => (first, second)))
+        {
+            world.Run($"AddUserToGroup&GroupName={name}&UserName={holder}");
+            world.Run($"PutUserPolicy&UserName={holder}&PolicyName={name}&" + WithSid(Deny, $"{name}"));
+            world.Run($"PutRolePolicy&RoleName={holder}&PolicyName={name}&" + WithSid(Deny, $"{name}"));
+        }
+    }
+
+    private string TextOf(string template, int changedAt)
+    {
+        var request = Field().Replace(template, one => one.Groups[one.Index == changedAt ? 2 : 1].Value);
+        var before = world.Api.Identities.Records.Read();
+        if (char.IsUpper(request[0]))
+        {
+            var text = world.Run(request);
+            world.Api.Identities.Records.Change(_ => before);
+            return Assert.IsType<string>(text);
+        }
+
+        var parts = request.Replace('\'', '"').Split(' ', 2);
+        var content = parts[0] == "shared-settings/console" ? new JsonObject { ["name"] = "console", ["json"] = parts[1] }.ToJsonString() : parts[1];
+        return Assert.IsType<string>(RightsGain.Describe(before, [new(parts[0], Encoding.UTF8.GetBytes(content))]));
+    }
+}
