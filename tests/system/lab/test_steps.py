@@ -1,6 +1,8 @@
 """Each long command is killed at each durable step and repeated, or paused at one while a rival runs. The result equals that of an undisturbed run."""
 
 import random
+import re
+import time
 from collections import Counter
 from collections.abc import Callable
 from contextlib import closing
@@ -12,6 +14,7 @@ from checks.findings import Findings
 from checks.procedures import PROCEDURES, Procedure
 from checks.steps import Stepper, without_ids
 from commands.trial import CRASH
+from machines.admins import ADMINS
 from machines.lab import Lab
 from machines.machine import Result, Running
 from machines.waiting import within
@@ -125,3 +128,31 @@ def test_steps(snapshots: Snapshots, findings: Findings, chance: random.Random, 
             with findings.rule(f"it leaves the same files and records {name}"):
                 run.assert_shape(expected)
     findings.assert_as_expected()
+
+
+@pytest.mark.parametrize("omitted", ["", " --stolen"], ids=["printed", "plain"])
+def test_interrupted_removal_remembers_the_theft(scene: Scene, omitted: str) -> None:
+    lab, line = scene.lab, "strongroom machine remove a --stolen --no-wait"
+    b, c = lab["b"], lab["c"]
+    assert lab.admins.approve(b.attempt(line).text, b)
+    assert Stepper(lab, lambda step: step.startswith("commit")).attempt(b, line).code == KILLED
+
+    printed = re.findall(r"On another machine, run: (.*)", c.wait_until_refuses("strongroom status", "machine-leaving"))[-1]
+    assert "--stolen" in printed
+
+    # The admins don't approve again.
+    result = c.attempt(f"{printed.replace(omitted, '')} --no-wait")
+    assert result.code == 0 and "The thief" in result.text and "has destroyed its keys" not in result.text, result.text
+    lab.members = "bc"
+
+
+def test_survivor_notes_no_contact_after_the_loss(scene: Scene) -> None:
+    c = scene.lab["c"]
+    scene.lab.cut_power("ab")
+    lost = time.time()
+    contact = c.file("clusters/*/machine/last-contact")
+    within(20, lambda: contact.stat().st_mtime > lost)
+    assert 0 < contact.stat().st_mtime <= lost
+
+    c.file("clusters/*/machine/machines.json").unlink()
+    c.assert_refuses(f"strongroom machine recover --off a --off b {ADMINS}", "machines.json is missing")

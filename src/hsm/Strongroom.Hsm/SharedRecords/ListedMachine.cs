@@ -13,6 +13,7 @@ internal sealed record ListedMachine(
     string Store,
     string Stage,
     bool IsBeingRemoved,
+    bool IsStolen,
     bool IsSecond,
     string[] Hsms
 )
@@ -59,6 +60,7 @@ internal sealed record ListedMachine(
             Text("store"),
             Text("stage"),
             (bool?)json["is_being_removed"] ?? false,
+            (bool?)json["is_stolen"] ?? false,
             (bool?)json["is_second"] ?? false,
             [.. (json["hsms"]?.AsArray() ?? []).Select(hsm => (string?)hsm ?? "")]
         );

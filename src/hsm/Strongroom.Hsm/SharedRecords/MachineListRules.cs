@@ -1,5 +1,6 @@
 using Strongroom.Files;
 using Strongroom.Hsm.Quorum;
+using Strongroom.Hsm.Settings;
 
 namespace Strongroom.Hsm.SharedRecords;
 
@@ -32,6 +33,11 @@ internal sealed class MachineListRules(ClusterView state, ApprovalRequests reque
             return OfUpdate(before, after);
         }
 
+        if (after.IsStolen)
+        {
+            return Refused;
+        }
+
         return BeginsList(before, after) ? Requirement.None : OfAddition(after);
     }
 
@@ -49,7 +55,13 @@ internal sealed class MachineListRules(ClusterView state, ApprovalRequests reque
             return Refused;
         }
 
-        bool isMarkedNow = after.IsBeingRemoved && !before.IsBeingRemoved;
+        bool isStolenNow = after.IsStolen && !before.IsStolen;
+        if ((before.IsStolen && !after.IsStolen) || (isStolenNow && !MayMarkAsStolen(before, after)))
+        {
+            return Refused;
+        }
+
+        bool isMarkedNow = isStolenNow || (after.IsBeingRemoved && !before.IsBeingRemoved);
         if (after.Stage == ListedMachine.Leaving || (isMarkedNow && after.Stage == before.Stage))
         {
             return new(MachineActs.Remove(before.Name, before.Address, before.ComputePin()), IsStep: true);
@@ -62,6 +74,12 @@ internal sealed class MachineListRules(ClusterView state, ApprovalRequests reque
 
         return after.Stage == before.Stage ? Requirement.None : Refused;
     }
+
+    // This act has only the machine's name. So OfUpdate also requires the act of the removal, which has the certificate.
+    private bool MayMarkAsStolen(ListedMachine before, ListedMachine after) =>
+        after.IsBeingRemoved
+        && after.Stage == before.Stage
+        && requests.Permit(MachineActs.TreatAsStolen(before.Name), QuorumService.Cluster, isFinal: false) is not null;
 
     // After init, a move, a restore or a recovery, a machine lists itself for its new etcd. That must not displace a machine that other HSMs still work with.
     private bool BeginsList(ListedMachine? displaced, ListedMachine first) =>

@@ -10,4 +10,7 @@ public static class MachineActs
     /// <summary>The removal of a machine.</summary>
     public static string Remove(string name, string address, ReadOnlySpan<byte> pin) =>
         $"remove the machine {name} at {address}, with the certificate {Convert.ToHexStringLower(pin)}";
+
+    /// <summary>A part of the removal of a machine that somebody else may control.</summary>
+    public static string TreatAsStolen(string name) => $"treat {name} as stolen: do not ask it to destroy its keys, and end all login tickets";
 }

@@ -52,11 +52,24 @@ def check(machine: str, line: str) -> Act:
     return lambda scene: wait_for(line, lambda: scene.lab[machine].succeeds(line), seconds=30)
 
 
+def check_advice_keeps_stolen(scene: Scene) -> None:
+    status = scene.lab["a"].attempt("strongroom status").text
+    assert "machine-leaving" not in status or "machine remove c --stolen" in status, status
+
+
 PROCEDURES = [
     Procedure("init", "init --answers answers.json --yes", "y", "single", before=write_other_answers, after=check("y", "strongroom status")),
     Procedure("store-move", "store move", start="single", after=check("a", "strongroom status | grep leader"), makes_another=True),
     Procedure("join", "join 10.0.0.11 --zone d --token $TOKEN --no-wait", "d", before=invite, after=lambda scene: follow_machines(scene, "abcd")),
     Procedure("remove", "machine remove c --no-wait", after=lambda scene: follow_removal(scene, "ab"), rival_on="b", makes_another=True),
+    Procedure(
+        "remove-stolen",
+        "machine remove c --stolen --no-wait",
+        after_kill=check_advice_keeps_stolen,
+        after=lambda scene: follow_removal(scene, "ab"),
+        rival_on="b",
+        makes_another=True,
+    ),
     Procedure("recover", f"machine recover --off a --off b {ADMINS}", "c", before=lose_majority, after=lambda scene: follow_machines(scene, "c")),
     Procedure("restore", f"{RESTORE} --store etcd", "x", before=lambda scene: lose(scene, "abc", "x"), after=lambda scene: follow_machines(scene, "x")),
     Procedure(

@@ -7,10 +7,10 @@ namespace Strongroom.Deployment.Disk.Machines;
 /// <summary>What this machine has last seen of its cluster. The files are in DIR/clusters/CLUSTER/machine.</summary>
 internal sealed class MachineNotes(MemberFiles files)
 {
-    /// <summary>When the member of etcd last had a leader, by this machine's clock. Null if it is not known.</summary>
-    public DateTimeOffset? ContactTime => File.Exists(ContactFile) ? File.GetLastWriteTimeUtc(ContactFile) : null;
+    /// <summary>When a majority of etcd last answered, by this machine's clock. Null if it is not known.</summary>
+    public DateTimeOffset? ContactTime => File.GetLastWriteTimeUtc(ContactFile) > DateTime.UnixEpoch ? File.GetLastWriteTimeUtc(ContactFile) : null;
 
-    private string MachinesFile => Path.Combine(files.Folder, "machines.json");
+    public string MachinesFile => Path.Combine(files.Folder, "machines.json");
 
     private string ForkFile => Path.Combine(files.Folder, "fork.json");
 
@@ -61,14 +61,21 @@ internal sealed class MachineNotes(MemberFiles files)
 
     public BackupPosition? ReadContact() => BackupPosition.Read(ContactFile);
 
-    /// <summary>Records a contact now. If the position has not changed, only the file's date is updated.</summary>
-    public void WriteContact(BackupPosition seen, bool hasChanged)
+    /// <summary>Records a position. If the position has not changed, only the file's date is updated.</summary>
+    /// <param name="reached">The new <see cref="ContactTime"/>. Null keeps the earlier one.</param>
+    public void WriteContact(BackupPosition seen, bool hasChanged, DateTimeOffset? reached)
     {
+        var date = (reached ?? ContactTime ?? DateTimeOffset.UnixEpoch).UtcDateTime;
         if (hasChanged || !File.Exists(ContactFile))
         {
-            seen.Write(ContactFile);
+            // The file gets its date before its name, so that a crash can't leave the time of this write.
+            var next = ContactFile + ".next";
+            seen.Write(next);
+            File.SetLastWriteTimeUtc(next, date);
+            File.Move(next, ContactFile, overwrite: true);
+            return;
         }
 
-        File.SetLastWriteTimeUtc(ContactFile, DateTime.UtcNow);
+        File.SetLastWriteTimeUtc(ContactFile, date);
     }
 }

@@ -60,6 +60,28 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
 
     private static bool IsNearQuota(MemberStatus status) => status.Bytes > MemberProgram.QuotaBytes * 0.9;
 
+    // A member names its leader for some time after it has lost it, and a learner never stops. So only a read that needs a majority proves a contact.
+    // Returns the time before that read, or null if it fails.
+    private static async Task<DateTimeOffset?> ProveContactAsync(MachineList list, EtcdAdministrator etcd, bool isLearner, CancellationToken cancel)
+    {
+        var began = Time.GetUtcNow();
+        if (isLearner)
+        {
+            // A learner refuses such reads.
+            return (await MemberView.ReadAsync(etcd, list.Known, cancel)).Voter is null ? null : began;
+        }
+
+        try
+        {
+            await etcd.ListAsync(MemberProgram.ClientAddress(list.Member.Address), cancel);
+            return began;
+        }
+        catch (StoreAwayException)
+        {
+            return null;
+        }
+    }
+
     private async Task TryKeepAsync(CancellationToken cancel)
     {
         try
@@ -132,8 +154,10 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
         if (Time.GetElapsedTime(_contacted) >= ContactEvery && list.Member is { Peers: not null, IsRecovering: false })
         {
             (_contacted, var hadLeader) = (Time.GetTimestamp(), _hasLeader);
-            _hasLeader = await etcd.FindStatusAsync(MemberProgram.ClientAddress(list.Member.Address), cancel) is { Leader: not 0 };
-            await (_hasLeader || hadLeader ? new LastContact(layout, list).NoteAsync(cancel) : Task.CompletedTask);
+            var status = await etcd.FindStatusAsync(MemberProgram.ClientAddress(list.Member.Address), cancel);
+            _hasLeader = status is { Leader: not 0 };
+            var reached = status is { Leader: not 0 } ? await ProveContactAsync(list, etcd, status.IsLearner, cancel) : null;
+            await (_hasLeader || hadLeader ? new LastContact(layout, list).NoteAsync(reached, cancel) : Task.CompletedTask);
         }
     }
 

@@ -7,7 +7,7 @@ namespace Strongroom.Deployment.Machines.Etcd;
 
 /// <summary>
 /// The newest commits that this machine saw while its member of etcd had a leader. A recovery compares them with its copy of the store. The file's date is
-/// the time of that contact.
+/// the last time at which a majority is known to have answered.
 /// </summary>
 internal sealed class LastContact(Layout layout, MachineList list)
 {
@@ -23,7 +23,8 @@ internal sealed class LastContact(Layout layout, MachineList list)
         backup.Epoch > seen.Epoch || (backup.Epoch == seen.Epoch && (backup.Sequence > seen.Sequence || backup.KmsSequence > (seen.KmsSequence ?? 0)));
 
     /// <summary>Records the current positions. If the HSM or the KMS does not serve, its earlier position stays.</summary>
-    public async Task NoteAsync(CancellationToken cancel)
+    /// <param name="reached">A time after which a majority has answered. Null if none has answered now.</param>
+    public async Task NoteAsync(DateTimeOffset? reached, CancellationToken cancel)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         deadline.CancelAfter(AnswerWithin);
@@ -43,6 +44,6 @@ internal sealed class LastContact(Layout layout, MachineList list)
             // The next contact tries again.
         }
 
-        list.Notes.WriteContact(seen, hasChanged: seen != noted);
+        list.Notes.WriteContact(seen, hasChanged: seen != noted, reached);
     }
 }

@@ -111,6 +111,14 @@ public sealed class MachineRecovery(
             );
         }
 
+        if (list.Known is [])
+        {
+            throw new RefusalException(
+                $"Cannot check that the other machines are off, because their list {list.Notes.MachinesFile} is missing or damaged. Nothing was changed.",
+                "Copy that file from another machine's disk or from a recent copy of this one, and repeat the command. Or restore a backup into another --dir."
+            );
+        }
+
         var others = Array.FindAll(list.Known, machine => machine.Name != list.Member.Name && machine.Stage != MachineStage.Leaving);
         using var etcd = MemberView.Connect(list.Files);
         var view = await MemberView.ReadAsync(etcd, list.Known, cancel);

@@ -71,7 +71,7 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
         await new ProcedureRunner(layout, progress, time).RunAsync(Procedure, cancel);
         Array.ForEach(_leaving, machine => progress.Done($"{machine.Name} is removed"));
         progress.Line(
-            IsStolen
+            Array.Exists(_leaving, CountsAsStolen)
                 ? "The thief has the files of that machine. Replace what clients hold, in this order: the endpoints' CA, all access keys, the passwords of applications, Vault tokens, KMIP certificates, and the credentials for backups. If the thief can unseal its HSM, also replace the cluster's TLS key. docs/operate/incidents.md has the commands, under \"An HSM's disk is stolen\"."
                 : "If a removed machine still exists, run `strongroom stop` there, and move its folder away. It can join again with an empty folder. If somebody else may have it, follow \"An HSM's disk is stolen\" in docs/operate/incidents.md."
         );
@@ -88,13 +88,25 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
                 MachineActs.Remove(machine.Name, machine.Address, MachinePort.PinOf(machine.Certificate)),
                 .. machine.Hsms.Select(hsm => ApprovalActs.WithdrawHsm(hsm, cluster.Cluster)),
                 .. machine.KmsServer is { } server ? [ApprovalActs.WithdrawKmsServer(server)] : Array.Empty<string>(),
-                .. isStolen ? [$"treat {machine.Name} as stolen: do not ask it to destroy its keys, and end all login tickets"] : Array.Empty<string>(),
+                .. isStolen ? [MachineActs.TreatAsStolen(machine.Name)] : Array.Empty<string>(),
             ]
         );
 
+    /// <summary>Says why a machine that stays keeps the removal from finishing. Returns null if nobody needs to act.</summary>
+    internal static string? DescribeObstacle(string name, MachineState? state) =>
+        state switch
+        {
+            null => $"{name} does not answer, and the removal finishes only when it serves. On {name}, run: strongroom status",
+            { FollowsRecords: true } => null,
+            { Hsm: "sealed" } => $"{name} is sealed, and the removal finishes only when it serves. On {name}, run: strongroom unseal",
+            _ => $"The HSM of {name} is not active, and the removal finishes only when it serves. On {name}, run: strongroom status",
+        };
+
     private bool AreOut() => StillIn is [];
 
-    private bool CanErase(Machine machine) => !IsStolen && _states[machine.Name] is { Hsm: MachineState.Active };
+    private bool CountsAsStolen(Machine machine) => IsStolen || machine.IsStolen;
+
+    private bool CanErase(Machine machine) => !CountsAsStolen(machine) && _states[machine.Name] is { Hsm: MachineState.Active };
 
     private async Task FindAsync(CancellationToken cancel)
     {
@@ -152,10 +164,19 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
             }
 
             progress.Warning("The other members of etcd restart in turn, which can delay calls by a few seconds. Temporary AWS credentials end.");
+
+            // This is only a warning, because a stolen machine must lose its access at once.
+            foreach (var staying in _list.Read().Where(machine => machine.Stage == MachineStage.Member && !names.Contains(machine.Name)))
+            {
+                if (DescribeObstacle(staying.Name, _states.GetValueOrDefault(staying.Name)) is { } obstacle)
+                {
+                    progress.Warning(obstacle);
+                }
+            }
         }
 
         var requests = new PendingRequests(layout, _list.Cluster);
-        var acts = Array.ConvertAll(StillIn, machine => ActsOf(machine, _list.Cluster, IsStolen));
+        var acts = Array.ConvertAll(StillIn, machine => ActsOf(machine, _list.Cluster, CountsAsStolen(machine)));
         foreach (var later in acts[1..])
         {
             if (PendingRequests.WaitOf(await requests.OpenAsync(later, "", QuorumService.Cluster, cancel)) is { } text)
@@ -175,7 +196,7 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
     {
         foreach (var leaving in StillIn)
         {
-            _list.Change(all =>
+            var marked = _list.Change(all =>
             {
                 if (Array.Find(all, one => one.Name == _list.Member.Name) is not { IsBeingRemoved: false, Stage: MachineStage.Member })
                 {
@@ -185,8 +206,14 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
                     );
                 }
 
-                return all.Select(one => one.Certificate == leaving.Certificate ? one with { IsBeingRemoved = true } : one);
+                return all.Select(one => one.Certificate == leaving.Certificate ? one with { IsBeingRemoved = true, IsStolen = CountsAsStolen(one) } : one);
             });
+
+            // Another run may have marked it as stolen while this one waited for the admins.
+            if (Array.Exists(marked, one => one.Certificate == leaving.Certificate && one.IsStolen))
+            {
+                _leaving = Array.ConvertAll(_leaving, one => one.Certificate == leaving.Certificate ? one with { IsStolen = true } : one);
+            }
         }
     }
 
@@ -246,6 +273,7 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
 
     private async Task AwaitRestartsAsync(CancellationToken cancel)
     {
+        HashSet<string> shown = [];
         for (var poll = new PollTimer(StepWithin, time); await FindLateAsync(cancel) is [_, ..] late; await poll.PauseAsync(cancel))
         {
             var areAway = late.All(one => one.State is null && _states.GetValueOrDefault(one.Name) is null);
@@ -256,6 +284,14 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
                     $"The cluster no longer has {Names}, but etcd may still trust that certificate at {string.Join(", ", late.Select(one => one.Name))}.",
                     $"Start and unseal all machines, and repeat the command.{(areAway ? $" If those are lost too, run:\n{together}" : "")}"
                 );
+            }
+
+            foreach (var (name, state) in late)
+            {
+                if (DescribeObstacle(name, state) is { } obstacle && shown.Add(obstacle))
+                {
+                    progress.Warning(obstacle);
+                }
             }
         }
 

@@ -140,6 +140,7 @@ public sealed class SharedRecordGuardTests : IAsyncLifetime
             ("stage", "Leaving"),
             ("stage", "leaving"),
             ("is_being_removed", true),
+            ("is_stolen", true),
             ("is_second", true),
             ("hsms", new JsonArray()),
         ];
@@ -184,6 +185,31 @@ public sealed class SharedRecordGuardTests : IAsyncLifetime
         Assert.NotNull(await ListAsync("b", ("is_being_removed", true)));
         Assert.Null(await ListAsync("b", ("stage", "Leaving"), ("store", "removed")));
         Assert.NotNull(await ListAsync("b", ("stage", "Joining")));
+    }
+
+    [Theory]
+    [InlineData(true, true)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public async Task Stolen_mark_needs_both_acts_and_stays(bool approvesRemoval, bool approvesTheft)
+    {
+        await _world.TurnOnAsync();
+        Assert.NotNull(await ListAsync("a", ("is_stolen", true)));
+        Assert.Null(await ListAsync("a"));
+        string removal = MachineActs.Remove(approvesRemoval ? "a" : "b", "192.0.2.1", SHA256.HashData("a"u8));
+        string theft = MachineActs.TreatAsStolen(approvesTheft ? "a" : "b");
+        await Requests.OpenAsync($"{removal}\n{theft}", "", QuorumService.Cluster, TestHsm.Cancel);
+        await ApproveAsync("admin", "admin2");
+
+        bool isMarked = await ListAsync("a", ("is_being_removed", true), ("is_stolen", true)) is null;
+
+        Assert.Equal(approvesRemoval && approvesTheft, isMarked);
+        if (isMarked)
+        {
+            Assert.NotNull(await ListAsync("a", ("is_being_removed", true)));
+            Assert.Null(await ListAsync("a", ("is_being_removed", true), ("is_stolen", true), ("stage", "Leaving")));
+            Assert.Null(await ListAsync("a", ("is_stolen", true), ("stage", "Leaving"), ("store", "removed")));
+        }
     }
 
     private static string Pem(string content) => PemEncoding.WriteString("CERTIFICATE", Encoding.ASCII.GetBytes(content)) + "\n";

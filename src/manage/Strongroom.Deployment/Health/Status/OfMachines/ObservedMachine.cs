@@ -30,7 +30,7 @@ internal sealed record ObservedMachine(Machine Machine, MachineState? State, str
     /// <param name="mayRemove">Whether the others have a majority and all keys, so that a removal loses nothing.</param>
     public IEnumerable<Finding> Diagnose(bool mayRemove)
     {
-        var remove = $"strongroom machine remove {Machine.Name}";
+        var remove = $"strongroom machine remove {Machine.Name}{(Machine.IsStolen ? " --stolen" : "")}";
         if (Machine.IsBeingRemoved || Machine.Stage == MachineStage.Leaving)
         {
             return [Fault(FindingKind.MachineLeaving, "its removal is not finished", $"On another machine, run: {remove}")];

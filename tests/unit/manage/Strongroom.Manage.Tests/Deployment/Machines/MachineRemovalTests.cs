@@ -8,6 +8,19 @@ namespace Strongroom.Manage.Tests.Deployment.Machines;
 
 public sealed class MachineRemovalTests
 {
+    [Theory]
+    [InlineData("active", null)]
+    [InlineData("no store", null)]
+    [InlineData("sealed", "On c, run: strongroom unseal")]
+    [InlineData("failing", "On c, run: strongroom status")]
+    [InlineData(null, "On c, run: strongroom status")]
+    public void Removal_names_a_remaining_machine_when_somebody_must_act_there(string? hsm, string? step)
+    {
+        var state = hsm is null ? null : new MachineState("0.10.0", hsm, "ok", "", false, null, false);
+
+        Assert.Equal(step, MachineRemoval.DescribeObstacle("c", state)?.Split(". ")[^1]);
+    }
+
     [Fact]
     public void Request_has_one_more_act_when_the_machine_is_stolen()
     {
