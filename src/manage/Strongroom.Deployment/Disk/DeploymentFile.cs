@@ -9,6 +9,7 @@ namespace Strongroom.Deployment.Disk;
 public static class DeploymentFile
 {
     private const long MaxFileLength = 16 << 20;
+    private const string ToRepair = "Put back a good copy of the file. Without one, replace the machine, or restore a backup into an empty folder.";
 
     private static readonly ParsedFile<DeploymentRecord> Parsed = new(DeploymentJson.Default.DeploymentRecord);
 
@@ -30,7 +31,7 @@ public static class DeploymentFile
 
         if (file.Length > MaxFileLength)
         {
-            throw new RefusalException($"{layout.DeploymentFile} is larger than {MaxFileLength} bytes; it was not written by strongroom.");
+            throw new RefusalException($"{layout.DeploymentFile} is larger than {MaxFileLength} bytes; it was not written by strongroom.", ToRepair);
         }
 
         try
@@ -43,12 +44,12 @@ public static class DeploymentFile
                     $"{layout.DeploymentFile} has format {record.Format}; this version knows {DeploymentRecord.CurrentFormat}.",
                     Problem.NewerFormat
                 ),
-                _ => throw new RefusalException($"{layout.DeploymentFile} is incomplete."),
+                _ => throw new RefusalException($"{layout.DeploymentFile} is incomplete.", ToRepair),
             };
         }
         catch (JsonException error)
         {
-            throw new RefusalException($"{layout.DeploymentFile} can't be read: {error.Message}", inner: error);
+            throw new RefusalException($"{layout.DeploymentFile} can't be read: {error.Message}", ToRepair, inner: error);
         }
     }
 

@@ -46,7 +46,7 @@ public static class BackupFindings
         if (status is { Problems: [], Last: { } last })
         {
             var place = status.Store is null ? "on this machine only" : $"to {status.Store}";
-            var newer = status.NewKeys > 0 ? $". Keys and KMIP objects that are newer than this backup: {status.NewKeys}" : "";
+            var newer = status.NewKeys > 0 ? $". Keys and KMIP objects that were created, changed or re-encrypted after this backup: {status.NewKeys}" : "";
             return
             [
                 Finding.Passed(string.Create(CultureInfo.InvariantCulture, $"{status.Cluster} was backed up on {last.UtcDateTime:yyyy-MM-dd}, {place}{newer}")),
@@ -56,6 +56,7 @@ public static class BackupFindings
         return status.Problems.Select(problem => new Finding(KindOf(problem), status.Cluster, problem.Text, Remedy(new Layout(directory), status, problem.Kind))
         {
             Summary = Summary(status.Cluster, problem.Kind),
+            Origin = problem.Origin,
         });
     }
 

@@ -7,7 +7,7 @@ namespace Strongroom.Deployment.Backups.Checks;
 
 /// <summary>The only place that decides whether a backup lacks a change that a restore needs: in the cluster, in its KMS, or in the servers' files.</summary>
 /// <param name="Exists">Also true if such a change can't be ruled out, as after a restart. One more backup ends that.</param>
-/// <param name="Keys">How many keys were created or changed after the backup.</param>
+/// <param name="Keys">How many keys were created, changed or re-encrypted after the backup.</param>
 internal readonly record struct BackupGap(bool Exists, ulong Keys = 0)
 {
     /// <param name="began">When the backup began.</param>

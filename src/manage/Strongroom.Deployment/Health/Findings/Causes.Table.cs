@@ -24,6 +24,8 @@ internal static class Causes
     private static readonly (FindingKind[] Causes, Scope Scope, FindingKind[] Symptoms)[] Rows =
     [
         ([AddressChanged, MachineRemoved], Scope.Machine, [NotRunning, NoMajority, HsmSealed, HsmSilent, HsmFailed, HsmPortClosed, .. OfProcesses]),
+        // This machine asks the other HSMs with certificates from its own HSM.
+        ([AddressChanged, MachineRemoved], Scope.Machine, [OtherHsmFailing, OtherHsmSealed]),
         ([AddressChanged], Scope.Deployment, [MachineUnreachable]),
         (
             [CommandUnfinished],
@@ -39,6 +41,8 @@ internal static class Causes
         ([MachineKeyDamaged], Scope.Deployment, [NoLeader, MemberSilent]),
         ([MachineKeyDamaged], Scope.Machine, [MachineSilent, .. OfStore]),
         ([NoMajority], Scope.Deployment, [MachineUnreachable]),
+        // An HSM needs the store to be unsealed, and the endpoint needs it to start.
+        ([NoMajority], Scope.Machine, [HsmSealed, EndpointFailing]),
         ([LinkCut], Scope.Deployment, [MemberCutOff, NoLeader, HsmWithoutStore]),
         ([NoMajority, NoLeader], Scope.Deployment, [MemberCutOff, HsmSilent, .. OfStore]),
         (OfMember, Scope.Machine, OfStore),

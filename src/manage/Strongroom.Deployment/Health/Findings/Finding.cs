@@ -27,5 +27,8 @@ public sealed record Finding(FindingKind Kind, string Subject, string Text, stri
 
     public bool IsFault => Kind.Severity == Severity.Fault;
 
+    /// <summary>The error or the missing command behind it, if other rules can notice that too. Only the most severe kind with this origin is listed.</summary>
+    internal string? Origin { get; init; }
+
     public static Finding Passed(string text) => new(FindingKind.Passed, "", text, null);
 }

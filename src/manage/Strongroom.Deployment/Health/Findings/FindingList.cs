@@ -14,7 +14,8 @@ public sealed class FindingList
         ];
         var firstOfKind = _withSymptoms.DistinctBy(one => one.Kind).ToHashSet();
         var explaining = _withSymptoms.Where(one => Causes.CanExplain(one.Kind)).ToArray();
-        _causes = Array.FindAll(_withSymptoms, one => !IsRepeated(one) && !explaining.Any(cause => Causes.Explains(cause, one)));
+        var unexplained = Array.FindAll(_withSymptoms, one => !IsRepeated(one) && !explaining.Any(cause => Causes.Explains(cause, one)));
+        _causes = Array.FindAll(unexplained, one => one.Origin is null || unexplained.First(first => first.Origin == one.Origin).Kind == one.Kind);
 
         bool IsRepeated(Finding one) => one is { Kind.IsShared: true, Machine: not null } && !firstOfKind.Contains(one);
     }

@@ -49,7 +49,7 @@ internal static class FileChecks
             .. Try(() => status.IsDevelopment ? [] : KmsSeeding.FindSeededKeys(layout, servers)),
             .. Try(() => ServerPart.FindOmitted(layout)),
             .. Try(() => status.AreServersSilent ? [] : ServersUser.Check(layout)),
-            .. Try(() => LaunchedEtcd.Check(layout)),
+            .. Try(() => LaunchedEtcd.Check(layout, status.Machines?.Observed.Any(seen => seen.IsOwn && seen.IsMemberRunning) == true)),
             .. status.Machines is not null || status.Etcd is not [] ? OfEtcd(await EtcdVersion.FindAsync(cancel)) : [],
         ];
     }
@@ -73,7 +73,10 @@ internal static class FileChecks
                     "files",
                     $"a check could not run: {failed.Message}",
                     (failed as RefusalException)?.Remedy ?? "Put back a good copy of the file, or correct its permissions."
-                ),
+                )
+                {
+                    Origin = failed.Message,
+                },
             ];
         }
     }
@@ -94,12 +97,7 @@ internal static class FileChecks
     private static IEnumerable<Finding> OfJournal(Layout layout) =>
         from entry in new Journal(layout).Read()
         where entry.IsInterrupted
-        select new Finding(
-            FindingKind.ProcedureUnfinished,
-            entry.Command,
-            $"`strongroom {entry.Command}` has not finished. Its last step was to {entry.Step}",
-            $"To continue, run:\n{entry.CommandToContinue(layout)}"
-        );
+        select ProcedureRules.Unfinished(entry.Command, entry.Step, entry.CommandToContinue(layout));
 
     private static IEnumerable<Finding> OfLeftovers(Layout layout)
     {

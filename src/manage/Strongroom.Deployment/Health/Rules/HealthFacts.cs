@@ -29,9 +29,9 @@ public sealed record HealthFacts(DeploymentStatus Status, DateTimeOffset Now)
     /// <summary>Applies all rules. They ask no process and no other machine.</summary>
     public FindingList Diagnose() =>
         new([
-            .. HostRules.Find(this),
+            .. HostRules.Find(this).Select(found => ProcedureRules.Explain(found, Checked)),
             .. MachineRules.Find(Status),
-            .. HsmRules.Find(this),
+            .. HsmRules.Find(this).Select(found => ProcedureRules.Explain(found, Checked)),
             .. CapacityRules.Find(Status),
             .. ServerRules.Find(this),
             .. CertificateRules.Find(Layout, Certificates, Now),

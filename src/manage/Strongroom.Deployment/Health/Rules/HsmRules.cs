@@ -92,6 +92,7 @@ internal static class HsmRules
         {
             Summary = $"{hsm.Hsm} {(kind == FindingKind.HsmSealed ? "waits to be unsealed" : "does not serve")}.",
             NewCluster = isNew || kind == FindingKind.HsmStarting ? hsm.Cluster : null,
+            Origin = isNew || kind == FindingKind.HsmUnaccepted ? step : null,
 
             // A new HSM has no clients yet, so it must not take the machine's other HSMs out of service.
             Stops = isNew && status.Hsms.Any(other => other.IsServing) ? Calls.None : kind.Stops,

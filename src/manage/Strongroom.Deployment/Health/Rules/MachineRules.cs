@@ -19,12 +19,16 @@ internal static class MachineRules
     {
         if (status.Unfinished is { } command)
         {
+            var toContinue = NextCommand.ToContinue(status.Directory, command);
             yield return new(
                 FindingKind.CommandUnfinished,
                 command,
                 $"`strongroom {command}` has not finished",
-                $"Repeat it: {NextCommand.ToContinue(status.Directory, command)}"
-            );
+                $"{ProcedureRules.HintFor(command)}Repeat it: {toContinue}"
+            )
+            {
+                Origin = toContinue,
+            };
         }
 
         foreach (var fork in status.Forks)
@@ -73,7 +77,7 @@ internal static class MachineRules
 
         return
         [
-            .. OfMajority(all),
+            .. OfMajority(all, status),
             .. all.Machines.Where(row => row.Trouble is null).Select(row => Finding.Passed($"the machine {row.Name} serves at {row.Address}")),
             .. from seen in all.Observed
             from finding in seen.IsOwn ? OfOwn(seen, status) : seen.Diagnose(all.MayRemove)
@@ -102,7 +106,7 @@ internal static class MachineRules
     }
 
     // If only this machine's own member is missing for a majority, its finding has the step. A recovery would not help.
-    private static IEnumerable<Finding> OfMajority(MachinesStatus all)
+    private static IEnumerable<Finding> OfMajority(MachinesStatus all, DeploymentStatus status)
     {
         if (all is { HasLeader: false, IsMajorityRunning: true })
         {
@@ -111,10 +115,11 @@ internal static class MachineRules
         else if (!all.HasLeader && 2 * all.Observed.Count(seen => seen.IsMemberRunning || seen.IsOwn) <= all.Observed.Length)
         {
             var silent = all.Observed.Where(seen => !seen.IsMemberRunning).Select(seen => seen.Machine.Name);
+            var waiting = status.Hsms.Any(hsm => hsm.State == HsmRunState.Sealed) ? ". An HSM is sealed here, and unsealing it needs a majority" : "";
             yield return new(
                 FindingKind.NoMajority,
                 "etcd",
-                $"this machine does not reach a majority, because most members of etcd don't answer: {string.Join(", ", silent)}"
+                $"this machine does not reach a majority, because most members of etcd don't answer: {string.Join(", ", silent)}{waiting}"
             );
         }
         else if (all is { SpareMachines: 0, IsHealthy: true })

@@ -62,7 +62,7 @@ public static class LaunchedEtcd
     }
 
     /// <summary>Warns if a service's member of etcd runs as DIR's owner, or waits for its unit.</summary>
-    internal static IEnumerable<Finding> Check(Layout layout)
+    internal static IEnumerable<Finding> Check(Layout layout, bool isMemberRunning)
     {
         if (ServiceUnit.Running(layout) is null || MemberProgram.Wanted(layout, DeploymentFile.Read(layout)).FirstOrDefault() is not { } member)
         {
@@ -95,7 +95,8 @@ public static class LaunchedEtcd
             return [new(FindingKind.HostAdvice, "etcd", $"{unit.Title} does not run", $"As root, run:\n{unit.StartCommand(layout)}")];
         }
 
-        return [Finding.Passed("etcd runs as another user than the HSMs")];
+        // The stand-in also runs while it can't start etcd. The rules for machines report that.
+        return isMemberRunning ? [Finding.Passed("etcd runs as another user than the HSMs")] : [];
     }
 
     private static async Task<bool> LaunchAsync(Layout layout, string[] arguments, Stream output, ILogger log, CancellationToken stop)

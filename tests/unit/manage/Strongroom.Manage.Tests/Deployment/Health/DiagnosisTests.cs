@@ -101,6 +101,29 @@ public sealed class DiagnosisTests
             FindingKind.NoMajority,
             false
         ),
+        ["restarted survivor"] = (
+            Of(
+                WithMachines(-1, Healthy.Silent("b", PortState.Unreachable), Healthy.Silent("c", PortState.Unreachable)).Status with
+                {
+                    Hsms = [Healthy.Hsm with { State = HsmRunState.Sealed }],
+                    Endpoint = new("", "", false, ""),
+                }
+            ),
+            FindingKind.NoMajority,
+            false
+        ),
+        ["removed machine"] = (
+            Well with { Checked = [new(FindingKind.MachineRemoved, "a", ""), new(FindingKind.HsmFailed, "a", ""), new(FindingKind.OtherHsmFailing, "b", "")] },
+            FindingKind.MachineRemoved,
+            false
+        ),
+        ["one unreadable file"] = (
+            Well with { Checked = [new(FindingKind.CheckFailed, "", "") { Origin = "empty" }, new(FindingKind.BackupIncomplete, "", "") { Origin = "empty" }] },
+            FindingKind.BackupIncomplete,
+            true
+        ),
+        ["killed restore"] = (Restoring(AllDown(PortState.Closed) with { SupervisorPid = 0 }), FindingKind.NotRunning, false),
+        ["unfinished restore"] = (Restoring(WithoutKms(Healthy.Hsm with { State = HsmRunState.Unaccepted })), FindingKind.HsmUnaccepted, false),
         ["lost repository"] = (
             WithMachines(1, Healthy.Machine("b", FindingKind.BackupsNotStored), Healthy.Machine("c", FindingKind.BackupsNotStored)),
             FindingKind.BackupsNotStored,
@@ -127,6 +150,13 @@ public sealed class DiagnosisTests
         Assert.Equal(isReady ? null : kind, findings.FindObstacle(Calls.Hsm | Calls.Aws)?.Kind);
         Assert.Equal(name == "lost machine", TextOf(facts).Contains("machine remove", StringComparison.Ordinal));
     }
+
+    [Theory]
+    [InlineData("killed restore", "To continue")]
+    [InlineData("unfinished restore", "needs one --as")]
+    [InlineData("restarted survivor", "is sealed")]
+    public void Only_finding_keeps_the_facts_of_the_hidden_ones(string name, string words) =>
+        Assert.Contains(words, TextOf(Cases[name].Facts), StringComparison.Ordinal);
 
     [Fact]
     public void Independent_faults_are_both_listed()
@@ -203,6 +233,9 @@ public sealed class DiagnosisTests
         string.Join('\n', [facts.Status.Machines?.Summary, .. facts.Diagnose().AtLeast(Severity.Advice).Select(finding => $"{finding.Text} {finding.Remedy}")]);
 
     private static HealthFacts Of(DeploymentStatus status) => new(status, Now);
+
+    private static HealthFacts Restoring(DeploymentStatus status) =>
+        Of(status) with { Checked = [ProcedureRules.Unfinished("restore", "load", NextCommand.For(status.Directory, status.Hsms[0]))] };
 
     private static Dictionary<string, T> OfHsm<T>(T fact) => new() { [Healthy.Hsm.Hsm] = fact };
 
