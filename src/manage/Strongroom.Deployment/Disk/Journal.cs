@@ -62,6 +62,16 @@ public sealed class Journal(Layout layout)
         }
     }
 
+    /// <summary>Ends a procedure that has created nothing, and leaves no file. The caller must have the deployment's turn, so that no other one begins.</summary>
+    internal void Withdraw(string command, string cluster)
+    {
+        End(command, cluster);
+        if (!File.Exists(_file))
+        {
+            File.Delete(_file + ".lock");
+        }
+    }
+
     /// <summary>Ends the procedures of a cluster that is deleted. A set-up belongs to the deployment's first cluster.</summary>
     internal void EndAllOf(string cluster)
     {

@@ -18,4 +18,7 @@ public sealed record NewHsm(string? RootOfTrust, string Zone, string Ceremony, I
 
     /// <summary>A backup, or the state directory of another HSM. It supplies the details of the root of trust that are not given.</summary>
     public string? Like { get; init; }
+
+    /// <summary>The options that a person has typed, without defaults. A repeated command refuses those that contradict its earlier run.</summary>
+    public IReadOnlyList<(string Name, string Value)> Given { get; init; } = [];
 }

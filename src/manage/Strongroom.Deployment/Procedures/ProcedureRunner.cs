@@ -44,7 +44,8 @@ public sealed class ProcedureRunner(Layout layout, IProgress<ProgressReport> pro
                     Record(procedure, step);
                 }
 
-                await RunAsync(step, cancel);
+                var isFirst = needsEntry && !isRecording && step.Kind == StepKind.Prepare;
+                await (isFirst ? RunFirstAsync(procedure, step, cancel) : RunAsync(step, cancel));
                 isRecording |= needsEntry;
             }
 
@@ -88,6 +89,30 @@ public sealed class ProcedureRunner(Layout layout, IProgress<ProgressReport> pro
         {
             await step.Run(cancel);
             return step.Result();
+        }
+    }
+
+    // The entry is written first, because nothing else names the procedure after a power cut during this step.
+    private async Task RunFirstAsync(Procedure procedure, ProcedureStep step, CancellationToken cancel)
+    {
+        var clusters = DeploymentFile.Read(layout).Clusters.Length;
+        Record(procedure, step);
+        try
+        {
+            await RunAsync(step, cancel);
+        }
+        catch
+        {
+            if (DeploymentFile.Read(layout).Clusters.Length == clusters)
+            {
+                _journal.Withdraw(procedure.Command, procedure.Cluster);
+            }
+            else
+            {
+                NoteFailure(procedure);
+            }
+
+            throw;
         }
     }
 

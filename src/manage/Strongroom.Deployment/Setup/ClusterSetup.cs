@@ -77,6 +77,11 @@ public sealed class ClusterSetup(Layout layout, SetupChoices choices, HsmProvisi
     {
         _cluster = await choices.PrepareClusterAsync(cancel);
         (choices as CustomerChoices)?.Cluster = _cluster;
+        if (choices is UnclaimedCluster)
+        {
+            new EarlierChoices(layout, _cluster, Hsms.FirstOrDefault()).Require(choices.ChooseHsm(_cluster, 0).Given, "To create another cluster, leave out --cluster.");
+        }
+
         if (Hsms is [var first, ..])
         {
             FipsFiles.Require(layout, first, choices.ChooseHsm(_cluster, 0).Options);

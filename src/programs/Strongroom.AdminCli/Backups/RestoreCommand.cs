@@ -167,6 +167,7 @@ internal static class RestoreCommand
             var wanted = new NewHsm(parsed.GetValue(RootOfTrust), parsed.GetValue(Zone)!, ceremony, chosen.Address, store)
             {
                 Options = NewHsmOptions.Given(parsed),
+            Given = NewHsmOptions.ListTyped(parsed),
             };
             var input = new RestoreInput(path, backup, wanted, chosen)
             {
@@ -187,7 +188,6 @@ internal static class RestoreCommand
         }
     }
 
-    // The store needs no option, because strongroom.json has it before the journal has an entry.
     private static string[] OptionsToContinue(ParseResult parsed, string path) =>
         [
             .. StoreOptions.Again(parsed),
@@ -200,6 +200,7 @@ internal static class RestoreCommand
             .. new[] { WithoutKms, WithoutRegionStore, ReplaceEndpoint }.Where(parsed.GetValue).Select(option => option.Name),
             .. RootOfTrustOptions.Pair(RootOfTrust, parsed.GetValue(RootOfTrust)),
             .. RootOfTrustOptions.Pair(Zone, parsed.GetResult(Zone) is { Implicit: false } ? parsed.GetValue(Zone) : null),
+            .. StoreOption.Again(parsed),
             .. NewHsmOptions.Given(parsed),
             .. RootsOption.Again(parsed),
             .. CommandApprovals.Again(parsed),

@@ -58,6 +58,7 @@ internal static class CreateClusterCommand
         )
         {
             Options = NewHsmOptions.Given(parsed),
+            Given = NewHsmOptions.ListTyped(parsed),
         };
         var again = OwnCommand.In(layout, "cluster create", ["--cluster", cluster.Cluster, .. RootsOption.Again(parsed)]);
         var provisioner = new HsmProvisioner(layout, new TerminalHsmCommands(), Screen.Progress, TimeProvider.System);

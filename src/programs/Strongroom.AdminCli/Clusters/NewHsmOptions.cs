@@ -1,3 +1,4 @@
+using System.CommandLine.Parsing;
 using System.Globalization;
 
 namespace Strongroom.AdminCli.Clusters;
@@ -31,5 +32,14 @@ internal static class NewHsmOptions
             .. RootOfTrustOptions.Pair(Module, parsed.GetValue(Module)),
             .. RootOfTrustOptions.Pair(Config, parsed.GetValue(Config)),
             .. RootOfTrustOptions.Pair(Certificate, parsed.GetValue(Certificate)?.ToString(CultureInfo.InvariantCulture)),
+        ];
+
+    /// <summary>Returns all options of the command that were typed with one value.</summary>
+    public static (string Name, string Value)[] ListTyped(ParseResult parsed) =>
+        [
+            .. parsed
+                .CommandResult.Children.OfType<OptionResult>()
+                .Where(given => !given.Implicit && given.Tokens.Count == 1)
+                .Select(given => (given.Option.Name, given.Tokens[0].Value)),
         ];
 }

@@ -87,6 +87,20 @@ internal static class StoreOption
     public static EtcdAccess FindEtcd(ParseResult parsed) =>
         new(EtcdAccess.ParseEndpoints(Required(parsed, Endpoints)), FileOf(parsed, Ca), FileOf(parsed, Certificate), FileOf(parsed, Key));
 
+    /// <summary>Returns the options for the store that were typed, for a command that continues in any working directory.</summary>
+    public static IEnumerable<string> Again(ParseResult parsed)
+    {
+        foreach (var (name, value) in NewHsmOptions.ListTyped(parsed))
+        {
+            var isFile = name == Ca.Name || name == Certificate.Name || name == Key.Name;
+            if (isFile || name == Store.Name || name == Endpoints.Name || name == Machines.MachineOptions.Name.Name)
+            {
+                yield return name;
+                yield return isFile ? Path.GetFullPath(value) : value;
+            }
+        }
+    }
+
     private static string FileOf(ParseResult parsed, Option<string?> option)
     {
         var file = Path.GetFullPath(Required(parsed, option));

@@ -53,6 +53,7 @@ internal static class JoinCommand
         var wanted = new NewHsm(parsed.GetValue(RootOfTrust), parsed.GetValue(Zone)!, layout.Ceremony, parsed.GetValue(Address))
         {
             Options = NewHsmOptions.Given(parsed),
+            Given = NewHsmOptions.ListTyped(parsed),
         };
         await new MachineJoin(
             layout,

@@ -80,7 +80,7 @@ internal static class SupervisorCommands
         var layout = parsed.Layout();
         if (DeploymentFile.Read(layout).Hsms.Length == 0 && !new EndpointFiles(layout).Exist)
         {
-            throw new RefusalException($"There is nothing to start in {layout.Root}.", OwnCommand.In(layout, "quickstart"));
+            throw new RefusalException($"There is nothing to start in {layout.Root}.", NextCommand.ToCreateHsm(layout.Root));
         }
 
         CreateEndpoint(layout);

@@ -98,6 +98,23 @@ def test_continued_restore_uses_the_etcd_that_its_first_run_has_created(lab: Lab
     assert json.loads(x.file("hsms/*/hsm.json").read_text())["store"].startswith("etcd://")
 
 
+def test_repeated_restore_refuses_changed_options(lab: Lab, snapshots: Snapshots) -> None:
+    snapshots.start(lab, snapshots.single)
+    x = lab["x"]
+    x.boot()
+    restore = f"strongroom restore --from /media/offsite {ROOTS} {ADMINS}"
+    drill = f"{restore} --without-region-store"
+    x.assert_refuses(f"{drill} --zone c", "for its shares")
+
+    for option in ("--store etcd", f"--address {x.address}", "--zone b", "--root-of-trust passphrase"):
+        assert "empty --dir" in x.assert_refuses(f"{drill} {option}", f"can't apply {option}", lab.shares)
+    x.assert_refuses(restore, "add --without-region-store", lab.shares)
+    x.run(drill, lab.shares)
+
+    assert json.loads(x.file("strongroom.json").read_text())["hsms"][0]["zone"] == "c"
+    assert not any("/media/offsite" in file.read_text() for file in x.files("regions/*/region.json"))
+
+
 def test_wrong_input_to_join_leaves_nothing_behind(lab: Lab, snapshots: Snapshots) -> None:
     snapshots.start(lab, snapshots.first)
     a, b = lab["a"], lab["b"]

@@ -73,7 +73,7 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
 
     private DeployedCluster Cluster => _clusters.Adopt(input.Backup.Cluster, input.Backup.Mode, time);
 
-    // If an earlier run has created an etcd, the HSM must use it, whatever the options are now.
+    // If an earlier run has created an etcd, the HSM must use it, even if --store is left out now.
     private string? MachineName => Cluster.Member?.Name ?? _options.Machine;
 
     private HsmRecord Hsm => _clusters.Hsms(Cluster)[0];
@@ -103,6 +103,13 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
         return _parts?.Missing ?? [];
     }
 
+    // Without --address, an HSM gets a loopback address.
+    private IPAddress? FindEarlierAddress()
+    {
+        var address = IPAddress.Parse(Hsm.Address);
+        return _earlier is null || IPAddress.IsLoopback(address) ? null : address;
+    }
+
     private bool HasHsm() => _clusters.Hsms(Cluster) is not [];
 
     private bool WasLoaded() => _stateAtStart != HsmRunState.Blank;
@@ -113,6 +120,13 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
         _earlier = _journal.Find(LoadedBackup.Command, Cluster.Cluster);
         _checks = new(layout, input, _earlier, progress);
         _checks.RequireRoom(hsms);
+
+        // A later check refuses a cluster that no unfinished restore has loaded.
+        if (_earlier is not null || !hsms.Any(hsm => layout.HasJoined(hsm.Id)))
+        {
+            new EarlierChoices(layout, Cluster, hsms.FirstOrDefault()).Require(_wanted.Given, EarlierChoices.InEmptyFolder(layout));
+        }
+
         _wanted = _wanted with { RootOfTrust = _checks.ChooseRootOfTrust(hsms.FirstOrDefault()), Like = input.Path };
         if (HasHsm())
         {
@@ -176,7 +190,7 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
         if (!_options.WithoutKms && input.Backup.HasKms)
         {
             new SharedSettings(layout).PrepareRestoreOfKms();
-            await _parts.InstallKmsAsync(_options.Address, _options.ReplaceEndpoint, cancel);
+            await _parts.InstallKmsAsync(_options.Address ?? FindEarlierAddress(), _options.ReplaceEndpoint, cancel);
         }
         else if (new KmsFiles(layout).Read()?.Cluster == Cluster.Cluster)
         {

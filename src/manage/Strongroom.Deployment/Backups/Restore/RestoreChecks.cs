@@ -2,6 +2,7 @@ using Strongroom.Deployment.Backups.Contents;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Hsms.Adding;
 using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
 
@@ -40,6 +41,22 @@ internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEn
             throw new RefusalException(
                 $"{_cluster} was already restored into {layout.Root} with its store for backups.",
                 "For a trial, stop that deployment, and restore into another --dir."
+            );
+        }
+
+        if (_options.WithoutKms && isLoaded && earlier is { Backup.WithoutKms: false } && !IsKmsWaiting)
+        {
+            throw new RefusalException(
+                $"{_cluster} was already restored into {layout.Root}, so this run can't apply --without-kms.",
+                $"To continue, leave it out. {EarlierChoices.InEmptyFolder(layout)}"
+            );
+        }
+
+        if (hsms is not [] && !_options.WithoutRegionStore && !_options.WithoutKms && FindTrialOption(isLoaded) is { } option)
+        {
+            throw new RefusalException(
+                $"The restore into {layout.Root} began as a trial. Without {option}, it would write to the backup repository of the original cluster.",
+                $"To continue the trial, add {option}. {EarlierChoices.InEmptyFolder(layout)}"
             );
         }
 
@@ -94,6 +111,23 @@ internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEn
             $"{hsm.Hsm} of {hsm.Cluster} is {state.ToText()} in {layout.Root} already; a backup is restored into a new HSM.",
             $"Choose another --dir. If a restore into this one was interrupted at its end, finish it with: {OwnCommand.In(layout, "store accept")}"
         );
+    }
+
+    // Returns the option that has made the earlier run a trial, or null. A repeated run can still ask for the KMS until the backup is loaded.
+    private string? FindTrialOption(bool isLoaded)
+    {
+        const string WithoutRegionStore = "--without-region-store";
+        if (earlier is null)
+        {
+            return null;
+        }
+
+        if (earlier.Backup is { WithoutRegionStore: true } || earlier.Options.Contains(WithoutRegionStore))
+        {
+            return WithoutRegionStore;
+        }
+
+        return isLoaded && earlier.Backup is { WithoutKms: true } ? "--without-kms" : null;
     }
 
     // A backup must open on another machine, so it does not say whether its HSM had a TPM.

@@ -105,7 +105,7 @@ public sealed class ClusterStore(Layout layout, DeployedCluster cluster)
     }
 
     // Null if the file does not exist, for example because a deletion was interrupted.
-    private static string? StoreOf(string hsm)
+    internal static string? StoreOf(string hsm)
     {
         var file = Path.Combine(hsm, "hsm.json");
         try

@@ -70,16 +70,26 @@ public static class RootOfTrustFiles
         || File.Exists(Path.Combine(stateDirectory, "left-in-tpm.json"))
         || HasTpmLeftovers(stateDirectory);
 
+    internal static string? TpmOf(string stateDirectory) => Read(stateDirectory, file => file["tpm"]?["device"]);
+
+    internal static string? VariablesFileOf(string stateDirectory) => Read(stateDirectory, file => file["external"]?["key"]?["variablesFile"]);
+
+    /// <summary>Returns the id in a share-set.json, or null if it can't be read. The path can also name its folder.</summary>
+    internal static string? ReadSetId(string path) =>
+        ReadFile(Directory.Exists(path) ? Path.Combine(path, "share-set.json") : path, file => file["id"]?.GetValue<string>());
+
     internal static void ShredRootKey(string stateDirectory) => Array.ForEach(Directory.GetFiles(stateDirectory, "root.*"), PrivateFile.Shred);
 
     private static string? Read(string stateDirectory, Func<JsonNode, JsonNode?> field) => ReadAs(stateDirectory, file => field(file)?.GetValue<string>());
 
     private static T? ReadAs<T>(string stateDirectory, Func<JsonNode, T?> field)
+        where T : class => ReadFile(Path.Combine(stateDirectory, "root.json"), field);
+
+    private static T? ReadFile<T>(string path, Func<JsonNode, T?> field)
         where T : class
     {
         try
         {
-            var path = Path.Combine(stateDirectory, "root.json");
             return File.Exists(path) && SavedJson.ReadNode(path) is { } file ? field(file) : null;
         }
         catch (Exception broken) when (broken is IOException or UnauthorizedAccessException or JsonException or InvalidOperationException or FormatException)

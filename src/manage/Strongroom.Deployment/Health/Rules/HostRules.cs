@@ -1,7 +1,6 @@
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
-using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes.Supervision;
 using Strongroom.Deployment.Setup.Development;
 
@@ -67,7 +66,7 @@ internal static class HostRules
     {
         if (status.Hsms is [])
         {
-            yield return new(FindingKind.NoHsm, status.Directory, "There is no HSM yet", OwnCommand.Of("quickstart", "--dir", status.Directory));
+            yield return new(FindingKind.NoHsm, status.Directory, "There is no HSM yet", NextCommand.ToCreateHsm(status.Directory));
         }
         else if (status.IsStopped)
         {

@@ -1,3 +1,4 @@
+using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Procedures;
@@ -36,6 +37,17 @@ public static class NextCommand
             HsmRunState.Down or HsmRunState.Failed => In(directory, "logs", "--hsm", hsm.Hsm),
             _ => "",
         };
+
+    /// <summary>Returns the command that creates the first HSM of a deployment.</summary>
+    public static string ToCreateHsm(string directory)
+    {
+        if (ListUnfinished(directory) is [.., var entry])
+        {
+            return In(directory, entry.Command, entry.Options);
+        }
+
+        return In(directory, InitAnswers.AreStored(new Layout(directory)) ? "init" : "quickstart");
+    }
 
     /// <summary>Returns the command that seals the key of a recovered HSM to its TPM again.</summary>
     public static string ToSealAgain(string directory, HsmStatus hsm) =>

@@ -100,9 +100,15 @@ public sealed class HsmProvisioner(Layout layout, IHsmCommands commands, IProgre
         CancellationToken cancel
     )
     {
-        var hsm = await FindUnjoinedAsync(cluster, cancel) is { } begun
-            ? FipsFiles.Require(layout, begun, wanted.Options)
-            : await CreateAsync(cluster, wanted, cancel);
+        var hsm = await FindUnjoinedAsync(cluster, cancel);
+        if (hsm is not null)
+        {
+            var remove = OwnCommand.In(layout, "hsm remove", "--cluster", cluster.Cluster, "--hsm", hsm.Hsm);
+            new EarlierChoices(layout, cluster, hsm).Require(wanted.Given, $"To begin again, first run: {remove}");
+            FipsFiles.Require(layout, hsm, wanted.Options);
+        }
+
+        hsm ??= await CreateAsync(cluster, wanted, cancel);
         await StartAsync(hsm, again, cancel, unsealsFromPipe: true);
         await JoinAsync(cluster, hsm, wanted.Ceremony, passphrase, credentials, cancel);
     }

@@ -74,8 +74,10 @@ public sealed class MachineJoin(
             Cluster = token.Cluster.Value,
 
             // `status` and the log print these options, so the token is left out.
-            OptionsToContinue = [$"{inviter}", "--zone", wanted.Zone, "--machine", name, .. RootOption, .. wanted.Options, "--token", "TOKEN"],
+            OptionsToContinue = [$"{inviter}", "--zone", wanted.Zone, "--machine", name, .. AddressOption, .. RootOption, .. wanted.Options, "--token", "TOKEN"],
         };
+
+    private string[] AddressOption => wanted.Address is { } address ? ["--address", $"{address}"] : [];
 
     private string[] RootOption => wanted.RootOfTrust is { } root ? ["--root-of-trust", root] : [];
 

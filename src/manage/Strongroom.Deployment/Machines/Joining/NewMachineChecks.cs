@@ -6,6 +6,7 @@ using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Status.OfMachines;
 using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Hsms.Adding;
 using Strongroom.Deployment.Machines.Etcd.Configuration;
 
 namespace Strongroom.Deployment.Machines.Joining;
@@ -51,6 +52,8 @@ internal sealed class NewMachineChecks(Layout layout, IPAddress inviter, JoinTok
 
         if (new ClusterControl(layout).Hsms(cluster) is [var hsm, ..])
         {
+            var removal = $"To begin again, first run `strongroom machine remove {name}` on another machine if its status lists {name}.";
+            new EarlierChoices(layout, cluster, hsm).Require(wanted.Given, $"{removal} Then continue on this machine. {MachineList.HowToBeginAgain}");
             FipsFiles.Require(layout, hsm, wanted.Options);
         }
     }

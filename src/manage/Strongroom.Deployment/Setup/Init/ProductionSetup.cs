@@ -99,6 +99,7 @@ public sealed class ProductionSetup(
     public override async Task<DeployedCluster> PrepareClusterAsync(CancellationToken cancel)
     {
         var cluster = DeploymentFile.Read(Layout).Clusters.FirstOrDefault() ?? ClusterControl.New(answers.Mode!, time);
+        RequireEarlierAnswers(cluster);
         _store = answers.Etcd?.StoreOf(cluster.Id);
         if (answers.Machine is { } machine && _clusters.Hsms(cluster) is [])
         {
@@ -206,6 +207,36 @@ public sealed class ProductionSetup(
         {
             throw new RefusalException("The answers \"fips_module\" and \"fips_config\" need each other, and the mode FIPS.");
         }
+    }
+
+    private void RequireEarlierAnswers(DeployedCluster cluster)
+    {
+        // After the set-up, other commands change the HSM, and the saved answers stay as they are.
+        var first = _clusters.Hsms(cluster).FirstOrDefault();
+        if (first is not null && new Journal(Layout).Find(Command, "") is null)
+        {
+            return;
+        }
+
+        (string Name, string? Value)[] given =
+        [
+            ("--mode", answers.Mode),
+            ("--machine", answers.Machine),
+            ("--address", Address(answers.Hsms![0])?.ToString()),
+            ("--root-of-trust", answers.RootOfTrust),
+            ("--share-set", answers.ShareSet),
+            ("--tpm", answers.Tpm),
+            ("--external-key", answers.ExternalKey),
+            ("--external-key-env", answers.ExternalKeyEnv),
+            ("--etcd-endpoints", answers.Etcd is { } etcd ? string.Join(',', etcd.Endpoints) : null),
+            ("--etcd-ca", answers.Etcd?.Ca),
+            ("--etcd-cert", answers.Etcd?.Certificate),
+            ("--etcd-key", answers.Etcd?.Key),
+        ];
+        new EarlierChoices(Layout, cluster, first).Require(
+            given.Where(answer => answer.Value is not (null or InitAnswers.None)).Select(answer => (answer.Name, answer.Value!)),
+            $"Set them in the file of --answers, or in {InitAnswers.FileOf(Layout)}. {EarlierChoices.InEmptyFolder(Layout)}"
+        );
     }
 
     private void CreateRoots()

@@ -2,6 +2,7 @@ using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Health.Rules;
+using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
 
@@ -100,6 +101,28 @@ public sealed class ProcedureRunnerTests : IDisposable
         );
         Assert.Equal(hasFingerprint ? new LoadedBackup("abc", true, false) : null, Assert.Single(new Journal(Layout).Read()).Backup);
         Assert.Empty(Directory.GetFiles(_directory[$"clusters/{Cluster}"]));
+    }
+
+    [Theory]
+    [InlineData(false, "quickstart --dir")]
+    [InlineData(true, "restore --dir")]
+    public async Task First_step_is_recorded_while_it_runs_and_after_it_has_created_a_cluster(bool createsCluster, string next)
+    {
+        await Assert.ThrowsAsync<RefusalException>(() => RunAsync(ProcedureStep.Prepare("create", Refuse)));
+
+        Assert.Contains(next, NextCommand.ToCreateHsm(Layout.Root), StringComparison.Ordinal);
+        Assert.Equal(createsCluster, Directory.GetFiles(Layout.Root, "journal*").Length > 0);
+
+        void Refuse()
+        {
+            Assert.EndsWith("--backup 'a b'", NextCommand.ToCreateHsm(Layout.Root), StringComparison.Ordinal);
+            if (createsCluster)
+            {
+                DeploymentFile.Change(Layout, record => record with { Clusters = [new(Cluster, "NON_FIPS", default)] });
+            }
+
+            throw new RefusalException("no");
+        }
     }
 
     public void Dispose() => _directory.Dispose();

@@ -1,0 +1,102 @@
+using System.Net;
+using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Disk.Hsms;
+using Strongroom.Deployment.Machines.Etcd.Configuration;
+using Strongroom.Deployment.Procedures.Reporting;
+
+namespace Strongroom.Deployment.Hsms.Adding;
+
+/// <summary>
+/// A repeated command continues with the cluster, the member of etcd and the HSM that an earlier run has created. This refuses each option that contradicts
+/// them. An option that is left out keeps its earlier value.
+/// </summary>
+/// <param name="hsm">Null if no run has created the HSM yet.</param>
+internal sealed class EarlierChoices(Layout layout, DeployedCluster cluster, HsmRecord? hsm)
+{
+    private const string None = "none";
+
+    private string State => layout.Hsm(hsm!.Id);
+
+    // After `hsm set-address`, as in each new pod, only hsm.json has the address until the HSM serves.
+    private string? Address => hsm is null ? cluster.Member?.Address : HsmSettings.ReadAddress(layout, hsm.Id) ?? hsm.Address;
+
+    private EtcdAccess? OperatorsEtcd => cluster.Member is null ? EtcdAccess.Parse(ClusterStore.StoreOf(State) ?? "") : null;
+
+    /// <summary>The way to begin again for a command that creates the first HSM of a deployment.</summary>
+    public static string InEmptyFolder(Layout layout) => $"To begin again, run `{OwnCommand.In(layout, "stop")}`, and use an empty --dir.";
+
+    /// <param name="given">See <see cref="NewHsm.Given"/>.</param>
+    /// <param name="howToBeginAgain">One or more sentences.</param>
+    public void Require(IEnumerable<(string Name, string Value)> given, string howToBeginAgain)
+    {
+        List<string> conflicts = [];
+        foreach (var (name, value) in given)
+        {
+            if (Compare(name, value) is { } values && values.Earlier != values.Wanted)
+            {
+                conflicts.Add($"{name} {value} (earlier: {values.Earlier ?? None})");
+            }
+        }
+
+        if (conflicts.Count > 0)
+        {
+            throw new RefusalException(
+                $"An earlier run has made other choices in {layout.Root}, so this run can't apply {string.Join(", ", conflicts)}.",
+                $"To continue, repeat the command with the earlier values. {howToBeginAgain}"
+            );
+        }
+    }
+
+    private static string Sorted(IEnumerable<string>? items) =>
+        string.Join(',', (items ?? []).Select(item => item.Trim()).Distinct().Order(StringComparer.Ordinal).DefaultIfEmpty(None));
+
+    private static string? FullPath(string path) => path is "" ? null : Path.GetFullPath(path);
+
+    // Returns both values in the same form, or null if the command can still apply the option.
+    private (string? Earlier, string? Wanted)? Compare(string name, string value)
+    {
+        if (name == "--mode")
+        {
+            return (cluster.Mode, value);
+        }
+
+        if (hsm is null && cluster.Member is null)
+        {
+            return null;
+        }
+
+        return name switch
+        {
+            "--store" => (cluster.Member is not null || new ClusterStore(layout, cluster).IsEtcd ? "etcd" : "sqlite", value),
+            "--machine" => (cluster.Member?.Name, value),
+            "--address" => (Address, IPAddress.Parse(value).ToString()),
+            "--etcd-endpoints" => (Sorted(OperatorsEtcd?.Endpoints), Sorted(EtcdAccess.ParseEndpoints(value))),
+            "--etcd-ca" => (OperatorsEtcd?.Ca, FullPath(value)),
+            "--etcd-cert" => (OperatorsEtcd?.Certificate, FullPath(value)),
+            "--etcd-key" => (OperatorsEtcd?.Key, FullPath(value)),
+            _ => CompareWithHsm(name, value),
+        };
+    }
+
+    private (string? Earlier, string? Wanted)? CompareWithHsm(string name, string value)
+    {
+        if (hsm is null)
+        {
+            return null;
+        }
+
+        return name switch
+        {
+            "--zone" => (hsm.Zone, value),
+            "--root-of-trust" => (hsm.RootOfTrust, value),
+
+            // The medium with the set may be back in the safe by now.
+            "--share-set" when RootOfTrustFiles.ReadSetId(value) is { } id => (RootOfTrustFiles.SetOf(State), id),
+            "--tpm" => (RootOfTrustFiles.TpmOf(State), value),
+            "--pcrs" => (Sorted(RootOfTrustFiles.PcrsOf(State)?.Keys), Sorted(value.Split(','))),
+            "--external-key" => (RootOfTrustFiles.ExternalKeyOf(State), value.Split('?')[0]),
+            "--external-key-env" => (RootOfTrustFiles.VariablesFileOf(State), FullPath(value)),
+            _ => null,
+        };
+    }
+}
