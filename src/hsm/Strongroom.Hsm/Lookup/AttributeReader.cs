@@ -11,7 +11,7 @@ internal sealed class AttributeReader(KeyRing ring, Journal journal)
     // About 80 keys. The reply is written on the reading loop, so it must be short.
     private const int MaxPrefetchBytes = 160 << 10;
 
-    /// <summary>The attributes that an admin may read of private data objects and certificates. Of a key, an admin reads all that are not secret.</summary>
+    /// <summary>The attributes that an admin may read of private data objects and certificates. An admin reads all attributes of a key that are not secret.</summary>
     private static readonly AttributeType[] Naming =
     [
         AttributeType.Class,

@@ -16,12 +16,17 @@ public static class AdminRefusals
         new(Rv.FunctionRejected, $"request {number} (code {ApprovalActs.Code(acts)}) waits for {missing} more admin(s)");
 
     /// <summary>Also names the other parts of a long act, so that admins can approve all of them in one run.</summary>
-public static Cause RequestWaits(ulong number, string part, int missing, string act)
-{
-Cause waits = RequestWaits(number, part, missing);
-string[] codes = [.. ApprovalActs.Split(act).Select(ApprovalActs.Code)];
-return codes.Length == 1 ? waits : waits with { Text = $"{waits.Text}. The change is long, so it has {codes.Length} requests: {string.Join(", ", codes)}" };
-}
+    public static Cause RequestWaits(ulong number, string part, int missing, string act)
+    {
+        Cause waits = RequestWaits(number, part, missing);
+        string[] codes = [.. ApprovalActs.Split(act).Select(ApprovalActs.Code)];
+        return codes.Length == 1
+            ? waits
+            : waits with
+            {
+                Text = $"{waits.Text}. The change is long, so it has {codes.Length} requests: {string.Join(", ", codes)}",
+            };
+    }
 
-public static Cause OfAdmin(string admin, Cause refusal) => refusal with { Text = $"{refusal.Text} (for {admin})" };
+    public static Cause OfAdmin(string admin, Cause refusal) => refusal with { Text = $"{refusal.Text} (for {admin})" };
 }

@@ -181,9 +181,13 @@ public sealed class ApprovalRequests
     internal async ValueTask<Outcome<RequestInfo>> OpenPartsAsync(string act, QuorumService service, CancellationToken cancel)
     {
         string[] parts = ApprovalActs.Split(act);
-if (Waiting.Count() + parts.Count(part => Find(part, service) is null) > MaxWaiting) { return TooMany; }
+        if (Waiting.Count() + parts.Count(part => Find(part, service) is null) > MaxWaiting)
+        {
+            return TooMany;
+        }
 
-List<RequestInfo> requests = []; foreach (string part in parts)
+        List<RequestInfo> requests = [];
+        foreach (string part in parts)
         {
             Outcome<RequestInfo> opened = await OpenAsync(part, "", service, cancel);
             if (!opened.IsOk)
@@ -308,8 +312,13 @@ List<RequestInfo> requests = []; foreach (string part in parts)
             return Proposal.Refuse<Outcome>(Begun);
         }
 
-        IEnumerable<RequestRecord> otherParts = Valid.Where(other => other.Id != request.Id && other.Uses.Contains(0ul) && ApprovalActs.ArePartsOfOneAct(request.Text, other.Text) && view.Version(other.Path) is not null);
-return Proposal.Write(Outcome.Ok, [.. otherParts.Prepend(request).Select(ended => (ended with { Expires = 0 }).Put())]);
+        IEnumerable<RequestRecord> otherParts = Valid.Where(other =>
+            other.Id != request.Id
+            && other.Uses.Contains(0ul)
+            && ApprovalActs.ArePartsOfOneAct(request.Text, other.Text)
+            && view.Version(other.Path) is not null
+        );
+        return Proposal.Write(Outcome.Ok, [.. otherParts.Prepend(request).Select(ended => (ended with { Expires = 0 }).Put())]);
     }
 
     // The release of an HSM does not use its act up, but the HSM may have destroyed its keys since.

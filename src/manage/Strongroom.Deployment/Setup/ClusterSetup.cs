@@ -79,7 +79,10 @@ public sealed class ClusterSetup(Layout layout, SetupChoices choices, HsmProvisi
         (choices as CustomerChoices)?.Cluster = _cluster;
         if (choices is UnclaimedCluster)
         {
-            new EarlierChoices(layout, _cluster, Hsms.FirstOrDefault()).Require(choices.ChooseHsm(_cluster, 0).Given, "To create another cluster, leave out --cluster.");
+            new EarlierChoices(layout, _cluster, Hsms.FirstOrDefault()).Require(
+                choices.ChooseHsm(_cluster, 0).Given,
+                "To create another cluster, leave out --cluster."
+            );
         }
 
         if (Hsms is [var first, ..])

@@ -167,7 +167,7 @@ internal static class RestoreCommand
             var wanted = new NewHsm(parsed.GetValue(RootOfTrust), parsed.GetValue(Zone)!, ceremony, chosen.Address, store)
             {
                 Options = NewHsmOptions.Given(parsed),
-            Given = NewHsmOptions.ListTyped(parsed),
+                Given = NewHsmOptions.ListTyped(parsed),
             };
             var input = new RestoreInput(path, backup, wanted, chosen)
             {

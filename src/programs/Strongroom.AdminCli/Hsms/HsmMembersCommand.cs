@@ -93,7 +93,7 @@ internal static class HsmMembersCommand
             var wanted = new NewHsm(parsed.GetValue(RootOfTrust), parsed.GetValue(Zone)!, ceremony, parsed.GetValue(AddressOption.Address))
             {
                 Options = NewHsmOptions.Given(parsed),
-            Given = NewHsmOptions.ListTyped(parsed),
+                Given = NewHsmOptions.ListTyped(parsed),
             };
             var addition = new HsmAddition(layout, new TerminalHsmCommands(), Screen.Progress, TimeProvider.System);
             await approvals.RunAsync(

@@ -39,7 +39,9 @@ internal static class StatusTables
         {
             if (backups.NewKeys > 0)
             {
-                Screen.Line($"{backups.Cluster}: {(backups.NewKeys == 1 ? "1 key is" : $"{backups.NewKeys} keys are")} newer than the last backup, or re-encrypted since then.");
+                Screen.Line(
+                    $"{backups.Cluster}: {(backups.NewKeys == 1 ? "1 key is" : $"{backups.NewKeys} keys are")} newer than the last backup, or re-encrypted since then."
+                );
             }
             else if (backups.MayLackChanges)
             {

@@ -100,5 +100,5 @@ public static class ApprovalActs
         );
 
     // Returns the heading of a part without its number.
-private static string? FindWhole(string text) => text.Split(':', 2)[0].Split(' ', 3) is ["part", _, var whole] ? whole : null;
+    private static string? FindWhole(string text) => text.Split(':', 2)[0].Split(' ', 3) is ["part", _, var whole] ? whole : null;
 }

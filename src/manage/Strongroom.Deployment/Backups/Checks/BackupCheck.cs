@@ -72,7 +72,10 @@ public sealed class BackupCheck
         }
         catch (Exception broken) when (broken is RefusalException or IOException or UnauthorizedAccessException)
         {
-            var problem = new BackupProblem(BackupProblemKind.Unreadable, $"the backups of {cluster.Cluster} can't be checked: {broken.Message}", true) { Origin = broken.Message };
+            var problem = new BackupProblem(BackupProblemKind.Unreadable, $"the backups of {cluster.Cluster} can't be checked: {broken.Message}", true)
+            {
+                Origin = broken.Message,
+            };
             return new BackupStatus(cluster.Cluster, "", null, null, [problem]);
         }
     }

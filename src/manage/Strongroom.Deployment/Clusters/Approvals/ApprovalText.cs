@@ -56,7 +56,8 @@ public static class ApprovalText
             QuorumService.Cluster =>
                 "ANY one change of the cluster: its settings, its key, its clients' certificates (mTLS), which keys are trusted, who uses or gets KMS keys, or a copy of users and keys to a clone",
             QuorumService.KeyUsage => $"one use of the key 0x{request.Key:x16}",
-            QuorumService.KeyManagement => $"one change of the key 0x{request.Key:x16}: wrap it, wrap or unwrap with it, share or unshare it, or set an attribute",
+            QuorumService.KeyManagement =>
+                $"one change of the key 0x{request.Key:x16}: wrap it, wrap or unwrap with it, share or unshare it, or set an attribute",
             _ => throw new InvalidDataException($"The token is for a service that this release does not know ({(ulong)request.Service})."),
         };
 }

@@ -74,7 +74,19 @@ public sealed class MachineJoin(
             Cluster = token.Cluster.Value,
 
             // `status` and the log print these options, so the token is left out.
-            OptionsToContinue = [$"{inviter}", "--zone", wanted.Zone, "--machine", name, .. AddressOption, .. RootOption, .. wanted.Options, "--token", "TOKEN"],
+            OptionsToContinue =
+            [
+                $"{inviter}",
+                "--zone",
+                wanted.Zone,
+                "--machine",
+                name,
+                .. AddressOption,
+                .. RootOption,
+                .. wanted.Options,
+                "--token",
+                "TOKEN",
+            ],
         };
 
     private string[] AddressOption => wanted.Address is { } address ? ["--address", $"{address}"] : [];

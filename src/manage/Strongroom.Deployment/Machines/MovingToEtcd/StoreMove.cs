@@ -56,7 +56,10 @@ public sealed class StoreMove(Layout layout, string? clusterId, string name, IHs
     public async Task RunAsync(CancellationToken cancel)
     {
         Machine.CheckName(name);
-        new EarlierChoices(layout, Cluster, hsm: null).Require([("--machine", name)], "For another name, finish the move, and restore a backup into an empty --dir.");
+        new EarlierChoices(layout, Cluster, hsm: null).Require(
+            [("--machine", name)],
+            "For another name, finish the move, and restore a backup into an empty --dir."
+        );
         await new ProcedureRunner(layout, progress, time).RunAsync(Procedure, cancel);
         progress.Done($"{Cluster.Cluster} serves from etcd. To add machines:");
         progress.Command(OwnCommand.In(layout, "machine invite"));

@@ -93,7 +93,9 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
 
         using var held = folder.Lock();
         folder.WriteAuthority(endpoint.ReadAuthority());
-        using var certificate = OwnCertificate is null ? folder.Prepare(name, Days ?? DefaultDays, time.GetUtcNow()) : X509CertificateLoader.LoadCertificate(RepeatedInput.Read("certificate", OwnCertificate, ReadCertificate));
+        using var certificate = OwnCertificate is null
+            ? folder.Prepare(name, Days ?? DefaultDays, time.GetUtcNow())
+            : X509CertificateLoader.LoadCertificate(RepeatedInput.Read("certificate", OwnCertificate, ReadCertificate));
         if (OwnCertificate is null && !folder.IsPending)
         {
             RequireRepetition(folder, certificate, Fingerprints(await FindAsync(cancel)), isRenewal);

@@ -196,12 +196,16 @@ public sealed class TrustedWrappingTests
         RawAttribute[] decrypting = [AttributeType.Token.Is(isToken), AttributeType.Decrypt.Is(true)];
         ObjectHandle copy = (await hsm.Module.Objects.CopyAsync(alice.Caller, alice.ReadWrite, alice.NextCreation(), escrow, decrypting, TestHsm.Cancel)).Value;
         Assert.Equal(Outcome.Ok, await hsm.SetAsync(admin, escrow, AttributeType.Trusted.Is(true)));
-        Assert.Equal(Outcome.Ok, await hsm.SetAsync(alice, escrow, AttributeType.Decrypt.Is(true), AttributeType.Modifiable.Is(false)));
         Assert.Equal(Outcome.Ok, await hsm.Module.Cluster.ChangeSettingsAsync(admin.Caller, [("wrap-with-trusted", "on")], TestHsm.Cancel));
         byte[] wrapped = hsm.Module.Keys.Wrap(alice.Caller, alice.ReadWrite, TestCalls.AesKeyWrap, escrow, secret).Value.Bytes.ToArray();
 
         Assert.Equal(Refusals.AdminClearsTrusted, (await hsm.SetAsync(alice, escrow, AttributeType.Trusted.Is(false))).Cause);
         Assert.Equal(Refusals.TrustedKeyNotDestroyed, (await hsm.DestroyAsync(alice, escrow)).Cause);
+
+        // The owner can make a trusted key unmodifiable only without the setting.
+        Assert.Equal(Outcome.Ok, await hsm.Module.Cluster.ChangeSettingsAsync(admin.Caller, [("wrap-with-trusted", "off")], TestHsm.Cancel));
+        Assert.Equal(Outcome.Ok, await hsm.SetAsync(alice, escrow, AttributeType.Decrypt.Is(true), AttributeType.Modifiable.Is(false)));
+        Assert.Equal(Outcome.Ok, await hsm.Module.Cluster.ChangeSettingsAsync(admin.Caller, [("wrap-with-trusted", "on")], TestHsm.Cancel));
         Assert.All([escrow, copy], key =>
             Assert.Equal(Refusals.TrustedKeyOnlyWraps, hsm.Perform(alice, Use.Decrypt, TestCalls.AesKeyWrap, key, wrapped).Cause)
         );

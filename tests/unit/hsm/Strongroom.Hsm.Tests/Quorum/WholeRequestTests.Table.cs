@@ -50,6 +50,7 @@ public sealed partial class WholeRequestTests
         "AdminCredentials",
         "KmsServerRequests",
         "KmsServerRequests",
+        "MachineListRules", // WriteSharedRecord. SharedRecordGuardTests changes the fields of a machine.
         "MembershipRequests",
         "QuorumGate",
         "QuorumGate",

@@ -120,26 +120,26 @@ public sealed partial class WholeRequestTests
     }
 
     [Fact]
-public async Task Parts_are_opened_named_and_rejected_together()
-{
-await using QuorumWorld world = await StartAsync();
-ApprovalRequests requests = world.Module.Approvals;
-string refusal = (await TakeAsync('a')).Cause!.Text;
-RequestInfo[] parts = [.. requests.Waiting];
-Assert.All(parts, part => Assert.Contains(ApprovalActs.Code(part.Acts), refusal, StringComparison.Ordinal));
+    public async Task Parts_are_opened_named_and_rejected_together()
+    {
+        await using QuorumWorld world = await StartAsync();
+        ApprovalRequests requests = world.Module.Approvals;
+        string refusal = (await TakeAsync('a')).Cause!.Text;
+        RequestInfo[] parts = [.. requests.Waiting];
+        Assert.All(parts, part => Assert.Contains(ApprovalActs.Code(part.Acts), refusal, StringComparison.Ordinal));
 
-await TakeAsync('b');
-Assert.Equal(Rv.DeviceMemory, (await TakeAsync('c')).Rv);
-Assert.Equal(2 * parts.Length, requests.Waiting.Count());
+        await TakeAsync('b');
+        Assert.Equal(Rv.DeviceMemory, (await TakeAsync('c')).Rv);
+        Assert.Equal(2 * parts.Length, requests.Waiting.Count());
 
-byte[] signature = world.Signer("admin2").Sign(ApprovalActs.DigestOfRejection(TestHsm.ClusterName, parts[1].Id));
-Assert.Null((await requests.RejectAsync(parts[1].Id, "admin2", signature, Cancel)).Cause);
-Assert.Equal(new string('b', parts.Length), string.Concat(requests.Waiting.Select(request => request.Acts[^1])));
+        byte[] signature = world.Signer("admin2").Sign(ApprovalActs.DigestOfRejection(TestHsm.ClusterName, parts[1].Id));
+        Assert.Null((await requests.RejectAsync(parts[1].Id, "admin2", signature, Cancel)).Cause);
+        Assert.Equal(new string('b', parts.Length), string.Concat(requests.Waiting.Select(request => request.Acts[^1])));
 
-ValueTask<Outcome> TakeAsync(char letter) => requests.TakeAsync(new string(letter, 50_000), QuorumService.Cluster, Cancel);
-}
+        ValueTask<Outcome> TakeAsync(char letter) => requests.TakeAsync(new string(letter, 50_000), QuorumService.Cluster, Cancel);
+    }
 
-private static async Task ApproveAsync(QuorumWorld world, RequestInfo request)
+    private static async Task ApproveAsync(QuorumWorld world, RequestInfo request)
     {
         foreach (string admin in (string[])["admin2", "admin3"])
         {

@@ -19,7 +19,8 @@ public sealed class RepeatedOptionsTests : IDisposable
         NoKms = "--without-kms";
 
     // Each run reads these again.
-    private const string Applied = "^--(dir|cluster|json|from|s3-.*|key|root-key|dry-run|replace-endpoint|waive-fips-provider|ceremony.*|as|as-.*|approv.*|token|no-wait)$";
+    private const string Applied =
+        "^--(dir|cluster|json|from|s3-.*|key|root-key|dry-run|replace-endpoint|waive-fips-provider|ceremony.*|as|as-.*|approv.*|token|no-wait)$";
 
     // RestoreChecks and FipsFiles compare these.
     private const string ComparedElsewhere = "^--(backup|without-kms|without-region-store|fips-.*)$";

@@ -93,10 +93,13 @@ public sealed partial class RightsTextTests(IamWorld world) : IClassFixture<IamW
         ).ToArray();
 
         Assert.NotEmpty(options);
-        Assert.All(options, option => Assert.True(
-            Rows.Any(row => row.Command == option.Command && row.Request.Contains($"<{option.Name}|", StringComparison.Ordinal))
-                || Others.Any(row => (row.Command == "*" || row.Command == option.Command) && row.Options.Split(' ').Contains(option.Name)),
-            "Put this option into the approved text, and add it to Rows."));
+        Assert.All(options, option =>
+            Assert.True(
+                Rows.Any(row => row.Command == option.Command && row.Request.Contains($"<{option.Name}|", StringComparison.Ordinal))
+                    || Others.Any(row => (row.Command == "*" || row.Command == option.Command) && row.Options.Split(' ').Contains(option.Name)),
+                "Put this option into the approved text, and add it to Rows."
+            )
+        );
     }
 
     private static string WithSid(string policy, string sid) => policy.Replace("'Effect'", $"'Sid':'{sid}','Effect'", StringComparison.Ordinal);
@@ -104,7 +107,10 @@ public sealed partial class RightsTextTests(IamWorld world) : IClassFixture<IamW
     private static string Ca()
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        using var certificate = new CertificateRequest("CN=ca", key, HashAlgorithmName.SHA256).CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddYears(70));
+        using var certificate = new CertificateRequest("CN=ca", key, HashAlgorithmName.SHA256).CreateSelfSigned(
+            DateTimeOffset.UnixEpoch,
+            DateTimeOffset.UnixEpoch.AddYears(70)
+        );
         return certificate.ExportCertificatePem().ReplaceLineEndings(" ");
     }
 

@@ -10,7 +10,30 @@ public sealed class KmipActsTests
     public void Each_field_changes_the_text()
     {
         var client = new KmipClient("111122223333", "us-east-1", "db", "id", "user/a", "shop", "key", []);
-        KmipClient[] clients = [client, client with { Name = "b" }, client with { UserArn = "user/b" }, client with { Scope = "b" }, client with { Key = "b" }, client with { Region = "b" }];
+        KmipClient[] clients =
+        [
+            client,
+            client with
+            {
+                Name = "b",
+            },
+            client with
+            {
+                UserArn = "user/b",
+            },
+            client with
+            {
+                Scope = "b",
+            },
+            client with
+            {
+                Key = "b",
+            },
+            client with
+            {
+                Region = "b",
+            },
+        ];
         byte[][] certificates = [Certificate(1), Certificate(1), Certificate(2)];
 
         Assert.Distinct(Texts());
@@ -34,7 +57,10 @@ public sealed class KmipActsTests
     private static byte[] Certificate(int days)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        using var certificate = new CertificateRequest("CN=db", key, HashAlgorithmName.SHA256).CreateSelfSigned(DateTimeOffset.UnixEpoch, DateTimeOffset.UnixEpoch.AddDays(days));
+        using var certificate = new CertificateRequest("CN=db", key, HashAlgorithmName.SHA256).CreateSelfSigned(
+            DateTimeOffset.UnixEpoch,
+            DateTimeOffset.UnixEpoch.AddDays(days)
+        );
         return certificate.RawData;
     }
 }

@@ -184,7 +184,10 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
         }
         catch (Exception failed) when (IsFailure(failed))
         {
-            return Pending($"{setting.FileName} is not valid, so it is not shared with other machines: {failed.Message.TrimEnd('.')}", "Correct it.") with { Origin = failed.Message };
+            return Pending($"{setting.FileName} is not valid, so it is not shared with other machines: {failed.Message.TrimEnd('.')}", "Correct it.") with
+            {
+                Origin = failed.Message,
+            };
         }
 
         Finding Pending(string text, string remedy) => new(FindingKind.SettingPending, setting.Name, text, remedy);

@@ -113,12 +113,18 @@ public sealed class DiagnosisTests
             false
         ),
         ["removed machine"] = (
-            Well with { Checked = [new(FindingKind.MachineRemoved, "a", ""), new(FindingKind.HsmFailed, "a", ""), new(FindingKind.OtherHsmFailing, "b", "")] },
+            Well with
+            {
+                Checked = [new(FindingKind.MachineRemoved, "a", ""), new(FindingKind.HsmFailed, "a", ""), new(FindingKind.OtherHsmFailing, "b", "")],
+            },
             FindingKind.MachineRemoved,
             false
         ),
         ["one unreadable file"] = (
-            Well with { Checked = [new(FindingKind.CheckFailed, "", "") { Origin = "empty" }, new(FindingKind.BackupIncomplete, "", "") { Origin = "empty" }] },
+            Well with
+            {
+                Checked = [new(FindingKind.CheckFailed, "", "") { Origin = "empty" }, new(FindingKind.BackupIncomplete, "", "") { Origin = "empty" }],
+            },
             FindingKind.BackupIncomplete,
             true
         ),
@@ -235,7 +241,10 @@ public sealed class DiagnosisTests
     private static HealthFacts Of(DeploymentStatus status) => new(status, Now);
 
     private static HealthFacts Restoring(DeploymentStatus status) =>
-        Of(status) with { Checked = [ProcedureRules.Unfinished("restore", "load", NextCommand.For(status.Directory, status.Hsms[0]))] };
+        Of(status) with
+        {
+            Checked = [ProcedureRules.Unfinished("restore", "load", NextCommand.For(status.Directory, status.Hsms[0]))],
+        };
 
     private static Dictionary<string, T> OfHsm<T>(T fact) => new() { [Healthy.Hsm.Hsm] = fact };
 
