@@ -64,6 +64,16 @@ refused '2 different admin' strongroom iam key create --user web --as alice --as
 strongroom iam key create --user web --json --as alice --as-password-file alice.secret --as bob --as-password-file bob.secret >access 2>said
 strongroom iam key delete --access-key-id "$(jq -r .access_key_id access)"
 
+echo "a repeated command that changes nothing needs no approval"
+strongroom kmip create-client --user web --name twice --out twice --as alice --as-password-file alice.secret --as bob --as-password-file bob.secret >said 2>&1
+strongroom kmip create-client --user web --name twice --out twice >said
+
+echo "an admin rejects a long policy with the printed codes"
+jq '.Statement[0].Sid = "a" * 5000' Allow.json >long.json
+refused 'has 2 requests' strongroom iam policy put --user mallory --name long --file long.json
+mapfile -t options < <(grep -oP '\d{4}-\d{4}-\d{4}' said | sed 's/^/--reject=/')
+strongroom approve --key vault/admins/alice.key --key-passphrase-file alice.secret "${options[@]}" >said
+
 echo "the console's proxies and single sign-on need approvals"
 refused 'waits for 2' strongroom iam role create --role open --trust trust.json
 approve alice bob

@@ -437,7 +437,7 @@ public static class Refusals
     // The audit log.
     public static readonly Cause AuditFull = new(
         Rv.DeviceMemory,
-        "the audit log is full, and keys can't be used without logging. Increase its size, or export and delete old segments (docs/operate/audit.md)"
+        "the audit log is full, and keys can't be used without logging. Increase its size, or export it and set keepDays (docs/operate/audit.md)"
     );
 
     public static readonly Cause AuditNone = new(Rv.FunctionNotSupported, "this HSM has no audit log");

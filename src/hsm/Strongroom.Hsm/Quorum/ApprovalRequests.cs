@@ -16,6 +16,7 @@ namespace Strongroom.Hsm.Quorum;
 public sealed class ApprovalRequests
 {
     private const int MaxWaiting = 32,
+        ReservedForShortActs = 8,
         MaxStored = 512,
         MaxActs = 32,
         MaxSigners = 16;
@@ -181,7 +182,8 @@ public sealed class ApprovalRequests
     internal async ValueTask<Outcome<RequestInfo>> OpenPartsAsync(string act, QuorumService service, CancellationToken cancel)
     {
         string[] parts = ApprovalActs.Split(act);
-        if (Waiting.Count() + parts.Count(part => Find(part, service) is null) > MaxWaiting)
+        int missing = parts.Count(part => Find(part, service) is null);
+        if (missing > 1 && Waiting.Count() + missing > MaxWaiting - ReservedForShortActs)
         {
             return TooMany;
         }

@@ -92,8 +92,16 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
 
         if (rejected is not [])
         {
+            List<string> ended = [];
             foreach (var request in waiting.Where(request => rejected.Contains(ApprovalActs.Code(request.Acts))))
             {
+                // The HSM ends all parts of a long act together.
+                if (ended.Exists(acts => ApprovalActs.ArePartsOfOneAct(acts, request.Acts)))
+                {
+                    continue;
+                }
+
+                ended.Add(request.Acts);
                 Show(request, cluster);
                 await RequestApproval.RejectAsync(client, cluster, request, admin, _key ??= openKey(), cancel);
                 Screen.Done($"{admin} has rejected request {request.Number}");

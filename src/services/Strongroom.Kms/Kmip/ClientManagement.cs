@@ -27,6 +27,13 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
         var wanted = new KmipClient(account, call.Region, call.Input.Text("ClientName"), user.Id, user.Arn, scope.Name, key.Id, []);
         RequireKeyOf(scope, key.Id);
         var certificate = ReadCertificate(call);
+
+        // A repeated call changes nothing, so it needs no approval.
+        if (records.State.Kmip.Client(wanted.Path) is { } present && IsRepeat(present))
+        {
+            return Show(call, present);
+        }
+
         await rights.RequireAsync(KmipActs.CreateClient(wanted, call.Input.Blob("Certificate")!), cancel);
         return Show(
             call,
@@ -46,7 +53,7 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
                             $"The scope {wanted.Scope} has objects that are older than this user. Name the scope to confirm that the user gets them."
                         ),
                         null => Add(set, wanted, certificate),
-                        var old when old == wanted with { Certificates = old.Certificates } && old.Certificate(certificate.Fingerprint) is not null => old,
+                        var old when IsRepeat(old) => old,
                         _ => throw new AwsException(
                             "AlreadyExistsException",
                             $"The KMIP client {wanted.Name} exists with another user, scope, key or certificate."
@@ -56,13 +63,21 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
                 cancel
             )
         );
+
+        bool IsRepeat(KmipClient old) => old == wanted with { Certificates = old.Certificates } && old.Certificate(certificate.Fingerprint) is not null;
     }
 
     public async Task<JsonObject> RenewAsync(AwsCall call, CancellationToken cancel)
     {
+        await records.LookAsync();
         var present = Find(call, records.State.Kmip.Client);
         var certificate = ReadCertificate(call);
         RequireCredential(call, present.UserArn);
+        if (present.HasUser(call) && present.Certificate(certificate.Fingerprint) is not null)
+        {
+            return Show(call, present);
+        }
+
         await rights.RequireAsync(KmipActs.RenewClient(present, call.Input.Blob("Certificate")!), cancel);
         return Show(
             call,

@@ -136,7 +136,7 @@ public sealed partial class WholeRequestTests
         Assert.Null((await requests.RejectAsync(parts[1].Id, "admin2", signature, Cancel)).Cause);
         Assert.Equal(new string('b', parts.Length), string.Concat(requests.Waiting.Select(request => request.Acts[^1])));
 
-        ValueTask<Outcome> TakeAsync(char letter) => requests.TakeAsync(new string(letter, 50_000), QuorumService.Cluster, Cancel);
+        ValueTask<Outcome> TakeAsync(char letter) => requests.TakeAsync(new string(letter, 40_000), QuorumService.Cluster, Cancel);
     }
 
     private static async Task ApproveAsync(QuorumWorld world, RequestInfo request)

@@ -85,6 +85,11 @@ public sealed class FullLogTests
             test.Entries().Single(e => e.Event.Operation == AuditOperation.AuditRefusals).Event.Detail,
             StringComparison.Ordinal
         );
+
+        // The manual advises keepDays for a full log, so the log must verify afterwards.
+        await test.Log.DisposeAsync();
+        var report = test.Verify();
+        Assert.True(report.IsIntact, report.ToString());
     }
 
     [Fact]
