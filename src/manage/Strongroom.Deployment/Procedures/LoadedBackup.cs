@@ -6,6 +6,9 @@ public sealed record LoadedBackup(string Fingerprint, bool WithoutKms, bool With
 {
     public const string Command = "restore";
 
+    /// <summary>The backup's id. A repeated run chooses it again only if the load has succeeded.</summary>
+    public string? Id { get; init; }
+
     /// <summary>The backup's id, as soon as admins are asked to accept it. The restored cluster may write newer backups after that.</summary>
     public string? AcceptedId { get; init; }
 

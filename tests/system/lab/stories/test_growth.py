@@ -6,9 +6,10 @@ import time
 import pytest
 
 from checks import harms
+from checks.steps import Stepper
 from commands.clusters import follow_machines, follow_removal
 from machines.admins import ADMINS, ALICE, REQUEST, ROOTS, VAULT, key_of
-from machines.lab import STATUS, Lab, copy, find, page, token_in
+from machines.lab import BACK_UP, STATUS, Lab, copy, find, page, token_in
 from machines.machine import Machine
 from machines.waiting import wait_for
 from probe.outcomes import Denied
@@ -113,6 +114,39 @@ def test_repeated_restore_refuses_changed_options(lab: Lab, snapshots: Snapshots
 
     assert json.loads(x.file("strongroom.json").read_text())["hsms"][0]["zone"] == "c"
     assert not any("/media/offsite" in file.read_text() for file in x.files("regions/*/region.json"))
+
+
+def kill_at(lab: Lab, machine: Machine, line: str, step: str) -> None:
+    stepper = Stepper(lab, lambda _: any(step in file.read_text() for file in machine.files("journal.json")))
+    assert stepper.attempt(machine, line).code != 0
+
+
+@pytest.mark.parametrize("trial", ["--without-region-store", "--without-kms"])
+def test_killed_drill_keeps_its_options(scene: Scene, trial: str) -> None:
+    lab, x = scene.lab, scene.lab["x"]
+    x.boot()
+    restore = f"strongroom restore --from /media/offsite --address {x.address} {ROOTS} {ADMINS}"
+    kill_at(lab, x, f"{restore} {trial} --zone c", "create the HSM")
+
+    x.assert_refuses(f"{restore} --zone c", f"add {trial}", lab.shares)
+    x.assert_refuses(f"{restore} {trial}", "began with --zone", lab.shares)
+    x.run(f"{restore} {trial} --zone c", lab.shares)
+
+    assert not any("/media/offsite" in file.read_text() for file in x.files("regions/*/region.json"))
+
+
+def test_killed_drill_keeps_its_backup(scene: Scene) -> None:
+    lab, x = scene.lab, scene.lab["x"]
+    x.boot()
+    drill = f"strongroom restore --from /media/offsite --without-region-store --address {x.address} {ROOTS} {ADMINS}"
+    kill_at(lab, x, drill, "install the KMS")
+    scene.promises.add_kms_key(lab, "a", "later")
+    lab["a"].run(BACK_UP)
+
+    x.assert_refuses(f"strongroom store accept {ADMINS}", "not ready to be accepted")
+    x.run(drill, lab.shares)
+
+    assert not any(x.files("journal.json"))
 
 
 def test_wrong_input_to_join_leaves_nothing_behind(lab: Lab, snapshots: Snapshots) -> None:

@@ -26,6 +26,8 @@ namespace Strongroom.Deployment.Backups.Restore;
 /// </summary>
 public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmCommands commands, IProgress<ProgressReport> progress, TimeProvider time)
 {
+    internal const string AcceptanceStep = "let the admins accept the cluster, and apply its shared settings";
+
     private readonly ClusterControl _clusters = new(layout);
     private readonly HsmProvisioner _provisioner = new(layout, commands, progress, time);
     private readonly Journal _journal = new(layout);
@@ -60,7 +62,7 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
                 // If the repository answers, this also raises the epoch above that of its backups, so that the next restore prefers the new ones.
                 Change("put the repository and the audit settings into use", InstallRepositoryAsync).Unless(() => _wasAccepted),
                 // The choice is doubtful if the repository has a later upload that claims to be older. A person must compare the two first.
-                Change("let the admins accept the cluster, and apply its shared settings", AcceptAsync)
+                Change(AcceptanceStep, AcceptAsync)
                     .Unless(() => !Accepts || _options.IsDoubtful)
                     .WithoutTurn(),
             ]
@@ -158,7 +160,7 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
     private async Task LoadAsync(CancellationToken cancel)
     {
         CryptographicOperations.ZeroMemory(input.RootsPassphrase);
-        Remember(_ => new(BackupFingerprint.Of(input.Path), _options.WithoutKms, _options.WithoutRegionStore));
+        Remember(_ => new(BackupFingerprint.Of(input.Path), _options.WithoutKms, _options.WithoutRegionStore) { Id = Path.GetFileNameWithoutExtension(input.Path) });
         new SharedSettings(layout).PrepareRestore(Cluster.Cluster, IsTrial);
         if (await new BackupLoading(layout, Cluster, commands) { IsByOperator = true }.RunAsync(layout.Hsm(Hsm.Id), input.Path, _options, cancel))
         {

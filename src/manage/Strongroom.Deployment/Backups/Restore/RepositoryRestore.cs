@@ -77,7 +77,8 @@ public sealed class RepositoryRestore(
         var candidates = Choose(listed);
         var needsKms = Backup is null && !options.WithoutKms && ListedBackup.OfferKms(candidates);
         var skipped = Backup is null ? await _folder.ReadSkippedAsync(cancel) : [];
-        foreach (var backup in candidates)
+        var loaded = FindLoaded(candidates);
+        foreach (var backup in candidates.Where(candidate => loaded is null || candidate.Id == loaded))
         {
             try
             {
@@ -100,6 +101,14 @@ public sealed class RepositoryRestore(
         var sought = candidates is [] ? $"no backup{named}{ofCluster}" : "no such backup that is whole";
         throw new RefusalException($"{settings.Store} has {sought}.", "`strongroom backup list` shows its backups. It takes the same options for the store.");
     }
+
+    // During a drill, production writes newer backups. This does not set Backup, because a named backup is never doubtful.
+    private string? FindLoaded(ListedBackup[] candidates) =>
+        new Journal(layout)
+            .Read()
+            .Where(entry => DeploymentFile.Read(layout).Hsms.Any(hsm => hsm.Cluster == entry.Cluster && layout.HasJoined(hsm.Id)))
+            .Select(entry => entry.Backup?.Id)
+            .FirstOrDefault(id => candidates.Any(backup => backup.Id == id));
 
     private void WarnOfGaps(ListedBackup chosen, ListedBackup[] older)
     {

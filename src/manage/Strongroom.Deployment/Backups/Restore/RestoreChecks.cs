@@ -12,6 +12,21 @@ namespace Strongroom.Deployment.Backups.Restore;
 /// <param name="earlier">The journal's entry of an earlier run; null if there is none.</param>
 internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEntry? earlier, IProgress<ProgressReport> progress)
 {
+    private static readonly string[] MemberOptions = ["--store", "--machine", "--address"];
+    private static readonly string[] PlaceOptions = [.. MemberOptions, "--zone", "--etcd-endpoints", "--etcd-ca", "--etcd-cert", "--etcd-key"];
+    private static readonly string[] ProtectionOptions =
+    [
+        "--root-of-trust",
+        "--share-set",
+        "--tpm",
+        "--pcrs",
+        "--external-key",
+        "--external-key-env",
+        "--fips-module",
+        "--fips-config",
+        "--fips-certificate",
+    ];
+
     private readonly string _cluster = input.Backup.Cluster;
     private readonly RestoreOptions _options = input.Options;
     private readonly KmsInBackups _kms = new(layout);
@@ -52,7 +67,7 @@ internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEn
             );
         }
 
-        if (hsms is not [] && !_options.WithoutRegionStore && !_options.WithoutKms && FindTrialOption(isLoaded) is { } option)
+        if (!_options.WithoutRegionStore && !_options.WithoutKms && FindTrialOption(isLoaded) is { } option)
         {
             throw new RefusalException(
                 $"The restore into {layout.Root} began as a trial. Without {option}, it would write to the backup repository of the original cluster.",
@@ -60,7 +75,14 @@ internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEn
             );
         }
 
-        if (_options.Machine is not null && hsms is [] && input.Hsm.Address is null)
+        if (hsms is not [])
+        {
+            return;
+        }
+
+        var hasMember = DeploymentFile.Read(layout).Clusters.Any(cluster => cluster.Cluster == _cluster && cluster.Member is not null);
+        RequireEarlierOptions(hasMember);
+        if (_options.Machine is not null && !hasMember && input.Hsm.Address is null)
         {
             throw new RefusalException("Other machines need an address of this one to join it.", "Add --address IP.");
         }
@@ -99,6 +121,14 @@ internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEn
             return;
         }
 
+        if (!isSame && earlier is { IsPaused: false, Backup: not null })
+        {
+            throw new RefusalException(
+                $"An unfinished restore has already loaded another backup into {hsm.Hsm}. {EarlierChoices.InEmptyFolder(layout)} To continue with the loaded backup, run:",
+                earlier.CommandToContinue(layout)
+            );
+        }
+
         if (state == HsmRunState.Unaccepted && !isRecorded)
         {
             throw new RefusalException(
@@ -113,7 +143,27 @@ internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEn
         );
     }
 
-    // Returns the option that has made the earlier run a trial, or null. A repeated run can still ask for the KMS until the backup is loaded.
+    // Until the HSM exists, only the journal has these choices, and this run would overwrite them.
+    private void RequireEarlierOptions(bool hasMember)
+    {
+        if (earlier is null)
+        {
+            return;
+        }
+
+        // After an error, leaving out a root of trust or a provider is the way to correct it.
+        var needed = earlier.Process is null ? PlaceOptions : PlaceOptions.Concat(ProtectionOptions);
+        var omitted = needed.Intersect(earlier.Options).Except(input.OptionsToContinue).Where(name => !hasMember || !MemberOptions.Contains(name)).ToArray();
+        if (omitted is not [])
+        {
+            throw new RefusalException(
+                $"The unfinished restore began with {string.Join(", ", omitted)}, which this run leaves out. {EarlierChoices.InEmptyFolder(layout)} To continue, run:",
+                earlier.CommandToContinue(layout)
+            );
+        }
+    }
+
+    // Returns the option that has made the earlier run a trial, or null.
     private string? FindTrialOption(bool isLoaded)
     {
         const string WithoutRegionStore = "--without-region-store";
@@ -127,7 +177,8 @@ internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEn
             return WithoutRegionStore;
         }
 
-        return isLoaded && earlier.Backup is { WithoutKms: true } ? "--without-kms" : null;
+        var isWithoutKms = isLoaded ? earlier.Backup is { WithoutKms: true } : earlier.Options.Contains("--without-kms");
+        return isWithoutKms ? "--without-kms" : null;
     }
 
     // A backup must open on another machine, so it does not say whether its HSM had a TPM.

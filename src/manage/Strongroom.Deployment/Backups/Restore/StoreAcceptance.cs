@@ -42,6 +42,7 @@ public sealed class StoreAcceptance(
     /// <summary>Succeeds only if the HSMs and the KMS serve afterwards.</summary>
     public async Task RunAsync(CancellationToken cancel)
     {
+        RequireRestoredParts();
         await AwaitLostSidesAsync(cancel);
         var isDecided = await AcceptAtHsmsAsync(cancel);
         IsClusterAccepted = true;
@@ -92,6 +93,22 @@ public sealed class StoreAcceptance(
         if (new KmsInBackups(layout).WaitingCluster != cluster.Cluster)
         {
             new Journal(layout).End(LoadedBackup.Command, cluster.Cluster);
+        }
+    }
+
+    // An acceptance ends the restore, so its open steps would never run. A recovery must not stop halfway because of them.
+    private void RequireRestoredParts()
+    {
+        if (
+            cluster.Member is not { IsRecovering: true }
+            && new Journal(layout).Find(LoadedBackup.Command, cluster.Cluster) is { IsPaused: false, Backup: not null } restore
+            && restore.Step != ClusterRestore.AcceptanceStep
+        )
+        {
+            throw new RefusalException(
+                $"The restore of {cluster.Cluster} is not ready to be accepted. Its last step was to {restore.Step}. Finish it first:",
+                restore.CommandToContinue(layout)
+            );
         }
     }
 

@@ -98,7 +98,7 @@ public sealed class RepeatedOptionsTests : IDisposable
     [InlineData(Trial, "", false, true)]
     [InlineData(NoKms, NoKms, true, false)]
     [InlineData(NoKms, "", true, true)]
-    [InlineData(NoKms, "", false, false)]
+    [InlineData(NoKms, "", false, true)]
     [InlineData("", "", true, false)]
     [InlineData("", Trial, true, true)]
     [InlineData("", Trial, false, false)]
@@ -113,6 +113,22 @@ public sealed class RepeatedOptionsTests : IDisposable
         var refusal = Record.Exception(() => new RestoreChecks(_layout, input, earlier, ProgressReport.Ignored).RequireRoom([Begun]));
 
         Assert.Equal(isRefused ? typeof(RefusalException) : null, refusal?.GetType());
+    }
+
+    [Fact]
+    public void Restore_refuses_each_omitted_option_when_it_was_killed_before_the_hsm_existed()
+    {
+        var input = new RestoreInput("", new(Cluster, "", "", ""), new(null, "a", ""), new(null, null, false, false, false));
+        foreach (var name in RestoreCommand.Create().Options.Select(option => option.Name).Intersect(Values.Keys).Append(Trial).Append(NoKms))
+        {
+            var earlier = new JournalEntry("restore", Cluster, [name], "") { Process = "killed" };
+            var same = input with { OptionsToContinue = [name], Options = new(null, null, name == NoKms, name == Trial, false) };
+
+            new RestoreChecks(_layout, same, earlier, ProgressReport.Ignored).RequireRoom([]);
+            var refusal = Assert.Throws<RefusalException>(() => new RestoreChecks(_layout, input, earlier, ProgressReport.Ignored).RequireRoom([]));
+
+            Assert.Contains(name, refusal.Message, StringComparison.Ordinal);
+        }
     }
 
     public void Dispose() => _directory.Dispose();
