@@ -1,5 +1,6 @@
 """Cuts the power in the middle of a command."""
 
+import re
 import time
 from collections.abc import Callable
 
@@ -19,5 +20,5 @@ def interrupt(lab: Lab, machine: Machine, line: str, is_due: Callable[[str], obj
 
 
 def has_noted(machine: Machine, member: str) -> bool:
-    """Whether strongroom.json has this member."""
-    return any(f'"{member}"' in file.read_text() for file in machine.files("strongroom.json"))
+    """Whether strongroom.json has a text as the value of this member. An unset member is stored as null."""
+    return any(re.search(rf'"{member}":\s*"', file.read_text()) for file in machine.files("strongroom.json"))
