@@ -135,6 +135,7 @@ def test_interrupted_removal_remembers_the_theft(scene: Scene, omitted: str) -> 
     lab, line = scene.lab, "strongroom machine remove a --stolen --no-wait"
     b, c = lab["b"], lab["c"]
     assert lab.admins.approve(b.attempt(line).text, b)
+    b.assert_refuses(line.replace(" --stolen", ""), "already asks to remove a as stolen")
     assert Stepper(lab, lambda step: step.startswith("commit")).attempt(b, line).code == KILLED
 
     printed = re.findall(r"On another machine, run: (.*)", c.wait_until_refuses("strongroom status", "machine-leaving"))[-1]
@@ -144,6 +145,23 @@ def test_interrupted_removal_remembers_the_theft(scene: Scene, omitted: str) -> 
     result = c.attempt(f"{printed.replace(omitted, '')} --no-wait")
     assert result.code == 0 and "The thief" in result.text and "has destroyed its keys" not in result.text, result.text
     lab.members = "bc"
+
+
+@pytest.mark.parametrize("printed", ["has destroyed its keys", "refuses its certificate"], ids=["erased", "leaving"])
+def test_removal_fails_when_the_theft_is_reported_too_late(scene: Scene, printed: str) -> None:
+    lab, b, line = scene.lab, scene.lab["b"], "strongroom machine remove a --no-wait"
+    assert lab.admins.approve(b.attempt(line).text, b)
+    running = b.begin(f"echo $$ >pid; exec {line}")
+    while printed not in running.text and not running.has_ended:
+        time.sleep(0.02)
+    b.attempt("kill -9 $(cat pid)")
+    assert printed in running.wait().text
+    lab.members = "bc"
+
+    for _ in range(2):
+        result = lab.admins.attempt(b, f"{line} --stolen")
+        assert result.code == 1 and "rotate-key --end-logins" in result.text and "The thief" in result.text, result.text
+        assert "all login tickets end" not in result.text, result.text
 
 
 def test_survivor_notes_no_contact_after_the_loss(scene: Scene) -> None:

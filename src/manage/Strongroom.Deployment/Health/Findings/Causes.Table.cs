@@ -40,7 +40,7 @@ internal static class Causes
         ([StoreForked], Scope.Deployment, [HsmUnaccepted, MachineUnreachable, NoMajority, NoLeader, BackupOutranked, StoreMayBeOld, .. OfMember, .. OfStore]),
         ([MachineKeyDamaged], Scope.Deployment, [NoLeader, MemberSilent]),
         ([MachineKeyDamaged], Scope.Machine, [MachineSilent, .. OfStore]),
-        ([NoMajority], Scope.Deployment, [MachineUnreachable]),
+        ([NoMajority], Scope.Deployment, [MachineUnreachable, MachineLeaving]),
         // An HSM needs the store to be unsealed, and the endpoint needs it to start.
         ([NoMajority], Scope.Machine, [HsmSealed, EndpointFailing]),
         ([LinkCut], Scope.Deployment, [MemberCutOff, NoLeader, HsmWithoutStore]),

@@ -254,8 +254,18 @@ public sealed class MachineRecovery(
         ClientFiles.FollowHsms(layout, cluster);
     }
 
-    private Task ReplaceKmsKeysAsync(CancellationToken cancel) =>
-        new KmsKeyChange(layout, Machines.Cluster, progress, time).RunAsync(Machines.ReadFormer(), askAdmins(), cancel);
+    private Task ReplaceKmsKeysAsync(CancellationToken cancel)
+    {
+        var former = Machines.ReadFormer();
+
+        // A finished removal has printed these steps already.
+        foreach (var stolen in former.Where(machine => machine is { IsStolen: true, Store: not "removed" }))
+        {
+            progress.Warning($"{stolen.Name} is marked as stolen. Follow these steps after the recovery. {MachineRemoval.EndLoginsStep} {MachineRemoval.TheftSteps}");
+        }
+
+        return new KmsKeyChange(layout, Machines.Cluster, progress, time).RunAsync(former, askAdmins(), cancel);
+    }
 
     private void Finish()
     {

@@ -19,6 +19,11 @@ namespace Strongroom.Deployment.Machines.Removing;
 /// </summary>
 public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> names, IProgress<ProgressReport> progress, TimeProvider time)
 {
+    internal const string EndLoginsStep = "To end all login tickets, run `strongroom cluster rotate-key --end-logins`.";
+
+    internal const string TheftSteps =
+        "The thief has the files of that machine. Replace what clients hold, in this order: the endpoints' CA, all access keys, the passwords of applications, Vault tokens, KMIP certificates, and the credentials for backups. If the thief can unseal its HSM, also replace the cluster's TLS key. docs/operate/incidents.md has the commands, under \"An HSM's disk is stolen\".";
+
     private const string Command = "machine remove";
 
     private static readonly TimeSpan StepWithin = TimeSpan.FromMinutes(2);
@@ -29,6 +34,9 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
     private MachineList _list = null!;
     private Machine[] _leaving = [];
     private Dictionary<string, MachineState?> _states = [];
+
+    // The machines for which --stolen may have come too late. An HSM that leaves with a receipt ends no login ticket.
+    private HashSet<string> _mayKeepTickets = [];
 
     // The command runs this procedure again after passwords or a token file have approved it.
     private bool _hasWarned;
@@ -47,7 +55,7 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
                 Check("check that the others have a majority", RequireMajorityAsync).Unless(AreOut).WithoutTurn(),
                 Check("get the admins' approvals", AwaitApprovalsAsync).Unless(AreOut).WithoutTurn(),
                 Check("check the majority again", RequireMajorityAsync).Unless(AreOut),
-                Change("mark the machines", Mark).Unless(AreOut),
+                Change("mark the machines", MarkAsync).Unless(AreOut),
                 // The HSMs go first. Without them, a machine can't read the list of machines, so it does not add its member again.
                 Change("remove their HSMs, and replace the cluster key", WithdrawHsmsAsync).Unless(AreOut),
                 Change("withdraw their KMS servers", cancel => KmsKeys.WithdrawAsync(StillIn, PendingRequests.Credentials, cancel)).Unless(AreOut),
@@ -70,14 +78,22 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
     {
         await new ProcedureRunner(layout, progress, time).RunAsync(Procedure, cancel);
         Array.ForEach(_leaving, machine => progress.Done($"{machine.Name} is removed"));
+        var balancerStep =
+            $"Take {string.Join(" and ", _leaving.Select(machine => machine.Address))} out of the load balancer. `strongroom config haproxy` prints the new configuration.";
+        if (_mayKeepTickets.Count > 0)
+        {
+            throw new RefusalException(
+                $"Login tickets may still be valid, because the HSMs of {string.Join(" and ", _mayKeepTickets)} may have left the cluster before --stolen took effect.",
+                $"{EndLoginsStep}\n{TheftSteps}\n{balancerStep}"
+            );
+        }
+
         progress.Line(
             Array.Exists(_leaving, CountsAsStolen)
-                ? "The thief has the files of that machine. Replace what clients hold, in this order: the endpoints' CA, all access keys, the passwords of applications, Vault tokens, KMIP certificates, and the credentials for backups. If the thief can unseal its HSM, also replace the cluster's TLS key. docs/operate/incidents.md has the commands, under \"An HSM's disk is stolen\"."
+                ? TheftSteps
                 : "If a removed machine still exists, run `strongroom stop` there, and move its folder away. It can join again with an empty folder. If somebody else may have it, follow \"An HSM's disk is stolen\" in docs/operate/incidents.md."
         );
-        progress.Line(
-            $"Take {string.Join(" and ", _leaving.Select(machine => machine.Address))} out of the load balancer. `strongroom config haproxy` prints the new configuration."
-        );
+        progress.Line(balancerStep);
     }
 
     /// <summary>What admins approve.</summary>
@@ -102,6 +118,8 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
             _ => $"The HSM of {name} is not active, and the removal finishes only when it serves. On {name}, run: strongroom status",
         };
 
+    private static bool HasHsm(Machine machine, string[] hsms) => machine.Hsms.Intersect(hsms).Any();
+
     private bool AreOut() => StillIn is [];
 
     private bool CountsAsStolen(Machine machine) => IsStolen || machine.IsStolen;
@@ -118,7 +136,7 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
         Machine[] known = named is [] ? [] : [.. named, .. _list.ReadFormer()];
         if (names.Except(known.Select(machine => machine.Name)).FirstOrDefault() is { } unknown)
         {
-            throw new RefusalException($"The cluster has no machine {unknown}. It has: {string.Join(", ", machines.Select(one => one.Name))}.");
+            throw new RefusalException($"The cluster has no machine {unknown}. It has: {string.Join(", ", machines.Select(one => one.Name))}.", IsStolen ? $"If it was removed without --stolen, its login tickets may still be valid. {EndLoginsStep}\n{TheftSteps}" : null);
         }
 
         if (names.Contains(_list.Member.Name))
@@ -129,6 +147,7 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
         // Silent machines go first, so that etcd keeps its majority in between.
         _states = (await Task.WhenAll(machines.Select(async machine => (machine.Name, await MachinePort.FindStateAsync(machine, cancel))))).ToDictionary();
         _leaving = [.. named.OrderBy(machine => _states[machine.Name] is not null)];
+        _mayKeepTickets = [.. names.Where(name => IsStolen && !known.First(machine => machine.Name == name).IsStolen)];
     }
 
     private async Task RequireMajorityAsync(CancellationToken cancel)
@@ -153,10 +172,25 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
     // Each machine has a request of its own, because it looks for that one before it destroys its keys. All are opened first, so that admins need one visit.
     private async Task AwaitApprovalsAsync(CancellationToken cancel)
     {
+        var requests = new PendingRequests(layout, _list.Cluster);
+        var hsms = await ListHsmsAsync(cancel);
+
+        // Until the machine is marked, only the request records the theft.
+        foreach (var machine in StillIn.Where(machine => !CountsAsStolen(machine) && HasHsm(machine, hsms)))
+        {
+            if (await requests.FindAsync(ActsOf(machine, _list.Cluster, isStolen: true), cancel) is { } open)
+            {
+                throw new RefusalException(
+                    $"Request {open.Number} already asks to remove {machine.Name} as stolen.",
+                    "Repeat the command with --stolen. If the machine is not stolen, an admin must reject that request first."
+                );
+            }
+        }
+
         if (!_hasWarned)
         {
             _hasWarned = true;
-            foreach (var machine in StillIn.Where(machine => !CanErase(machine)))
+            foreach (var machine in StillIn.Where(machine => !CanErase(machine) && HasHsm(machine, hsms)))
             {
                 progress.Warning(
                     $"{machine.Name} can't prove that its keys are destroyed, so all login tickets end. Programs get a new ticket with their next calls. An idle program that loses its connection before that must log in again."
@@ -175,8 +209,11 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
             }
         }
 
-        var requests = new PendingRequests(layout, _list.Cluster);
-        var acts = Array.ConvertAll(StillIn, machine => ActsOf(machine, _list.Cluster, CountsAsStolen(machine)));
+        // If a plain removal has withdrawn the HSMs, its request still applies, because this run can't end the tickets.
+        var acts = Array.ConvertAll(
+            StillIn,
+            machine => ActsOf(machine, _list.Cluster, machine.IsStolen || (IsStolen && (!machine.IsBeingRemoved || HasHsm(machine, hsms))))
+        );
         foreach (var later in acts[1..])
         {
             if (PendingRequests.WaitOf(await requests.OpenAsync(later, "", QuorumService.Cluster, cancel)) is { } text)
@@ -192,10 +229,14 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
     }
 
     // The check and the mark are one transaction. So two machines can't remove each other.
-    private void Mark()
+    private async Task MarkAsync(CancellationToken cancel)
     {
+        var hsms = await ListHsmsAsync(cancel);
         foreach (var leaving in StillIn)
         {
+            // Later runs conclude from the mark that the tickets end. So only a machine that still has an HSM is marked as stolen.
+            var marksTheft = IsStolen && HasHsm(leaving, hsms);
+            var isInTime = false;
             var marked = _list.Change(all =>
             {
                 if (Array.Find(all, one => one.Name == _list.Member.Name) is not { IsBeingRemoved: false, Stage: MachineStage.Member })
@@ -206,8 +247,15 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
                     );
                 }
 
-                return all.Select(one => one.Certificate == leaving.Certificate ? one with { IsBeingRemoved = true, IsStolen = CountsAsStolen(one) } : one);
+                // A plain removal that has marked the machine may still be running.
+                isInTime = Array.Exists(all, one => one.Certificate == leaving.Certificate && (one.IsStolen || (marksTheft && !one.IsBeingRemoved)));
+                return all.Select(one => one.Certificate == leaving.Certificate ? one with { IsBeingRemoved = true, IsStolen = one.IsStolen || marksTheft } : one);
             });
+
+            if (isInTime)
+            {
+                _mayKeepTickets.Remove(leaving.Name);
+            }
 
             // Another run may have marked it as stolen while this one waited for the admins.
             if (Array.Exists(marked, one => one.Certificate == leaving.Certificate && one.IsStolen))
@@ -230,6 +278,9 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
                     PendingRequests.Credentials,
                     cancel
                 );
+
+                // With --stolen, the HSM has left without a receipt, which ends all tickets of the cluster.
+                _mayKeepTickets.Clear();
                 progress.Done($"{hsm} {(CanErase(machine) ? "has destroyed its keys, and " : "")}is removed; the cluster has a new key");
 
                 async Task<ReadOnlyMemory<byte>> EraseAsync() =>
