@@ -62,9 +62,7 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
                 // If the repository answers, this also raises the epoch above that of its backups, so that the next restore prefers the new ones.
                 Change("put the repository and the audit settings into use", InstallRepositoryAsync).Unless(() => _wasAccepted),
                 // The choice is doubtful if the repository has a later upload that claims to be older. A person must compare the two first.
-                Change(AcceptanceStep, AcceptAsync)
-                    .Unless(() => !Accepts || _options.IsDoubtful)
-                    .WithoutTurn(),
+                Change(AcceptanceStep, AcceptAsync).Unless(() => !Accepts || _options.IsDoubtful).WithoutTurn(),
             ]
         )
         {
@@ -160,7 +158,9 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
     private async Task LoadAsync(CancellationToken cancel)
     {
         CryptographicOperations.ZeroMemory(input.RootsPassphrase);
-        Remember(_ => new(BackupFingerprint.Of(input.Path), _options.WithoutKms, _options.WithoutRegionStore) { Id = Path.GetFileNameWithoutExtension(input.Path) });
+        Remember(_ =>
+            new(BackupFingerprint.Of(input.Path), _options.WithoutKms, _options.WithoutRegionStore) { Id = Path.GetFileNameWithoutExtension(input.Path) }
+        );
         new SharedSettings(layout).PrepareRestore(Cluster.Cluster, IsTrial);
         if (await new BackupLoading(layout, Cluster, commands) { IsByOperator = true }.RunAsync(layout.Hsm(Hsm.Id), input.Path, _options, cancel))
         {

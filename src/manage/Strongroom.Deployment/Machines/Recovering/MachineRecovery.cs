@@ -261,7 +261,9 @@ public sealed class MachineRecovery(
         // A finished removal has printed these steps already.
         foreach (var stolen in former.Where(machine => machine is { IsStolen: true, Store: not "removed" }))
         {
-            progress.Warning($"{stolen.Name} is marked as stolen. Follow these steps after the recovery. {MachineRemoval.EndLoginsStep} {MachineRemoval.TheftSteps}");
+            progress.Warning(
+                $"{stolen.Name} is marked as stolen. Follow these steps after the recovery. {MachineRemoval.EndLoginsStep} {MachineRemoval.TheftSteps}"
+            );
         }
 
         return new KmsKeyChange(layout, Machines.Cluster, progress, time).RunAsync(former, askAdmins(), cancel);

@@ -136,7 +136,10 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
         Machine[] known = named is [] ? [] : [.. named, .. _list.ReadFormer()];
         if (names.Except(known.Select(machine => machine.Name)).FirstOrDefault() is { } unknown)
         {
-            throw new RefusalException($"The cluster has no machine {unknown}. It has: {string.Join(", ", machines.Select(one => one.Name))}.", IsStolen ? $"If it was removed without --stolen, its login tickets may still be valid. {EndLoginsStep}\n{TheftSteps}" : null);
+            throw new RefusalException(
+                $"The cluster has no machine {unknown}. It has: {string.Join(", ", machines.Select(one => one.Name))}.",
+                IsStolen ? $"If it was removed without --stolen, its login tickets may still be valid. {EndLoginsStep}\n{TheftSteps}" : null
+            );
         }
 
         if (names.Contains(_list.Member.Name))
@@ -210,9 +213,8 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
         }
 
         // If a plain removal has withdrawn the HSMs, its request still applies, because this run can't end the tickets.
-        var acts = Array.ConvertAll(
-            StillIn,
-            machine => ActsOf(machine, _list.Cluster, machine.IsStolen || (IsStolen && (!machine.IsBeingRemoved || HasHsm(machine, hsms))))
+        var acts = Array.ConvertAll(StillIn, machine =>
+            ActsOf(machine, _list.Cluster, machine.IsStolen || (IsStolen && (!machine.IsBeingRemoved || HasHsm(machine, hsms))))
         );
         foreach (var later in acts[1..])
         {
@@ -249,7 +251,9 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
 
                 // A plain removal that has marked the machine may still be running.
                 isInTime = Array.Exists(all, one => one.Certificate == leaving.Certificate && (one.IsStolen || (marksTheft && !one.IsBeingRemoved)));
-                return all.Select(one => one.Certificate == leaving.Certificate ? one with { IsBeingRemoved = true, IsStolen = one.IsStolen || marksTheft } : one);
+                return all.Select(one =>
+                    one.Certificate == leaving.Certificate ? one with { IsBeingRemoved = true, IsStolen = one.IsStolen || marksTheft } : one
+                );
             });
 
             if (isInTime)

@@ -60,7 +60,7 @@ public sealed class FipsManualTests
             new("AES", "tags below 96 bits", Uses(0x1087, Use.Unwrap, call => call with { Bits = 64 })),
             new("AES", "wrapping with CBC", Uses(0x1085, Use.Wrap)),
             new("AES", "derivation by encrypting data", Uses(0x1104, Use.Derive), Uses(0x1105, Use.Derive)),
-            new("triple DES", "generating keys", Generates(new(0x131))),
+            new("triple DES", "generating or deriving keys", Generates(new(0x131))), // FipsSweepTests tries the derivations.
             new("triple DES", "encrypting", Uses(0x132, Use.Encrypt), Uses(0x133, Use.Encrypt), Uses(0x136, Use.Encrypt)),
             new("secrets", "creating a MAC or deriving with less than 112 bits", UsesShortKey(0x251, Use.Sign), UsesShortKey(0x402A, Use.Derive)),
             new("secrets", "MACs below 32 bits", Uses(0x252, Use.Sign, call => call with { Bits = 3 })),
