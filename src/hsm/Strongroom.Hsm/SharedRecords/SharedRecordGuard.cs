@@ -19,7 +19,7 @@ internal sealed class SharedRecordGuard(ClusterView state, ApprovalRequests requ
     // By the boot clock. It is set before the HSM serves.
     private TimeSpan? _restoreEnds;
 
-    /// <summary>The records as machines see them. One more record, which is not stored, tells them of the quorum.</summary>
+    /// <summary>The records as machines see them. One more record, which is not stored, shows that the cluster has a quorum.</summary>
     public SharedRecordSet Shown => IsOn ? state.Shared.With(QuorumMark, state.Shared.Changed) : state.Shared;
 
     private bool IsOn => state.Quorum.Cluster > 1;

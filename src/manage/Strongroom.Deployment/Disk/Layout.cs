@@ -21,7 +21,7 @@ public sealed class Layout
 
     public string Root { get; }
 
-    /// <summary>The name or id of the user with whom the service shares etcd's files. Null or empty if it names none.</summary>
+    /// <summary>The name or id of the user that gets access to etcd's files. Null or empty if it names none.</summary>
     public string? EtcdUserName { get; init; }
 
     /// <summary>The temporary folder into which <c>strongroom backup test</c> restores.</summary>
