@@ -51,6 +51,7 @@ internal sealed class RecordFollower(ClusterView view, LiveKeys live, Clock cloc
                     RequestRecord.Prefix,
                     ApprovalRequests.Newest,
                     FormerPassword.Prefix,
+                    GcmUnwrapRecord.Path,
                     TrailAnchors.Prefix,
                     KmsRecords.PathOfServer(""),
                     KmsRecords.PathOfPartner(""),
@@ -135,7 +136,10 @@ internal sealed class RecordFollower(ClusterView view, LiveKeys live, Clock cloc
                 view.Cluster = cluster;
                 break;
             case ClusterSettings settings:
-                view.Settings = settings;
+                view.Settings = settings with { TrustedGcmUnwrap = view.Settings.TrustedGcmUnwrap };
+                break;
+            case ModuleRecord { Path: GcmUnwrapRecord.Path } gcm:
+                view.Settings = view.Settings with { TrustedGcmUnwrap = GcmUnwrapRecord.IsOn(gcm) };
                 break;
             case SharedRecord shared:
                 view.Shared = view.Shared.With(shared, now.SinceBoot);
@@ -178,6 +182,10 @@ internal sealed class RecordFollower(ClusterView view, LiveKeys live, Clock cloc
         else if (path.StartsWith(SharedRecord.Prefix, StringComparison.Ordinal))
         {
             view.Shared = view.Shared.With(new(path[SharedRecord.Prefix.Length..], default), clock.Now.SinceBoot);
+        }
+        else if (path == GcmUnwrapRecord.Path)
+        {
+            view.Settings = view.Settings with { TrustedGcmUnwrap = false };
         }
         else if (path.StartsWith(ModuleRecord.Prefix, StringComparison.Ordinal))
         {

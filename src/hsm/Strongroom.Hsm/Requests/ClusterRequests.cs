@@ -93,7 +93,7 @@ public sealed class ClusterRequests
                     _ =>
                         wanted.Value.NeedsForm && _state.Membership.WrittenForm < ClusterSettings.Form ? Proposal.Refuse<Outcome>(Refusals.ProgramTooOld)
                         : wanted.Value.RequireFipsProvider && !_options.FipsProvider ? Proposal.Refuse<Outcome>(Refusals.NoFipsProvider)
-                        : Proposal.Write(Outcome.Ok, Change.Put(ClusterSettings.Path, Changed(_state.Settings, changes).Value.Write())),
+                        : ProposeSettings(Changed(_state.Settings, changes).Value),
                     cancel
                 ));
 
@@ -163,6 +163,19 @@ public sealed class ClusterRequests
     /// change (<see cref="MembershipRequests"/>).</param>
     public ValueTask<Outcome> RenewCertificateAsync(CallingInstance caller, Func<Mandate, ValueTask<Outcome>> renew) =>
         ChangeCertificateAsync(caller, Permission.RenewCertificate, null, renew);
+
+    private Proposal<Outcome> ProposeSettings(ClusterSettings settings)
+    {
+        Change put = Change.Put(ClusterSettings.Path, settings.Write());
+        if (settings.TrustedGcmUnwrap == _state.Settings.TrustedGcmUnwrap)
+        {
+            return Proposal.Write(Outcome.Ok, put);
+        }
+
+        return _state.Membership.WrittenForm < ModuleRecord.Form
+            ? Proposal.Refuse<Outcome>(Refusals.ProgramTooOld)
+            : Proposal.Write(Outcome.Ok, put, GcmUnwrapRecord.Put(settings.TrustedGcmUnwrap));
+    }
 
     private async ValueTask<Outcome> ChangeCertificateAsync(
         CallingInstance caller,

@@ -16,9 +16,6 @@ internal sealed record ClusterSetting(
     bool IsOfFipsMode = false
 )
 {
-    /// <summary>Whether the setting only permits something that earlier releases always permit, so that these can ignore it.</summary>
-    public bool IsIgnorable { get; private init; }
-
     private const string On = "on";
     private const string Off = "off";
     private const int MaxDays = 3650;
@@ -66,10 +63,7 @@ internal sealed record ClusterSetting(
             "trusted-gcm-unwrap",
             settings => Word(settings.TrustedGcmUnwrap),
             (settings, value) => Switch(value) is { } on ? settings with { TrustedGcmUnwrap = on } : null
-        )
-        {
-            IsIgnorable = true,
-        },
+        ),
         new(
             "short-wrap-tags",
             settings => Word(settings.ShortWrapTags),

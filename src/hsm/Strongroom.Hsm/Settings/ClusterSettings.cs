@@ -4,7 +4,7 @@ namespace Strongroom.Hsm.Settings;
 
 /// <summary>
 /// The settings of a cluster that admins can change, under <c>settings</c>: <c>[2, {name: value}]</c>. It contains only settings whose
-/// value differs from <see cref="Default"/>, with the names of <see cref="ClusterSetting"/>. Ignorable settings follow in a second map.
+/// value differs from <see cref="Default"/>, with the names of <see cref="ClusterSetting"/>.
 /// The older format <c>[1, pkcs1 decryption]</c> is written if it is sufficient, so that an older release can open the store. If there is
 /// no record, all values are as in <see cref="Default"/>.
 /// </summary>
@@ -42,7 +42,7 @@ public sealed record ClusterSettings(bool Pkcs1Decryption)
     /// <summary>Whether trusted keys also unwrap with GCM tags of fewer than 128 bits, under <see cref="WrapWithTrusted"/>.</summary>
     public bool ShortWrapTags { get; init; }
 
-    /// <summary>Whether older trusted keys unwrap with CKM_CLOUDHSM_AES_GCM, under <see cref="WrapWithTrusted"/>.</summary>
+    /// <summary>Whether older trusted keys unwrap with CKM_CLOUDHSM_AES_GCM, under <see cref="WrapWithTrusted"/>. It has its own record.</summary>
     public bool TrustedGcmUnwrap { get; init; }
 
     /// <summary>Whether new credentials and rights in the KMS need the approvals for changes of users.</summary>
@@ -62,10 +62,12 @@ public sealed record ClusterSettings(bool Pkcs1Decryption)
 
     internal byte[] Write()
     {
-        ILookup<bool, ClusterSetting> byIgnorable = ClusterSetting
-            .All.Where(setting => setting.Show(this) != setting.Show(Default))
-            .ToLookup(setting => setting.IsIgnorable);
-        var writer = new CborWriter(CborConformanceMode.Canonical, allowMultipleRootLevelValues: true);
+        if (TrustedGcmUnwrap)
+        {
+            return (this with { TrustedGcmUnwrap = false }).Write();
+        }
+
+        var writer = new CborWriter(CborConformanceMode.Canonical);
         writer.WriteStartArray(2);
         if (this == new ClusterSettings(Pkcs1Decryption))
         {
@@ -74,19 +76,19 @@ public sealed record ClusterSettings(bool Pkcs1Decryption)
         }
         else
         {
+            ClusterSetting[] changed = [.. ClusterSetting.All.Where(setting => setting.Show(this) != setting.Show(Default))];
             writer.WriteInt32(Format);
-            WriteNamed(writer, [.. byIgnorable[false]]);
+            writer.WriteStartMap(changed.Length);
+            foreach (ClusterSetting setting in changed)
+            {
+                writer.WriteTextString(setting.Name);
+                writer.WriteTextString(setting.Show(this));
+            }
+
+            writer.WriteEndMap();
         }
 
         writer.WriteEndArray();
-
-        // Earlier releases stop at an unknown setting, but read only the array. So admins can turn these on in the middle of an upgrade.
-        // If an earlier release changes another setting, they are off again.
-        if (byIgnorable.Contains(true))
-        {
-            WriteNamed(writer, [.. byIgnorable[true]]);
-        }
-
         return writer.Encode();
     }
 
@@ -95,15 +97,13 @@ public sealed record ClusterSettings(bool Pkcs1Decryption)
     {
         try
         {
-            var reader = new CborReader(content, CborConformanceMode.Canonical, allowMultipleRootLevelValues: true);
-            ClusterSettings settings = (reader.ReadStartArray(), reader.ReadInt32()) switch
+            var reader = new CborReader(content, CborConformanceMode.Canonical);
+            return (reader.ReadStartArray(), reader.ReadInt32()) switch
             {
                 (2, FormatOfPkcs1Alone) => new ClusterSettings(reader.ReadBoolean()),
-                (2, Format) => ReadNamed(reader, Default),
+                (2, Format) => ReadNamed(reader),
                 _ => throw new FormatException("The cluster's settings have a format that this version does not know."),
             };
-            reader.ReadEndArray();
-            return reader.BytesRemaining == 0 ? settings : ReadNamed(reader, settings);
         }
         catch (Exception broken) when (broken is CborContentException or InvalidOperationException or OverflowException or ArgumentException)
         {
@@ -112,8 +112,9 @@ public sealed record ClusterSettings(bool Pkcs1Decryption)
     }
 
     // A setting that this version does not know may protect keys, so it must not be ignored.
-    private static ClusterSettings ReadNamed(CborReader reader, ClusterSettings settings)
+    private static ClusterSettings ReadNamed(CborReader reader)
     {
+        ClusterSettings settings = Default;
         for (int left = reader.ReadStartMap() ?? 0; left > 0; left--)
         {
             string name = reader.ReadTextString();
@@ -121,19 +122,6 @@ public sealed record ClusterSettings(bool Pkcs1Decryption)
                 ?? throw new FormatException($"This version does not know the cluster's setting {name} or its value.");
         }
 
-        reader.ReadEndMap();
         return settings;
-    }
-
-    private void WriteNamed(CborWriter writer, ClusterSetting[] settings)
-    {
-        writer.WriteStartMap(settings.Length);
-        foreach (ClusterSetting setting in settings)
-        {
-            writer.WriteTextString(setting.Name);
-            writer.WriteTextString(setting.Show(this));
-        }
-
-        writer.WriteEndMap();
     }
 }

@@ -1,4 +1,3 @@
-using System.Formats.Cbor;
 using Strongroom.Hsm.Cluster;
 using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Settings;
@@ -43,19 +42,24 @@ public sealed class ClusterSettingsTests
     public void Unknown_record_format_is_refused(string record) => Assert.Throws<FormatException>(() => ClusterSettings.Read(Convert.FromHexString(record)));
 
     [Fact]
-    public void Ignorable_setting_follows_the_array_that_earlier_releases_read()
+    public async Task GCM_unwrap_keeps_its_value_when_an_earlier_release_changes_a_setting()
     {
-        ClusterSettings off = ClusterSettings.Default with { WrapWithTrusted = true };
-        ClusterSettings on = off with { TrustedGcmUnwrap = true };
-        Assert.Equal(off.Write(), on.Write()[..off.Write().Length]);
-        Assert.All([on, on with { WrapWithTrusted = false }], settings => Assert.Equal(settings, ClusterSettings.Read(settings.Write())));
+        ClusterSettings ofEarlier = ClusterSettings.Default with { WrapWithTrusted = true };
+        Assert.Equal(ofEarlier.Write(), (ofEarlier with { TrustedGcmUnwrap = true }).Write());
 
-        // These are the calls of 0.9.0.
-        var reader = new CborReader(on.Write(), CborConformanceMode.Canonical);
-        Assert.True(
-            (reader.ReadStartArray(), reader.ReadInt32(), reader.ReadStartMap(), reader.ReadTextString(), reader.ReadTextString())
-                is (2, 2, 1, "wrap-with-trusted", "on")
-        );
+        await using TestHsm hsm = await KmsKeys.KmsHsm.FoundAsync();
+        foreach (string value in (string[])["on", "off"])
+        {
+            TestInstance admin = await hsm.AdminAsync();
+            Assert.Equal(Outcome.Ok, await hsm.Module.Cluster.ChangeSettingsAsync(admin.Caller, [("trusted-gcm-unwrap", value)], TestHsm.Cancel));
+            await hsm.WriteElsewhereAsync(Change.Put(ClusterSettings.Path, ofEarlier.Write()));
+            Assert.Null(await hsm.Module.FindStoreTroubleAsync(TestHsm.Cancel));
+
+            ClusterSettings expected = ofEarlier with { TrustedGcmUnwrap = value == "on" };
+            Assert.Equal(expected, hsm.Module.Parts.State.Settings);
+            await hsm.RestartAsync();
+            Assert.Equal(expected, hsm.Module.Parts.State.Settings);
+        }
     }
 
     [Fact]
