@@ -54,7 +54,7 @@ internal sealed class ModuleParts : IDisposable
         AdminCredentials = new AdminCredentials(passwords, state, Requests);
         Attempts = new LoginAttempts(Lasting);
         LoginService = new LoginService(Logins, Accounts, passwords, new LoginThrottle(options.BootClock, wall), Attempts, state.Users, Gate, Tickets, clock);
-        Keeper = new ObjectKeeper(state.Objects, state.Recent, Handles, Ring, Logins, committer, live, clock);
+        Keeper = new ObjectKeeper(state.Objects, state.Recent, Handles, Ring, Logins, committer, live, clock, () => state.Settings);
         Sharing = new KeySharing(Ring, state.Users, committer);
         Maker = new KeyMaker(Ring, Keeper, Sharing, SealedKeys, Logins, oracles, Fips, Mode);
         Finder = new Finder(state.Objects, Logins);

@@ -29,8 +29,36 @@ internal static class EscrowAttributes
         return ((item.Flags ^ changed.Flags) & ~permitted) == 0 && WithoutNames(item).Span.SequenceEqual(WithoutNames(changed).Span);
     }
 
-    /// <summary>Whether a private RSA key has lost the use that an escrow needs, and nobody can turn it on again.</summary>
-    public static bool NeverUnwraps(HsmObject key) => !key.Has(ObjectFlags.Unwrap | ObjectFlags.Modifiable) || !key.Allows(Pkcs11.Ckm.RsaAesKeyWrap);
+    /// <summary>Whether a key can unwrap everything that a trusted key wraps. The owner of a modifiable key can turn CKA_UNWRAP on.</summary>
+    /// <param name="key">The trusted secret key itself, or a private half.</param>
+    public static bool CanRecover(HsmObject key, HsmObject trusted)
+    {
+        if (!key.Has(ObjectFlags.Unwrap | ObjectFlags.Modifiable))
+        {
+            return false;
+        }
+
+        if (key.KeyType == KeyType.Rsa && !key.Allows(Pkcs11.Ckm.RsaAesKeyWrap))
+        {
+            return false;
+        }
+
+        Dictionary<AttributeType, ReadOnlyMemory<byte>> ofWrapped = ReadTemplate(trusted, AttributeType.WrapTemplate);
+        return ReadTemplate(key, AttributeType.UnwrapTemplate).All(required => FitsEveryKey(required.Key, required.Value.Span, ofWrapped));
+    }
+
+    // Any other attribute of an unwrap template could refuse a wrapped key, or make its copy useless.
+    private static bool FitsEveryKey(AttributeType type, ReadOnlySpan<byte> value, Dictionary<AttributeType, ReadOnlyMemory<byte>> ofWrapped) =>
+        type switch
+        {
+            AttributeType.Extractable or AttributeType.WrapWithTrusted => true,
+            AttributeType.Sensitive or AttributeType.Private => value is [1],
+            AttributeType.Class or AttributeType.KeyType or AttributeType.ValueLen => value.SequenceEqual(ofWrapped.GetValueOrDefault(type).Span),
+            _ => false,
+        };
+
+    private static Dictionary<AttributeType, ReadOnlyMemory<byte>> ReadTemplate(HsmObject key, AttributeType type) =>
+        key.Attributes.TryGet(type, out ReadOnlyMemory<byte> packed) ? AttributeBlob.Read(packed.Span).Unpack() : [];
 
     private static ReadOnlyMemory<byte> WithoutNames(HsmObject key)
     {

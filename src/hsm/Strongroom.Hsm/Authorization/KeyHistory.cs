@@ -6,8 +6,8 @@ using Strongroom.Metrics;
 namespace Strongroom.Hsm.Authorization;
 
 /// <summary>
-/// Decides whether a key's past lets it protect other keys, under the setting wrap-with-trusted. It reads only attributes that never change,
-/// and that earlier releases enforce too. So it does not matter when or where the key was generated, copied or restored.
+/// Decides whether a key can protect other keys and recover them, under the setting wrap-with-trusted. Its past is read from attributes that
+/// never change, and that earlier releases enforce too. So it does not matter when or where the key was generated, copied or restored.
 /// </summary>
 internal sealed class KeyHistory(TokenObjects objects, Func<ClusterSettings> settings)
 {
@@ -22,7 +22,15 @@ internal sealed class KeyHistory(TokenObjects objects, Func<ClusterSettings> set
         where FindFlaw(key) is not null
         select new Counter($"strongroom_older_trusted_key{{key=\"0x{key.Handle.Value:x16}\"}}", 1, IsGauge: true);
 
-    private Cause? FindFlaw(HsmObject item)
+    private Cause? FindFlaw(HsmObject item) => FindFlawOfPast(item) ?? FindFlawOfRecovery(item);
+
+    private Cause? FindFlawOfRecovery(HsmObject item)
+    {
+        HsmObject[] unwrapping = objects.UnwrappingKeysOf(item);
+        return unwrapping.Length == 0 || Array.Exists(unwrapping, key => EscrowAttributes.CanRecover(key, item)) ? null : Refusals.TrustNeedsUnwrapping;
+    }
+
+    private Cause? FindFlawOfPast(HsmObject item)
     {
         if (item.Class == ObjectClass.SecretKey)
         {

@@ -17,11 +17,25 @@ internal sealed class TrustedWrapping(Func<ClusterSettings> settings, TokenObjec
     public KeyHistory History { get; } = new(tokenObjects, settings);
 
     /// <summary>Returns why a key can't be wrapped with this wrapping key, or null if it can.</summary>
-    public Cause? RefuseExport(HsmObject item, HsmObject wrapping) =>
-        !settings().WrapWithTrusted ? null
-        : RefuseTrustedValue(item, Refusals.TrustedKeyOnlyWraps) is { } refusal ? refusal
-        : item.Has(ObjectFlags.Sensitive) && !wrapping.Has(ObjectFlags.Trusted) ? Refusals.ClusterWrapsUnderTrustedOnly
-        : null;
+    public Cause? RefuseExport(HsmObject item, HsmObject wrapping)
+    {
+        if (!settings().WrapWithTrusted)
+        {
+            return null;
+        }
+
+        if (RefuseTrustedValue(item, Refusals.TrustedKeyOnlyWraps) is { } refusal)
+        {
+            return refusal;
+        }
+
+        if (item.Has(ObjectFlags.Sensitive) && !wrapping.Has(ObjectFlags.Trusted))
+        {
+            return Refusals.ClusterWrapsUnderTrustedOnly;
+        }
+
+        return item.TakesApprovals && !KeepsQuorum(item, wrapping) ? Refusals.WrappingLosesQuorum : null;
+    }
 
     /// <summary>Returns why a key can't be used in this way, or null if it can.</summary>
     /// <param name="mechanism">The mechanism. Null for digesting the value of a key, which is refused because a dictionary attack could
@@ -69,20 +83,7 @@ internal sealed class TrustedWrapping(Func<ClusterSettings> settings, TokenObjec
     }
 
     /// <summary>Returns why an admin can't change an object's mark in this way, or null. A key that is already trusted keeps its mark.</summary>
-    public Cause? RefuseMark(HsmObject item, HsmObject changed)
-    {
-        if (item.Has(ObjectFlags.Trusted))
-        {
-            return null;
-        }
-
-        if (settings().WrapWithTrusted && changed.Has(ObjectFlags.Trusted) && IsUnrecoverable(changed))
-        {
-            return Refusals.TrustNeedsUnwrapping;
-        }
-
-        return History.RefuseMark(changed);
-    }
+    public Cause? RefuseMark(HsmObject item, HsmObject changed) => item.Has(ObjectFlags.Trusted) ? null : History.RefuseMark(changed);
 
     /// <summary>Returns why a key can't unwrap with this tag, or null if it can. Forging short tags reveals the hash key (SP 800-38D, appendix C).</summary>
     public Cause? RefuseTag(HsmObject item, in MechanismCall call) =>
@@ -129,6 +130,10 @@ internal sealed class TrustedWrapping(Func<ClusterSettings> settings, TokenObjec
         return null;
     }
 
+    // A wrapped key does not contain its quorum values. So only the key that unwraps it can require approvals for each further copy.
+    private bool KeepsQuorum(HsmObject item, HsmObject wrapping) =>
+        wrapping.Has(ObjectFlags.Trusted) && Array.TrueForAll(tokenObjects.UnwrappingKeysOf(wrapping), key => key.HighestQuorum >= item.HighestQuorum);
+
     private bool IsEscrow(HsmObject item)
     {
         if (item.Has(ObjectFlags.Token) && IsPrivateHalf(item))
@@ -137,13 +142,6 @@ internal sealed class TrustedWrapping(Func<ClusterSettings> settings, TokenObjec
         }
 
         return item.Has(ObjectFlags.Trusted) && item.KeyType is KeyType.Aes or KeyType.Rsa;
-    }
-
-    // A secret key needs no such check: only a modifiable key can become trusted, so CKA_UNWRAP can be turned on.
-    private bool IsUnrecoverable(HsmObject key)
-    {
-        HsmObject[] halves = [.. tokenObjects.PrivateHalvesOf(key)];
-        return halves.Length > 0 && Array.TrueForAll(halves, EscrowAttributes.NeverUnwraps);
     }
 
     // Such a key must not unwrap with OAEP. That would give its owner the temporary AES key of a blob of CKM_RSA_AES_KEY_WRAP.

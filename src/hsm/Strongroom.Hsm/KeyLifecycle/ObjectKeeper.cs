@@ -1,5 +1,6 @@
 using Strongroom.Hsm.Authorization;
 using Strongroom.Hsm.Sessions;
+using Strongroom.Hsm.Settings;
 using Strongroom.Hsm.Time;
 using Strongroom.Hsm.Users;
 using Strongroom.Store.Commits;
@@ -18,7 +19,8 @@ internal sealed class ObjectKeeper(
     Logins logins,
     Committer committer,
     LiveKeys live,
-    Clock clock
+    Clock clock,
+    Func<ClusterSettings> settings
 )
 {
     private const int MaxHandleAttempts = 8;
@@ -159,6 +161,7 @@ internal sealed class ObjectKeeper(
                     return Proposal.Refuse<Outcome>(Refusals.LoginEnded);
                 }
 
+                DependOnOtherHalf(view, handle);
                 Outcome<HsmObject> item = JudgeDestruction(caller, session, handle);
                 if (!item.IsOk)
                 {
@@ -220,6 +223,7 @@ internal sealed class ObjectKeeper(
                     return Proposal.Refuse<Outcome>(refusal);
                 }
 
+                DependOnOtherHalf(view, handle);
                 Outcome<HsmObject> changed = JudgeChange(caller, session, handle, template);
                 if (!changed.IsOk)
                 {
@@ -233,6 +237,17 @@ internal sealed class ObjectKeeper(
         );
         permitted.Value.End(done.Cause);
         return done;
+    }
+
+    // One commit must not both mark a public key as trusted and disable or destroy its private half. No index leads from a private key
+    // to its public keys, so the change depends on all objects.
+    private void DependOnOtherHalf(ISealedView view, ObjectHandle handle)
+    {
+        view.Version(ClusterSettings.Path);
+        if (settings().WrapWithTrusted && objects.TryGet(handle, out HsmObject? item) && item.KeyType == KeyType.Rsa)
+        {
+            view.DependOnAll(ObjectRecord.Prefix);
+        }
     }
 
     // Whether an earlier attempt of this change or destruction took effect.

@@ -44,6 +44,9 @@ internal sealed class TokenObjects
         }
     }
 
+    /// <summary>Returns the keys that unwrap what this key wraps. There are none if a public key's private half is outside the cluster.</summary>
+    public HsmObject[] UnwrappingKeysOf(HsmObject key) => key.Class == ObjectClass.SecretKey ? [key] : [.. PrivateHalvesOf(key)];
+
     /// <summary>Counts the keys that were written after a commit. It scans all objects of the cluster.</summary>
     public long CountKeysAfter(ulong sequence) => _byHandle.LongCount(item => item.Value.IsKey && item.Value.Version > sequence);
 

@@ -186,6 +186,7 @@ public sealed class ReplicaRequests
             view =>
             {
                 view.Version(path);
+                view.DependOnAll(ObjectRecord.Prefix); // a trusted public key needs its private half
                 return import.Refuse() is { } refusal
                     ? Proposal.Refuse<Outcome<ObjectHandle>>(refusal)
                     : Proposal.Write<Outcome<ObjectHandle>>(import.Handle, Change.Put(path, import.Record));

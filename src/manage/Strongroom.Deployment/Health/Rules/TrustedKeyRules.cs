@@ -3,7 +3,7 @@ using Strongroom.Deployment.Health.Status;
 
 namespace Strongroom.Deployment.Health.Rules;
 
-/// <summary>Names the trusted keys whose past the HSMs would not accept now.</summary>
+/// <summary>Names the trusted keys that the HSMs would not accept now.</summary>
 internal static class TrustedKeyRules
 {
     private const string Counter = "strongroom_older_trusted_key{";
@@ -16,6 +16,6 @@ internal static class TrustedKeyRules
         select new Finding(
             FindingKind.OlderTrustedKey,
             keys.Key,
-            $"{keys.Key} has trusted keys that somebody may know, or may have used for more than key wrap: {string.Join(", ", keys.Distinct().Order(StringComparer.Ordinal))}"
+            $"{keys.Key} has trusted keys that somebody may know or may have used for more than key wrap, or that may not unwrap: {string.Join(", ", keys.Distinct().Order(StringComparer.Ordinal))}"
         );
 }

@@ -3,6 +3,7 @@ using Strongroom.Hsm.KeyLifecycle;
 using Strongroom.Hsm.Mechanisms;
 using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Outcomes;
+using Strongroom.Hsm.Settings;
 using Strongroom.Hsm.Tests.Cluster;
 using Strongroom.Pkcs11;
 
@@ -76,6 +77,67 @@ public sealed class EscrowTests : IAsyncLifetime
         Assert.True(_hsm.Module.Keys.Wrap(_alice.Caller, _alice.ReadWrite, Oaep, pair.Public, open).IsOk);
         Assert.Null(await MarkAsync(pair, true));
         Assert.Equal(Refusals.TrustedPairNeedsRsaAes, _hsm.Module.Keys.Wrap(_alice.Caller, _alice.ReadWrite, Oaep, pair.Public, open).Cause);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Disabled_escrow_is_named_and_gets_no_new_mark(bool isRsa)
+    {
+        RawAttribute aes = AttributeType.KeyType.Is(KeyType.Aes);
+        (RawAttribute[] Changes, bool WrapsOnlyAes, bool Recovers)[] table =
+        [
+            ([AttributeType.UnwrapTemplate.Is(AttributeType.Sensitive.Is(true), AttributeType.Extractable.Is(false))], false, true),
+            ([AttributeType.UnwrapTemplate.Is(AttributeType.Sensitive.Is(false))], false, false),
+            ([AttributeType.UnwrapTemplate.Is(AttributeType.Local.Is(true))], false, false),
+            ([AttributeType.UnwrapTemplate.Is(aes)], false, false),
+            ([AttributeType.UnwrapTemplate.Is(aes)], true, true),
+            ([AttributeType.Unwrap.Is(false), AttributeType.Modifiable.Is(false)], false, false),
+        ];
+        foreach ((RawAttribute[] changes, bool wrapsOnlyAes, bool recovers) in table)
+        {
+            KeyPairHandles pair = await GenerateAsync(_hsm, _alice, isRsa);
+            if (wrapsOnlyAes)
+            {
+                Assert.Equal(Outcome.Ok, await _hsm.SetAsync(_alice, pair.Public, AttributeType.WrapTemplate.Is(aes)));
+            }
+
+            Assert.Null(await MarkAsync(pair, true));
+            Assert.Equal(Outcome.Ok, await _hsm.Module.Cluster.ChangeSettingsAsync(_admin.Caller, [("wrap-with-trusted", "off")], TestHsm.Cancel));
+            Assert.Equal(Outcome.Ok, await _hsm.SetAsync(_alice, pair.Private, changes));
+            Assert.Equal(Outcome.Ok, await _hsm.Module.Cluster.ChangeSettingsAsync(_admin.Caller, [("wrap-with-trusted", "on")], TestHsm.Cancel));
+
+            string name = $"strongroom_older_trusted_key{{key=\"0x{pair.Public.Value:x16}\"}}";
+            Assert.Equal(!recovers, _hsm.Module.ReadCounters().Any(counter => counter.Name == name));
+            Assert.Null(await MarkAsync(pair, false));
+            Assert.Equal(recovers, await MarkAsync(pair, true) is null);
+        }
+    }
+
+    [Fact]
+    public async Task Only_one_of_a_mark_and_a_simultaneous_deletion_of_the_private_half_succeeds()
+    {
+        for (int round = 0; round < 5; round++)
+        {
+            KeyPairHandles pair = await GenerateAsync(_hsm, _alice, isRsa: true);
+            Task<Cause?> marking = MarkAsync(pair, true);
+            bool isDestroyed = (await _hsm.DestroyAsync(_alice, pair.Private)).IsOk;
+            Assert.NotEqual(isDestroyed, await marking is null);
+        }
+    }
+
+    [Theory]
+    [InlineData(0, true, false)]
+    [InlineData(2, true, false)]
+    [InlineData(3, true, true)]
+    [InlineData(4, true, true)]
+    [InlineData(3, false, false)]
+    public void Key_with_a_quorum_is_wrapped_only_when_unwrapping_needs_as_many_approvals(int quorum, bool isTrusted, bool isAllowed)
+    {
+        using var world = new PolicyWorld { Settings = ClusterSettings.Default with { WrapWithTrusted = true } };
+        HsmObject key = world.AddKey(ObjectClass.SecretKey, ObjectFlags.Extractable);
+        HsmObject wrapping = key with { Flags = isTrusted ? ObjectFlags.Trusted : ObjectFlags.None, ManageQuorum = quorum };
+        Assert.Equal(isAllowed ? null : Refusals.WrappingLosesQuorum, world.Wrapping.RefuseExport(key with { UseQuorum = 3 }, wrapping));
     }
 
     /// <summary>Generates a key that can become trusted. For AES, both handles are the same.</summary>

@@ -46,7 +46,8 @@ internal sealed class PolicyWorld : IDisposable
             Tokens,
             new(TestHsm.ClusterName, _state, committer: null!, journal: null!, new Clock(TimeProvider.System, BootClock))
         );
-        Ring = new KeyRing(_objects, Logins, Gate, new TrustedWrapping(() => Settings, _objects, _sealed), _sealed, _live);
+        Wrapping = new TrustedWrapping(() => Settings, _objects, _sealed);
+        Ring = new KeyRing(_objects, Logins, Gate, Wrapping, _sealed, _live);
         _callers["nobody"] = new CallingInstance(default, new Budget());
         AddUser("admin", 1, Role.Admin);
         AddUser("appliance", 2, Role.ApplianceUser);
@@ -62,6 +63,8 @@ internal sealed class PolicyWorld : IDisposable
     public ClusterSettings Settings { get; set; } = ClusterSettings.Default;
 
     public KeyRing Ring { get; }
+
+    public TrustedWrapping Wrapping { get; }
 
     public QuorumGate Gate { get; }
 
