@@ -109,7 +109,11 @@ public static class Refusals
     );
     public static readonly Cause TrustNeedsUnwrapping = new(
         Rv.ActionProhibited,
-        "the key can't be trusted, because its private half can never unwrap (setting wrap-with-trusted). Generate a pair whose private key has unwrap=true and allows CKM_RSA_AES_KEY_WRAP"
+        "the key can't be trusted, because it may not unwrap what it wraps (setting wrap-with-trusted). Generate one with unwrap=true and no unwrap template (docs/reference/configuration.md)"
+    );
+    public static readonly Cause WrappingLosesQuorum = new(
+        Rv.KeyNotWrappable,
+        "the wrapped key could be unwrapped with fewer approvals than it needs (setting wrap-with-trusted). Wrap it with a trusted key whose quorum value is at least as high"
     );
     public static readonly Cause TrustedKeyNotDestroyed = new(
         Rv.ActionProhibited,
