@@ -18,6 +18,9 @@ internal static class RoomClaims
             Function.GetSettings or Function.ListRequests or Function.ListQuorumTokens or Function.ListKeyEnds => null,
             Function.Update or Function.Cancel or Function.CancelCreation or Function.ListAudit or Function.ReadAudit => null,
 
+            // A KMS server checks its enrolment with this before each change, also before it withdraws a right.
+            Function.KeepTokensFrom => null,
+
             // These have an event only if they read a secret value, or if they are refused.
             Function.GetAttributes or Function.SearchKeys or Function.Prepare => RoomClaim.Urgent,
             Function.Finish => RoomClaim.Urgent,

@@ -34,10 +34,8 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
             return Show(call, present);
         }
 
-        await rights.RequireAsync(KmipActs.CreateClient(wanted, call.Input.Blob("Certificate")!), cancel);
-        return Show(
-            call,
-            await records.ChangeInTurnAsync(
+        var act = KmipActs.CreateClient(wanted, call.Input.Blob("Certificate")!);
+        var client = await rights.RunAsync(act, () => records.ChangeInTurnAsync(
                 Turn,
                 set =>
                 {
@@ -61,8 +59,8 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
                     };
                 },
                 cancel
-            )
-        );
+            ), cancel);
+        return Show(call, client);
 
         bool IsRepeat(KmipClient old) => old == wanted with { Certificates = old.Certificates } && old.Certificate(certificate.Fingerprint) is not null;
     }
@@ -78,10 +76,8 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
             return Show(call, present);
         }
 
-        await rights.RequireAsync(KmipActs.RenewClient(present, call.Input.Blob("Certificate")!), cancel);
-        return Show(
-            call,
-            await records.ChangeInTurnAsync(
+        var act = KmipActs.RenewClient(present, call.Input.Blob("Certificate")!);
+        var client = await rights.RunAsync(act, () => records.ChangeInTurnAsync(
                 Turn,
                 set =>
                 {
@@ -101,8 +97,8 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
                         : throw KmsErrors.Limit($"A KMIP client can have at most {MaxCertificates} certificates. Revoke an old one by its fingerprint.");
                 },
                 cancel
-            )
-        );
+            ), cancel);
+        return Show(call, client);
     }
 
     public Task<JsonObject> RevokeAsync(AwsCall call, CancellationToken cancel)

@@ -126,16 +126,17 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
     public async Task<JsonObject> RestoreAsync(AwsCall call, CancellationToken cancel)
     {
         var allowsGet = call.Input.Flag("AllowGet");
+        string? act = null;
         if (allowsGet)
         {
             var named = Find(call, index.Object);
             KmipAccess.RequireOperator(call, named.Scope, "UnlockKmipObject");
-            await rights.RequireAsync(KmipActs.AllowGet(named.Arn, call.Input.Flag("Activate"), call.Input.Flag("KeepNames")), cancel);
+            act = KmipActs.AllowGet(named.Arn, call.Input.Flag("Activate"), call.Input.Flag("KeepNames"));
         }
 
         string[] lost = [];
         var restored = Show(
-            await ChangeAsync(
+            await rights.RunAsync(act, () => ChangeAsync(
                 call,
                 (old, attributes) =>
                 {
@@ -155,7 +156,7 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
                 },
                 cancel
             )
-        );
+        , cancel));
         restored["LostNames"] = Texts(lost);
         return restored;
     }

@@ -107,8 +107,7 @@ internal sealed class RecordSync(
             var before = stored.Head is null ? local.WithQueue() : stored.Records;
             ServerVersion.RequireReadable(before, writes, _servers.Where(server => server != machine?.Server));
             var act = RightsGain.Describe(before, writes);
-            await (act is null ? Task.CompletedTask : rights.RequireAsync(act, cancel));
-            var isCommitted = await LoggedAsync(act, () =>
+            var isCommitted = await WriteApprovedAsync(act, () =>
                 WithLimitAsync(
                     limit =>
                         stored.Head is null
@@ -116,11 +115,7 @@ internal sealed class RecordSync(
                             : _writer.WriteAsync(stored, writes, DeploymentStage.Complete, 0, limit),
                     cancel
                 )
-            );
-            if (!isCommitted && act is not null)
-            {
-                rights.GiveBack(act);
-            }
+            , cancel);
 
             await UpdateAfterCommitAsync();
             return isCommitted;
@@ -304,6 +299,26 @@ internal sealed class RecordSync(
 
         (fits ? log.QueuedChangeApplied : (Action<string>)log.QueuedChangeRefused)(paths);
         return true;
+    }
+
+    // The approval is kept if the trail refuses the change, or if the commit meets another change.
+    private async Task<bool> WriteApprovedAsync(string? act, Func<Task<bool>> write, CancellationToken cancel)
+    {
+        var approval = act is null ? null : await rights.RequireAsync(act, cancel);
+        var mayBeStored = false;
+        try
+        {
+            return await LoggedAsync(act, async () =>
+            {
+                mayBeStored = true;
+                mayBeStored = await write();
+                return mayBeStored;
+            });
+        }
+        finally
+        {
+            rights.GiveBack(mayBeStored ? null : approval);
+        }
     }
 
     private Task<bool> LoggedAsync(string? act, Func<Task<bool>> write) => act is null || Events is null ? write() : Events.GiveRightsAsync(act, write);

@@ -19,24 +19,24 @@ internal sealed class RightsApproval(KeyFleet fleet, RecordStore store)
 
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(4);
 
-    // An approved act whose commit has met another change. Its next attempt needs no second approval.
-    private volatile string? _unused;
+    private readonly UnusedApprovals _unused = new(TimeProvider.System);
 
     /// <summary>Returns the cluster's setting; null if no HSM answers.</summary>
     public async Task<bool?> IsRequiredAsync(CancellationToken cancel) => (await AskAsync("", cancel)).IsRequired;
 
     /// <exception cref="AwsException">Admins have not approved the act yet.</exception>
-    public async Task RequireAsync(string act, CancellationToken cancel)
+    /// <returns>Null if the act needs no approval.</returns>
+    public async Task<UnusedApprovals.Approval?> RequireAsync(string act, CancellationToken cancel)
     {
-        if (Interlocked.Exchange(ref _unused, null) == act)
+        if (_unused.Take(act) is { } kept)
         {
-            return;
+            return kept;
         }
 
         var length = Encoding.UTF8.GetByteCount(act);
         if (length > MaxReleasedLength && !(await IsRequiredAsync(cancel) ?? RightsGain.NeedsApproval(store.State.Deployment.Records)))
         {
-            return;
+            return null;
         }
 
         if (length > ApprovalActs.MaxLength)
@@ -61,10 +61,34 @@ internal sealed class RightsApproval(KeyFleet fleet, RecordStore store)
         {
             throw KmsErrors.Unavailable("admins must approve new credentials and rights, and no HSM answers");
         }
+
+        return isRequired == true ? _unused.Create(act) : null;
     }
 
     /// <summary>Keeps the approval of an act that was certainly not committed.</summary>
-    public void GiveBack(string act) => _unused = act;
+    public void GiveBack(UnusedApprovals.Approval? approval)
+    {
+        if (approval is not null)
+        {
+            _unused.Keep(approval);
+        }
+    }
+
+    /// <summary>Makes an approved change that has one commit. If the KMS refuses the change, the approval is kept.</summary>
+    /// <param name="act">Null if the change gives no right.</param>
+    public async Task<T> RunAsync<T>(string? act, Func<Task<T>> change, CancellationToken cancel)
+    {
+        var approval = act is null ? null : await RequireAsync(act, cancel);
+        try
+        {
+            return await change();
+        }
+        catch (AwsException refusal) when (refusal.Code is not (KmsErrors.UnavailableCode or "KMSInternalException"))
+        {
+            GiveBack(approval);
+            throw;
+        }
+    }
 
     /// <summary>Returns the writes that make the records repeat the cluster's setting.</summary>
     public static RecordWrite[] Follow(RecordSet records, bool isRequired) =>
@@ -78,7 +102,12 @@ internal sealed class RightsApproval(KeyFleet fleet, RecordStore store)
         {
             return ((await fleet.Hsms.CallAsync<PermitRightsRequest, PermitRightsReply>(new(act), limit.Token)).Required, null);
         }
-        catch (HsmRefusedException refusal) when (act is not "" && refusal.Rv is Ckr.FunctionRejected or Ckr.DeviceMemory or Ckr.ArgumentsBad)
+        catch (HsmRefusedException full) when (act is not "" && full.Rv == Ckr.DeviceMemory)
+        {
+            // Approving would not help: the audit log, the store or the list of requests is full.
+            throw new AwsException(Refused, $"The HSMs can't check the approval of new credentials and rights: {full.Cause}.");
+        }
+        catch (HsmRefusedException refusal) when (act is not "" && refusal.Rv is Ckr.FunctionRejected or Ckr.ArgumentsBad)
         {
             return (true, refusal.Cause);
         }

@@ -50,6 +50,10 @@ public sealed class FullHsmTests
         );
         Assert.Equal(Refusals.AuditFull.Text, change.Cause);
 
+        // KMS servers ask this before they withdraw a right. The handler answers that this client is not such a server.
+        var enrolment = await Assert.ThrowsAsync<HsmRefusedException>(async () => await client.CallAsync<KeepTokensFromRequest, KeepTokensFromReply>(new(0), Cancel));
+        Assert.Equal((ulong)Rv.UserNotLoggedIn, enrolment.Rv);
+
         first.MakeRoom();
         await Waiting.UntilAsync(async () => await Record.ExceptionAsync(DigestAsync) is null);
         await Task.WhenAll(cluster.Nodes.Select(cluster.StopAsync));
