@@ -30,11 +30,21 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
 
         QuorumService service = Permissions.ServiceOf(permission);
         Outcome passed = Pass(caller, login, service, null, judgeOnly: false, out TakenApproval? approval, operation);
-        return passed.IsOk ? new Mandate(view => Refuse(view, login!, service, ObjectHandle.None, approval?.Token), cause => approval?.End(cause))
-            : operation is { } named
-            && requests.Permit(ApprovalActs.Operation(login!.Name, named.Operation.ToString(), (int)named.Role, named.SignedTarget), service) is { } requested
-                ? InLogin(login, requested)
-            : passed.Cause;
+        if (passed.IsOk)
+        {
+            return new Mandate(view => Refuse(view, login!, service, ObjectHandle.None, approval?.Token), cause => approval?.End(cause));
+        }
+
+        // The requests of release 0.9.0 name no key, like its tokens. Approvers see them as "ANY key".
+        if (operation is { } named && (Requested(named) ?? Requested(named with { Key = null })) is { } requested)
+        {
+            return InLogin(login!, requested);
+        }
+
+        return passed.Cause;
+
+        Mandate? Requested(NamedOperation one) =>
+            requests.Permit(ApprovalActs.Operation(login!.Name, one.Operation.ToString(), (int)one.Role, one.SignedTarget), service);
     }
 
     /// <summary>Checks only the caller's role, for an operation that must read its target before it can ask for approvals.</summary>

@@ -243,6 +243,9 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
         return new RefusalException($"{needed} admins must approve this. To get a file for them to sign, run:", byFile);
     }
 
-    private Task<WirePendingRequest> OpenAsync(QuorumService service, ApprovedChange change, CancellationToken cancel) =>
-        Requests.OpenAsync(change.ActOf(Names[0]), "", service, cancel);
+    private async Task<WirePendingRequest> OpenAsync(QuorumService service, ApprovedChange change, CancellationToken cancel)
+    {
+        var adapted = await new EarlierHsms(new ClusterControl(parsed.Layout()), Cluster).AdaptAsync(change, cancel);
+        return await Requests.OpenAsync(adapted.ActOf(Names[0]), "", service, cancel);
+    }
 }

@@ -1,4 +1,5 @@
 using Strongroom.AdminCli.Approvals;
+using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Deployment.Servers.Kms;
 
 namespace Strongroom.AdminCli.Kms;
@@ -90,8 +91,9 @@ internal static class KmsRepairCommands
     private static async Task<ReadOnlyMemory<byte>> ApproveAsync(ParseResult parsed, KmsRecord made, string statement, string purpose, CancellationToken cancel)
     {
         using var approvals = new CommandApprovals(parsed) { ClusterId = made.Cluster };
-        var credentials = approvals.AskAdmins(purpose);
         var clusters = new ClusterControl(parsed.Layout());
+        await new EarlierHsms(clusters, clusters.Find(made.Cluster)).RequireReadableAsync(statement, cancel);
+        var credentials = approvals.AskAdmins(purpose);
         ReadOnlyMemory<byte> approval = default;
         await approvals.RunAsync(async () => approval = await clusters.ApproveRepairAsync(clusters.Find(made.Cluster), statement, credentials, cancel), cancel);
         return approval;

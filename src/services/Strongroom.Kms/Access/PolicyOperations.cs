@@ -48,7 +48,8 @@ internal sealed class PolicyOperations(RecordStore records, KeyAccess access, Ke
         }
 
         var wanted = KeyPolicies.Apply(call, key);
-        var statement = StatementOf(key, wanted);
+        var isShort = records.NeedsShortStatements();
+        var statement = StatementOf(key, wanted, isShort);
         if (call.Input.Blob("Approval") is { } approval)
         {
             if (!records.IsApproved(statement, approval))
@@ -60,7 +61,7 @@ internal sealed class PolicyOperations(RecordStore records, KeyAccess access, Ke
                 key.Name,
                 KeyNeed.None,
                 now =>
-                    StatementOf(now, wanted) == statement
+                    StatementOf(now, wanted, isShort) == statement
                         ? now with
                         {
                             Policy = wanted.Policy,
@@ -81,11 +82,11 @@ internal sealed class PolicyOperations(RecordStore records, KeyAccess access, Ke
     }
 
     // The statement identifies both policies. So an approval can't be used again after the policy has changed.
-    private static string StatementOf(KeyRecord old, KeyRecord wanted) =>
-        ApprovalActs.Shorten(
-            $"replace the policy of KMS key {old.Arn}: SHA-256 of the new one {HashOf(wanted.Policy)}, of the old one {HashOf(old.Policy)}. The new policy: {ApprovalActs.Escape(PolicyText.Format(wanted.Policy))}",
-            ApprovalActs.MaxLength
-        );
+    private static string StatementOf(KeyRecord old, KeyRecord wanted, bool isShort)
+    {
+        var hashes = $"replace the policy of KMS key {old.Arn}: SHA-256 of the new one {HashOf(wanted.Policy)}, of the old one {HashOf(old.Policy)}";
+        return isShort ? hashes : ApprovalActs.Shorten($"{hashes}. The new policy: {ApprovalActs.Escape(PolicyText.Format(wanted.Policy))}", ApprovalActs.MaxLength);
+    }
 
     private static string HashOf(string policy) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(policy)));
 

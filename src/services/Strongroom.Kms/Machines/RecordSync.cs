@@ -59,6 +59,7 @@ internal sealed class RecordSync(
     public async Task StartAsync(CancellationToken cancel)
     {
         store.RequireUpgradedServers = () => ServerVersion.RequireUpgraded(store.State.Deployment.Records, _servers.Where(server => server != machine?.Server));
+        store.NeedsShortStatements = () => ServerVersion.AnyNeedsShortStatements(store.State.Deployment.Records, _servers.Where(server => server != machine?.Server));
         await LookAtMachinesAsync(cancel);
         await PrepareImportAsync(cancel);
         await RunStepAsync(SyncAsync, cancel);

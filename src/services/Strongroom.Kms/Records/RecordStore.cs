@@ -63,6 +63,9 @@ internal sealed class RecordStore : IAsyncDisposable
     /// <summary>Throws while an enrolled server is older than 0.8.0. Set before the first change.</summary>
     public Action RequireUpgradedServers { get; set; } = () => { };
 
+    /// <summary>Whether repairs must use the statements of release 0.9.0, because a load balancer can send their approvals to such a server.</summary>
+    public Func<bool> NeedsShortStatements { get; set; } = () => false;
+
     /// <summary>Whether other servers change the records too.</summary>
     public bool IsShared { get; }
 

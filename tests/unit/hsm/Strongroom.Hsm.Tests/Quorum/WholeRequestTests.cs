@@ -81,6 +81,22 @@ public sealed partial class WholeRequestTests
         Assert.Equal(namesKey, (await world.Module.KmsServers.EnrolAsync(world.Admin.Caller, new(name, Key(1)), Cancel)).IsOk);
     }
 
+    [Theory]
+    [InlineData("EnrolKmsServer")]
+    [InlineData("RotateKmsKey")]
+    [InlineData("EnrolKeyPartner")]
+    public async Task Request_of_an_earlier_release_names_no_key_and_permits_one_change(string function)
+    {
+        Row row = Rows[function];
+        await using QuorumWorld world = await StartAsync();
+        await world.Module.Approvals.OpenAsync($"as admin {function} {row.Act!.Split(" with the key ")[0]}", "", QuorumService.Cluster, Cancel);
+        await ApproveAsync(world, Assert.Single(world.Module.Approvals.Waiting));
+
+        Assert.Equal(Rv.FunctionRejected, (await row.Run(new(world, "name")))?.Rv);
+        Assert.Null(await row.Run(new(world, changed: null)));
+        Assert.Equal(Rv.FunctionRejected, (await row.Run(new(world, changed: null)))?.Rv);
+    }
+
     [Fact]
     public async Task Shortened_text_opens_no_request()
     {

@@ -1,0 +1,62 @@
+using System.Text;
+
+namespace Strongroom.Deployment.Clusters.Approvals;
+
+/// <summary>Avoids collecting approvals that an HSM of a release before 0.10 would refuse.</summary>
+public sealed class EarlierHsms(ClusterControl clusters, DeployedCluster cluster)
+{
+    private const int MaxStatementBytes = 1024;
+
+    /// <summary>
+    /// Returns the change in a form that all HSMs accept, because the repeated command can log in at any of them. Earlier HSMs accept only requests that name
+    /// no key. Approvers see those as "ANY key".
+    /// </summary>
+    public async Task<ApprovedChange> AdaptAsync(ApprovedChange change, CancellationToken cancel)
+    {
+        ArgumentNullException.ThrowIfNull(change);
+        if (change.Key.IsEmpty)
+        {
+            return change;
+        }
+
+        List<string?> versions = [.. (await clusters.DescribeElsewhereAsync(cluster, cancel)).Select(hsm => hsm.Version)];
+        foreach (var hsm in clusters.Hsms(cluster))
+        {
+            versions.Add(await FindVersionAsync(hsm, cancel));
+        }
+
+        return versions.Exists(IsEarlier) ? change with { Key = default } : change;
+    }
+
+    /// <summary>Refuses the statement of a repair if it is too long for the HSM that would get it.</summary>
+    public async Task RequireReadableAsync(string statement, CancellationToken cancel)
+    {
+        if (Encoding.UTF8.GetByteCount(statement) <= MaxStatementBytes)
+        {
+            return;
+        }
+
+        var hsm = await clusters.ServingHsmAsync(cluster, except: null, cancel);
+        if (IsEarlier(await FindVersionAsync(hsm, cancel)))
+        {
+            throw new RefusalException(
+                $"{hsm.Hsm} runs an earlier release, which can't show such a long text to approvers. Nothing was changed.",
+                "Finish this machine's upgrade, as `strongroom status` describes. Then repeat this command."
+            );
+        }
+    }
+
+    private static bool IsEarlier(string? version) => Version.TryParse(version, out var parsed) && parsed < new Version(0, 10, 0);
+
+    private async Task<string?> FindVersionAsync(HsmRecord hsm, CancellationToken cancel)
+    {
+        try
+        {
+            return HsmMetrics.Version((await clusters.DescribeHsmAsync(hsm, cancel)).Counters);
+        }
+        catch (Exception silent) when (silent is HsmUnreachableException or HsmRefusedException)
+        {
+            return null;
+        }
+    }
+}
