@@ -51,8 +51,8 @@ internal sealed class RootOfTrustSteps(
                     }
 
                     guesses.Forgive();
-                    await RequireHoldersAsync(request, choice, cancel);
-                    var remaining = await ChangeAsync(request, choice, change + choice, cancel);
+                    var variables = await RequireHoldersAsync(request, choice, cancel);
+                    var remaining = await ChangeAsync(request, choice, change + choice, variables, cancel);
                     Log.RootOfTrustChanged(logger, choice.ToString());
                     var warnings = remaining.Append(TpmLeftovers.RemoveUnused(state.Path)).OfType<string>();
                     return new SetRootOfTrustReply(choice.ToString(), StepRunner.Shorten(string.Join('\n', warnings)));
@@ -120,7 +120,8 @@ internal sealed class RootOfTrustSteps(
 
     // A TPM, external key or passphrase proves only that the caller may start the HSM. With other shares, another TPM or another external key,
     // the caller could open its backups or its key.
-    private async Task RequireHoldersAsync(SetRootOfTrustRequest request, RootChoice choice, CancellationToken cancel)
+    // Returns the variables that admins have approved, or null if the change needs no approval.
+    private async Task<string?> RequireHoldersAsync(SetRootOfTrustRequest request, RootChoice choice, CancellationToken cancel)
     {
         if (
             !request.Shares.IsEmpty
@@ -133,13 +134,12 @@ internal sealed class RootOfTrustSteps(
             )
         )
         {
-            return;
+            return null;
         }
 
-        var place =
-            choice.External is { } key ? $", under the key {key}"
-            : choice.Device is null ? ""
-            : $", in the TPM {choice.Device}";
+        var variables = VariablesText.Of(choice.External?.VariablesFile, running.Root!);
+        var tpm = choice.Device is null ? "" : $", in the TPM {choice.Device}";
+        var place = choice.External is { } key ? $", under the key {key}{variables}" : tpm;
         var act = $"change the root of trust of {state.Hsm.Hsm} to {choice}{place}, without the holders of {set.Summary}";
         var approved = running is { State: HsmState.Active, Cluster: { } cluster }
             ? await cluster.Module.Approvals.TakeAsync(act.ReplaceLineEndings(" "), Hsm.Settings.QuorumService.Cluster, cancel)
@@ -148,10 +148,12 @@ internal sealed class RootOfTrustSteps(
         {
             throw new StateException($"it needs the present recovery shares (add --shares), or the admins' approval: {approved.Cause.Text}");
         }
+
+        return variables;
     }
 
     // Returns warnings about what the earlier secret still opens.
-    private async Task<string?[]> ChangeAsync(SetRootOfTrustRequest request, RootChoice choice, string change, CancellationToken cancel)
+    private async Task<string?[]> ChangeAsync(SetRootOfTrustRequest request, RootChoice choice, string change, string? approvedVariables, CancellationToken cancel)
     {
         if (choice.NeedsProofOfShares(trust.Current.Described, arePresentSharesGiven: !request.Shares.IsEmpty))
         {
@@ -175,6 +177,11 @@ internal sealed class RootOfTrustSteps(
             running.Cluster?.Module.Newest ?? default,
             cancel
         );
+
+        if (approvedVariables is not null && approvedVariables != VariablesText.Of(choice.External?.VariablesFile, running.Root!))
+        {
+            throw new StateException("the file of --external-key-env has changed since its approval. Repeat the command to open a new request");
+        }
 
         // The event comes before the last step, so that no change is missing from the log.
         string[] events = choice.External is { } key ? [change, $"external key of {state.Hsm.Hsm}: {key.ShortName}"] : [change];

@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-using System.Text;
 using System.Text.Json.Nodes;
 using Strongroom.Aws.Policies;
 using Strongroom.Aws.Records;
@@ -179,7 +177,7 @@ public static class RightsGain
         let old = Array.Find(before, other => other.Id == provider.Id && other.Arn == provider.Arn)
         where old?.KeySource != provider.KeySource || provider.Audiences.Except(old!.Audiences).Any() || old.ChecksAzp != provider.ChecksAzp
         let audiences = Members.Array(provider.Audiences.Select(audience => (JsonNode)audience)).ToJsonString()
-        let keys = provider.Keys is { } stored ? $"the key set with the SHA-256 {Hash(stored)}" : "the issuer's published keys"
+        let keys = provider.Keys is { } stored ? RightsText.OfKeySet(stored) : "the issuer's published keys"
         let authorities = RightsText.OfAuthorities(provider.Authorities)
         let pins = provider.Thumbprints is [] ? "" : $", trusting the thumbprints {string.Join(' ', provider.Thumbprints)}"
         select ($"accept tokens for the audiences {audiences}, signed with {keys}{authorities}{pins}, from", provider.Arn);
@@ -194,8 +192,6 @@ public static class RightsGain
 
     private static JsonNode? ProviderIn(JsonNode? shared) =>
         (string?)shared?["name"] == "console" && (string?)shared["json"] is { } json ? JsonNode.Parse(json)?["provider"] : null;
-
-    private static string Hash(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
 
     private static string Compact(string policy) => PolicyText.Format(policy);
 

@@ -1,3 +1,4 @@
+using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
@@ -44,6 +45,24 @@ public static class RightsText
             {
                 certificate.Dispose();
             }
+        }
+    }
+
+    /// <summary>Names each key that can verify tokens.</summary>
+    internal static string OfKeySet(string json)
+    {
+        var set = $"the key set with the SHA-256 {Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(json)))}";
+        try
+        {
+            var keys =
+                from key in IssuerFiles.ReadKeys(json)
+                let thumbprint = Base64Url.EncodeToString(key.ComputeJwkThumbprint())
+                select $"{key.Kty} {Quote(key.Kid ?? "")} (RFC 7638 thumbprint {thumbprint})";
+            return $"the keys [{string.Join(", ", keys)}] of {set}";
+        }
+        catch (Exception unreadable) when (unreadable is IdentityException or ArgumentException)
+        {
+            return $"the unreadable keys {Quote(json)}";
         }
     }
 

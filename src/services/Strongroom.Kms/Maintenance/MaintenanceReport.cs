@@ -11,6 +11,9 @@ public sealed record MaintenanceReport(byte[]? Older, string? Damaged, string[] 
     /// <summary>The keys, KMIP objects and data keys of Vault that were created or changed after a commit. 0 while the KMS does not serve.</summary>
     public ulong NewKeys { get; init; }
 
+    /// <summary>Whether the server accepts a statement that names each record of a long list. False before release 0.10.</summary>
+    public bool AcceptsLongStatements { get; init; }
+
     /// <summary>The sequence of the newest commit that a restore needs. Null while the KMS does not serve, and before release 0.10.</summary>
     public ulong? LastChange { get; init; }
 

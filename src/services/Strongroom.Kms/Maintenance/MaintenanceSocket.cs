@@ -72,6 +72,7 @@ public static class MaintenanceSocket
                 NewKeys = request.CountKeysAfter is { } sequence ? kms.CountKeysAfter(sequence) : 0,
                 LastChange = kms.State?.LastChange.Sequence,
                 Sequence = kms.Sequence,
+                AcceptsLongStatements = true,
                 IsKeyMissing = request.FindKey is { } name && kms.State?.HasKeyInAnyAccount(name) == false,
                 MissingHeads = Array.ConvertAll(fork.Missing, head => head.ToString()),
                 AbandonedHead = fork.Abandoned?.ToString(),

@@ -14,7 +14,8 @@ namespace Strongroom.Kms.Records;
 public sealed class DamagedRecords(string folder)
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-    private const int MaxStatementLength = 900;
+    private const int MaxShortNamesLength = 700;
+    private const int MaxNamesBytes = ApprovalActs.MaxLength - 200;
 
     private readonly string _found = Path.Combine(folder, "records", "damaged");
     private readonly string _approval = Path.Combine(folder, "records", "damaged.approval");
@@ -25,16 +26,18 @@ public sealed class DamagedRecords(string folder)
     /// <summary>Returns the statement that admins approve, in one line.</summary>
     /// <param name="what">The beginning of the statement.</param>
     /// <param name="records">The paths and hashes of the records, one record per line.</param>
-    public static string StatementOf(string what, string records)
+    /// <param name="isShort">For servers of release 0.9.0, whose statements only count the records of a long list.</param>
+    public static string StatementOf(string what, string records, bool isShort)
     {
         string[] paths = [.. Acceptance.OfDamage(records).DamagedPaths];
         var names = string.Join(", ", paths);
-        var namesOrCount = names.Length <= MaxStatementLength - 200 ? names : $"{paths.Length} records";
+        var fits = isShort ? names.Length <= MaxShortNamesLength : Encoding.UTF8.GetByteCount(names) <= MaxNamesBytes;
+        var namesOrCount = fits ? names : $"{paths.Length} records";
         return $"{what} {namesOrCount}, SHA-256 {Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(records)))}";
     }
 
     /// <summary>Returns the statement that admins approve so that the KMS continues without these records.</summary>
-    public static string StatementOf(string damaged) => StatementOf("go on without the damaged KMS records", damaged);
+    public static string StatementOf(string damaged, bool isShort = false) => StatementOf("go on without the damaged KMS records", damaged, isShort);
 
     /// <summary>Returns the damaged records that belong to the deployment's records, by their paths in a machine's copy.</summary>
     public static IEnumerable<string> OfDeployment(string damaged) =>
@@ -49,10 +52,18 @@ public sealed class DamagedRecords(string folder)
     internal void Note(string damaged) => DurableFile.Replace(_found, Encoding.UTF8.GetBytes(damaged), OwnerOnly);
 
     /// <summary>Returns the damage that admins have approved; null if there is none.</summary>
-    internal Acceptance? Accepted(ClusterKeys keys) =>
-        File.Exists(_approval) && Found is { } damaged && RepairApproval.IsRight(keys, StatementOf(damaged), File.ReadAllBytes(_approval))
-            ? Acceptance.OfDamage(damaged)
-            : null;
+    internal Acceptance? Accepted(ClusterKeys keys)
+    {
+        if (!File.Exists(_approval) || Found is not { } damaged)
+        {
+            return null;
+        }
+
+        // Commands of release 0.9.0 ask for the short statement. The KMS has made the list, so a requester can't hide a record in it.
+        var approval = File.ReadAllBytes(_approval);
+        var isApproved = RepairApproval.IsRight(keys, StatementOf(damaged), approval) || RepairApproval.IsRight(keys, StatementOf(damaged, isShort: true), approval);
+        return isApproved ? Acceptance.OfDamage(damaged) : null;
+    }
 
     /// <summary>Lists records as set aside before they are removed from the store.</summary>
     internal void Begin(IReadOnlyList<string> paths) => new SetAsideRecords(folder, null).Add(paths);

@@ -22,7 +22,8 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, Ob
             .ToArray();
         var statement = DamagedRecords.StatementOf(
             call.Input.Flag("WithoutTakenNames") ? "restore, without names that other objects have taken, the KMS records" : "restore the KMS records",
-            string.Join('\n', given.Select(record => $"{record.Path} {Convert.ToHexStringLower(SHA256.HashData(record.Sealed))}"))
+            string.Join('\n', given.Select(record => $"{record.Path} {Convert.ToHexStringLower(SHA256.HashData(record.Sealed))}")),
+            kmsStore.NeedsShortStatements()
         );
         var answer = new JsonObject { ["Statement"] = statement };
         if (call.Input.Blob("Approval") is not { } approval)

@@ -1,4 +1,6 @@
 using System.Text;
+using Strongroom.Client;
+using Strongroom.Deployment.Hsms;
 
 namespace Strongroom.Deployment.Clusters.Approvals;
 
@@ -52,7 +54,8 @@ public sealed class EarlierHsms(ClusterControl clusters, DeployedCluster cluster
     {
         try
         {
-            return HsmMetrics.Version((await clusters.DescribeHsmAsync(hsm, cancel)).Counters);
+            var counters = (await clusters.DescribeHsmAsync(hsm, cancel)).Counters.DistinctBy(counter => counter.Name);
+            return HsmMetrics.Version(counters.ToDictionary(counter => counter.Name, counter => counter.Value));
         }
         catch (Exception silent) when (silent is HsmUnreachableException or HsmRefusedException)
         {

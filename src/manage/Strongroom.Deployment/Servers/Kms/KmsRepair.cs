@@ -44,7 +44,8 @@ public sealed class KmsRepair(
         }
 
         progress.Line("It can't be verified that all other records are up to date.");
-        await _kms.AskAsync(new() { AcceptDamage = (await approve(made, DamagedRecords.StatementOf(damaged))).ToArray() }, cancel);
+        var statement = DamagedRecords.StatementOf(damaged, isShort: !report.AcceptsLongStatements);
+        await _kms.AskAsync(new() { AcceptDamage = (await approve(made, statement)).ToArray() }, cancel);
         for (var poll = new PollTimer(Within, time); (report = await _kms.ReadAsync(cancel)).Damaged == damaged; )
         {
             if (poll.IsOver)

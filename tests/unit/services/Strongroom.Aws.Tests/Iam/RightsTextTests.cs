@@ -81,6 +81,10 @@ public sealed partial class RightsTextTests(IamWorld world) : IClassFixture<IamW
     }
 
     [Fact]
+    public void Text_names_the_keys_of_an_issuer() =>
+        Assert.Contains("[RSA \"a\" (RFC 7638 thumbprint ", TextOf($"{Provider}&Keys={KeySet()}", changedAt: -1), StringComparison.Ordinal);
+
+    [Fact]
     public void Each_option_of_a_guarded_command_has_a_row()
     {
         var guarded = File.ReadAllText(Path.Combine(Repository.Folder, "src/programs/Strongroom.AdminCli/Approvals/RightsCommands.cs"));

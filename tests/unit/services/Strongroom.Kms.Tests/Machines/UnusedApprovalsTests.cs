@@ -1,4 +1,6 @@
-namespace Strongroom.Kms.Machines;
+using Strongroom.Kms.Machines;
+
+namespace Strongroom.Kms.Tests.Machines;
 
 public sealed class UnusedApprovalsTests
 {
