@@ -102,10 +102,11 @@ public sealed class AuditLog : IAsyncDisposable
     public static void DigestOf(ReadOnlySpan<byte> data, Span<byte> digest) => Digest.Compute(DigestAlgorithm.Sha256, data, digest);
 
     /// <summary>Reserves space for the events of a request, before that request has any effect.</summary>
+    /// <param name="textBytes">The length of a text that the request logs, if that can be more than 4 KiB.</param>
     /// <returns>Null if the request must be refused. The number of such refusals is logged when there is space again.</returns>
-    public EventRoom? Reserve(RoomClaim claim)
+    public EventRoom? Reserve(RoomClaim claim, int textBytes = 0)
     {
-        var room = _writer.Reserve(claim);
+        var room = _writer.Reserve(claim, textBytes);
         if (room is null)
         {
             Interlocked.Increment(ref _refused);

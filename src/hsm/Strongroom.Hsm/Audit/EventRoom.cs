@@ -4,11 +4,12 @@ namespace Strongroom.Hsm.Audit;
 public sealed class EventRoom : IDisposable
 {
     private readonly LogWriter? _writer;
+    private readonly int _textBytes;
 
-    internal EventRoom(LogWriter? writer) => _writer = writer;
+    internal EventRoom(LogWriter? writer, int textBytes) => (_writer, _textBytes) = (writer, textBytes);
 
     /// <summary>For a request that may run without space in the log.</summary>
-    public static EventRoom Unneeded { get; } = new(null);
+    public static EventRoom Unneeded { get; } = new(null, 0);
 
-    public void Dispose() => _writer?.Release();
+    public void Dispose() => _writer?.Release(_textBytes);
 }

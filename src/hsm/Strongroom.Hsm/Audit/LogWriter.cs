@@ -115,14 +115,14 @@ internal sealed class LogWriter : IDisposable
     }
 
     /// <summary>Returns null if the log has no space for a request with this claim.</summary>
-    public EventRoom? Reserve(RoomClaim claim)
+    public EventRoom? Reserve(RoomClaim claim, int textBytes)
     {
         if (_options.WhenFull == AuditFull.Continue)
         {
             return EventRoom.Unneeded;
         }
 
-        if (TryReserve(claim) is { } room)
+        if (TryReserve(claim, textBytes) is { } room)
         {
             return room;
         }
@@ -133,15 +133,15 @@ internal sealed class LogWriter : IDisposable
         }
 
         PrepareNext(); // the background loop has not tried this since the segment began
-        return TryReserve(claim);
+        return TryReserve(claim, textBytes);
     }
 
     /// <summary>Ends one reservation.</summary>
-    public void Release()
+    public void Release(int textBytes)
     {
         lock (_queue.Gate)
         {
-            _queue.Room.Release();
+            _queue.Room.Release(textBytes);
         }
     }
 
@@ -319,11 +319,11 @@ internal sealed class LogWriter : IDisposable
 
     public void Dispose() => _files.Dispose();
 
-    private EventRoom? TryReserve(RoomClaim claim)
+    private EventRoom? TryReserve(RoomClaim claim, int textBytes)
     {
         lock (_queue.Gate)
         {
-            return _files.Failure is null && _queue.Room.TryReserve(claim) ? new(this) : null;
+            return _files.Failure is null && _queue.Room.TryReserve(claim, textBytes) ? new(this, textBytes) : null;
         }
     }
 

@@ -7,7 +7,7 @@ internal sealed class SegmentRoom(long segmentBytes)
 {
     private const int ClosingRoom = 64; // a closing record has 28 bytes
 
-    // Enough for the longest text of a request, which takes about 30 events.
+    // Enough for a text of 4 KiB, which takes about 30 events.
     private const int RoomOfRequest = 8 << 10;
 
     private long _reserved; // for the events of running requests
@@ -35,19 +35,19 @@ internal sealed class SegmentRoom(long segmentBytes)
     public bool HasRoomForLogin(bool isAdmin) => !IsFull || Leaves(eighths: isAdmin ? 1 : 6, after: 0);
 
     /// <summary>Reserves space for a request's events, until <see cref="Release"/>.</summary>
-    public bool TryReserve(RoomClaim claim)
+    public bool TryReserve(RoomClaim claim, int textBytes)
     {
         bool hasNext = _soft == long.MaxValue;
-        if ((IsFull && claim == RoomClaim.Ordinary) || !(hasNext || Leaves(eighths: claim == RoomClaim.Admin ? 2 : 4, after: RoomOfRequest)))
+        if ((IsFull && claim == RoomClaim.Ordinary) || !(hasNext || Leaves(eighths: claim == RoomClaim.Admin ? 2 : 4, after: RoomFor(textBytes))))
         {
             return false;
         }
 
-        _reserved += RoomOfRequest;
+        _reserved += RoomFor(textBytes);
         return true;
     }
 
-    public void Release() => _reserved -= RoomOfRequest;
+    public void Release(int textBytes) => _reserved -= RoomFor(textBytes);
 
     /// <summary>Starts a segment.</summary>
     /// <param name="taken">Number of bytes that are already written to it.</param>
@@ -65,6 +65,9 @@ internal sealed class SegmentRoom(long segmentBytes)
         IsFull = !hasNext && Taken >= _soft;
         SetSoft(hasNext);
     }
+
+    // A text can be logged twice, for its request and for its refusal. The events' other fields can double that.
+    private static int RoomFor(int textBytes) => Math.Max(RoomOfRequest, 4 * textBytes);
 
     private void SetSoft(bool hasNext)
     {

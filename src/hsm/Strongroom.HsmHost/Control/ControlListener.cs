@@ -131,12 +131,12 @@ internal sealed class ControlListener : IAsyncDisposable
                 await stream.WriteAsync(output.Written, stopping);
                 output.Wipe();
 
-                Task AnswerThisAsync(CancellationToken cancel) => AnswerAsync(reader, writer, head, output, cancel);
+                Task AnswerThisAsync(CancellationToken cancel) => AnswerAsync(reader, writer, head, copy.Length, output, cancel);
             }
         }
     }
 
-    private async Task AnswerAsync(FrameReader reader, FrameWriter writer, RequestHead head, FrameBuffer output, CancellationToken stopping)
+    private async Task AnswerAsync(FrameReader reader, FrameWriter writer, RequestHead head, int frameBytes, FrameBuffer output, CancellationToken stopping)
     {
         if (ControlFunctions.Find(head.Function) is not { } function)
         {
@@ -146,7 +146,7 @@ internal sealed class ControlListener : IAsyncDisposable
 
         try
         {
-            using var room = NeedsRoom(head.Function) ? _hsm.ReserveEventRoom() : EventRoom.Unneeded;
+            using var room = NeedsRoom(head.Function) ? _hsm.ReserveEventRoom(head.Function == Function.ApproveRepair ? frameBytes : 0) : EventRoom.Unneeded;
             if (room is null)
             {
                 Refuse(Refusals.AuditFull);

@@ -1,3 +1,4 @@
+using System.Text;
 using Strongroom.Hsm.Audit;
 
 namespace Strongroom.HsmHost.Protocol;
@@ -75,8 +76,8 @@ internal abstract class ServedFunction
         where TReply : IWireFields<TReply> => new DeferredFunction<TRequest, TReply>(handler);
 
     // Handlers log after their work, so none may begin without space for its events.
-    private EventRoom? ReserveRoom(Exchange exchange) =>
-        RoomClaims.Of(this) is { } claim ? exchange.Module.Audit.Reserve(claim, exchange.Caller) : EventRoom.Unneeded;
+    private EventRoom? ReserveRoom(Exchange exchange, int textBytes = 0) =>
+        RoomClaims.Of(this) is { } claim ? exchange.Module.Audit.Reserve(claim, exchange.Caller, textBytes) : EventRoom.Unneeded;
 
     private class ImmediateFunction<TRequest, TReply>(Func<Exchange, TRequest, Outcome<TReply>> handler, Func<Exchange, TRequest, bool>? awaits = null)
         : ServedFunction
@@ -126,7 +127,7 @@ internal abstract class ServedFunction
         public override async ValueTask ServeAsync(Exchange exchange, CancellationToken stopping)
         {
             var request = exchange.Reader.Fields<TRequest>();
-            using var room = ReserveRoom(exchange);
+            using var room = ReserveRoom(exchange, request is PermitRightsRequest rights ? Encoding.UTF8.GetByteCount(rights.Act) : 0);
             exchange.Answer(room is null ? Refusals.AuditFull : await handler(exchange, request, stopping));
         }
     }

@@ -28,6 +28,21 @@ public sealed class ReserveTests
     }
 
     [Fact]
+    public async Task Long_text_is_refused_if_its_events_do_not_fit()
+    {
+        await using var test = await FillAsync();
+        Assert.Null(test.Log.Reserve(RoomClaim.Admin, textBytes: 60_000));
+        using (var first = test.Log.Reserve(RoomClaim.Admin, textBytes: 15_000))
+        {
+            Assert.NotNull(first);
+            Assert.Null(test.Log.Reserve(RoomClaim.Admin, textBytes: 15_000));
+        }
+
+        using var second = test.Log.Reserve(RoomClaim.Admin, textBytes: 15_000);
+        Assert.NotNull(second);
+    }
+
+    [Fact]
     public async Task Each_admitted_change_has_its_event_and_admins_log_in_afterwards()
     {
         await using var test = await FillAsync();
