@@ -28,8 +28,14 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
     // Whether the newest use of a key failed by the cluster's fault.
     private volatile bool _hasFailed;
 
+    // 1 if a call has reached no HSM since the last TakeUnreachable.
+    private int _unreachable;
+
     /// <summary>Says that the HSMs don't prove any more to be those of the cluster, for instance since it has got another key for TLS; null: they do.</summary>
     public HsmNotTrustedException? Stranger => _stranger;
+
+    /// <summary>Whether a call has reached no HSM since this was last asked.</summary>
+    public bool TakeUnreachable() => Interlocked.Exchange(ref _unreachable, 0) == 1;
 
     public async Task<JsonObject> DescribeAsync(string key, CancellationToken cancel)
     {
@@ -207,6 +213,7 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
         }
         catch (HsmUnreachableException unreachable)
         {
+            Volatile.Write(ref _unreachable, 1);
             throw XksRefusal.TimedOut(unreachable.Message);
         }
     }

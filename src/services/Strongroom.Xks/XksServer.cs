@@ -131,6 +131,7 @@ public sealed class XksServer(
             record.ClientAuthority is { } authority ? new ClientCheck(FindFile(authority), record.ClientName).Refuse : null
         );
         await using var application = WebServer.Create(listens, tls, watched.AnswerAsync, loggers, load: _calls.Watch(new("xks")));
+        var moved = Task.FromResult(false);
         _keys = keys;
         try
         {
@@ -138,7 +139,7 @@ public sealed class XksServer(
             await LastingServer.ServeAsync(
                 application,
                 $"external key stores at https://{record.Listens}",
-                () => keys.Stranger is null && file.Read() == record,
+                () => keys.Stranger is null && file.Read() == record && !HaveHsmsMoved(),
                 _log,
                 stop,
                 State
@@ -150,5 +151,35 @@ public sealed class XksServer(
         }
 
         return true;
+
+        // A client learns new addresses only from an HSM that it reaches. Each call reads the answer to the previous call's question.
+        bool HaveHsmsMoved()
+        {
+            if (moved is { IsCompletedSuccessfully: true, Result: true })
+            {
+                return true;
+            }
+
+            if (moved.IsCompleted && keys.TakeUnreachable())
+            {
+                moved = HasNewAddressAsync(record.Cluster, options, stop);
+            }
+
+            return false;
+        }
+    }
+
+    private async Task<bool> HasNewAddressAsync(string cluster, HsmClientOptions known, CancellationToken stop)
+    {
+        try
+        {
+            return (await hsms(cluster, stop)).Hsms.Except(known.Hsms).Any();
+        }
+#pragma warning disable CA1031 // The health check already reports the outage, and the next failed call asks again.
+        catch (Exception)
+#pragma warning restore CA1031
+        {
+            return false;
+        }
     }
 }

@@ -225,6 +225,22 @@ public sealed partial class ProxyStoreTests : IAsyncLifetime
         Assert.Equal(200, (await AskAsync("health", Metadata(), certificate: renewed)).Status);
     }
 
+    [Fact]
+    public async Task Proxy_follows_its_only_HSM_to_a_new_address()
+    {
+        var file = new XksFile(_folder.File("second-xks"));
+        file.Change(_ => _file.Read()! with { Listens = $"{_address}:8444" });
+        var options = _owner.Options with { Hsms = [new IPEndPoint(_address, 8445)] };
+        var server = new XksServer(file, _records, (_, _) => Task.FromResult(options), NullLoggerFactory.Instance, TimeProvider.System);
+        _serving = Task.WhenAll(_serving, server.RunAsync(_stop.Token));
+        await Waiting.UntilAsync(() => server.State.Now?.Text.Contains(":8444", StringComparison.Ordinal) == true);
+        Assert.NotNull(await server.FindTroubleAsync(_stop.Token));
+
+        options = _owner.Options;
+
+        await Waiting.UntilAsync(async () => await server.FindTroubleAsync(_stop.Token) is null);
+    }
+
     private static JsonObject Metadata(params (string Name, string Value)[] members)
     {
         var request = new JsonObject
