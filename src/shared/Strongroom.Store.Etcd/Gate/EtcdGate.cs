@@ -9,13 +9,15 @@ namespace Strongroom.Store.Etcd.Gate;
 /// member and the deadline, and repeats calls, as it does without a gate. Thread-safe.
 /// </summary>
 /// <param name="location">The store, with the files that the gate uses to connect.</param>
-public sealed class EtcdGate(string location) : IDisposable
+/// <param name="maxUsedBytes">While etcd uses more, callers can't store records. Null: no limit.</param>
+public sealed class EtcdGate(string location, long? maxUsedBytes = null) : IDisposable
 {
     // etcd accepts requests of 1.5 MiB.
     private const int MaxCallLength = 2 << 20;
     private const int MaxMembers = 64;
 
     private readonly EtcdLocation _location = EtcdLocation.Parse(location);
+    private readonly GateQuota? _quota = maxUsedBytes is { } max ? new(max) : null;
 
     // Locked while it is used.
     private readonly Dictionary<string, MemberConnection> _members = [];
@@ -87,6 +89,11 @@ public sealed class EtcdGate(string location) : IDisposable
         }
 
         var (member, options) = (Connect(call.Member), new CallOptions(EtcdMembers.RequireLeader, cancellationToken: cancel));
+        if (_quota is not null && call.Txn is { } txn)
+        {
+            await _quota.RequireRoomAsync(txn, member, options);
+        }
+
         if (call.Watch is null)
         {
             await SendAsync(caller, await AskAsync(member, call, options), cancel);

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Strongroom.Deployment.Machines.Etcd.Configuration;
 using Strongroom.Deployment.Processes;
 using Strongroom.Store.Etcd.Gate;
 
@@ -38,7 +39,7 @@ public sealed class KmsGate(Layout layout, uint servers) : IDisposable
             if (_gate?.Location != location)
             {
                 using var earlier = _gate;
-                _gate = new(location);
+                _gate = new(location, cluster.Member is null ? null : MemberProgram.KmsQuotaBytes);
             }
         }
 

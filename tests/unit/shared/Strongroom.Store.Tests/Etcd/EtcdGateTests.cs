@@ -36,5 +36,21 @@ public sealed class EtcdGateTests(SharedEtcd etcd, OpenGates gates) : StoreContr
         await Waiting.UntilAsync(() => store.Members.Count == 3);
     }
 
+    [Fact]
+    public async Task Only_writes_are_refused_while_etcd_uses_more_than_the_limit()
+    {
+        var location = (await etcd.Servers).Location("cluster-with-a-limit");
+        var full = gates.To(location, maxUsedBytes: 1);
+        for (var attempt = 0; attempt < 2; attempt++)
+        {
+            var refusal = await Assert.ThrowsAsync<StoreFullException>(async () => await full.CreateAsync(location, Cancel));
+            Assert.Contains("reserved for the HSMs", refusal.Message, StringComparison.Ordinal);
+        }
+
+        Assert.False(await full.ExistsAsync(location, Cancel));
+        await gates.To(location, long.MaxValue).CreateAsync(location, Cancel);
+        Assert.True(await full.ExistsAsync(location, Cancel));
+    }
+
     private static string WithoutFiles(string location) => location.Split('?')[0] + "?ca=/none&cert=/none&key=/none";
 }

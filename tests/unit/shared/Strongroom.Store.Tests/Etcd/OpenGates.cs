@@ -19,16 +19,16 @@ public sealed class OpenGates : IAsyncDisposable
         _folder.Delete(recursive: true);
     }
 
-    internal EtcdStoreKind To(string location)
+    internal EtcdStoreKind To(string location, long? maxUsedBytes = null)
     {
         var socket = Path.Combine(_folder.FullName, $"{_serving.Count}.sock");
-        _serving.Add(ServeAsync(location, socket));
+        _serving.Add(ServeAsync(location, socket, maxUsedBytes));
         return new(gateSocket: socket);
     }
 
-    private async Task ServeAsync(string location, string socket)
+    private async Task ServeAsync(string location, string socket, long? maxUsedBytes)
     {
-        using var gate = new EtcdGate(location);
+        using var gate = new EtcdGate(location, maxUsedBytes);
         using var server = new UnixSocketServer(socket, backlog: 128);
         await server.ServeAsync(gate.AnswerAsync, maxConnections: 128, _ => { }, _stop.Token);
     }

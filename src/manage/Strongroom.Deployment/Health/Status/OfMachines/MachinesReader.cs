@@ -117,7 +117,7 @@ public static class MachinesReader
         {
             if (view.Voter is null || await etcd.ListAlarmsAsync(view.Voter, cancel) is not [var first, ..])
             {
-                return null;
+                return view.Answers.Values.Any(member => member.UsedBytes > MemberProgram.KmsQuotaBytes) ? "etcd has passed the KMS's limit of 6 GiB" : null;
             }
 
             return first.IsOfQuota ? "etcd has reached its quota of 8 GiB" : "etcd has found a damaged member";

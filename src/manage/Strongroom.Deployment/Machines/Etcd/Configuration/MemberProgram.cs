@@ -15,6 +15,9 @@ public static class MemberProgram
     /// <summary>The largest database that etcd's makers recommend.</summary>
     public const long QuotaBytes = 8L << 30;
 
+    /// <summary>While etcd uses more, the KMS can't write through its gate.</summary>
+    public const long KmsQuotaBytes = 6L << 30;
+
     public static string ClientAddress(string address) => new IPEndPoint(IPAddress.Parse(address), ClientPort).ToString();
 
     public static string PeerUrl(string address) => $"https://{new IPEndPoint(IPAddress.Parse(address), PeerPort)}";
