@@ -237,6 +237,14 @@ etcd_waits() { # it must never fall back to the owner
         inside systemctl start strongroom-etcd@n && until_true as_etcd n && works n
 }
 
+etcd_moves() { # from the unit of 0.9.0. An upgrade replaces the unit and the supervisor while etcd runs
+    local unit=/usr/lib/systemd/system/strongroom@.service
+    inside systemctl stop strongroom@n strongroom-etcd@n && inside sed -i.packaged '/_ETCD_USER=/d; s/ strongroom-etcd@%i.service//' $unit || return
+    inside systemctl daemon-reload && inside systemctl start strongroom@n && until_true inside bash -c "strongroom unseal --dir $dir-n </media/m/secret" && works n
+    inside mv $unit.packaged $unit && inside systemctl daemon-reload && inside pgrep -u strongroom-n -x etcd || return
+    inside systemctl kill --kill-whom=main --signal=KILL strongroom@n && until_true as_etcd n && works n && ! inside pgrep -u strongroom-n -x etcd
+}
+
 member_repaired() {
     local before
     before=$(member_of n) && inside bash -c "kill -STOP $before; yes damaged | head -c 70000 >\$(echo $dir-n/clusters/*/machine/data-*/member/snap/db); kill -9 $before" &&
@@ -275,6 +283,7 @@ check "init and join hand their machines to services, which return after a reboo
 check "etcd and the port 2227 have their own user, and the servers lack the machine's key" eval 'separate m && separate n'
 check "etcd continues when the supervisor or the port's process dies" etcd_continues
 check "etcd waits for its unit" etcd_waits
+check "an upgrade moves a running etcd to its own user" etcd_moves
 check "a damaged member repairs itself" member_repaired
 check "one survivor recovers the cluster" recovered
 inside systemctl disable --now strongroom@n strongroom@m || true
