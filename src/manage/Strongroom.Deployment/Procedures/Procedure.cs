@@ -10,6 +10,12 @@ public sealed record Procedure(string Command, ProcedureStep[] Steps)
     /// <summary>The options with which the command continues. Null if an interruption leaves no work for this machine, so that the journal has no entry.</summary>
     public string[]? OptionsToContinue { get; init; }
 
+    /// <summary>The options that a repeated command must not lose. For all others, the last run counts.</summary>
+    public KeptOption[] KeptOptions { get; init; } = [];
+
+    /// <summary>Whether the first step has changed something. If this is set, the journal has the options even when that step is interrupted.</summary>
+    public Func<bool>? HasBegun { get; init; }
+
     /// <summary>False if the caller has the deployment's turn, or if no step changes this machine's HSMs.</summary>
     public bool TakesTurn { get; init; } = true;
 

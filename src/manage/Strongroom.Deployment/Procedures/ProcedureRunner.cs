@@ -44,7 +44,7 @@ public sealed class ProcedureRunner(Layout layout, IProgress<ProgressReport> pro
                     Record(procedure, step);
                 }
 
-                var isFirst = needsEntry && !isRecording && step.Kind == StepKind.Prepare;
+                var isFirst = needsEntry && !isRecording && (step.Kind == StepKind.Prepare || procedure.HasBegun is not null);
                 await (isFirst ? RunFirstAsync(procedure, step, cancel) : RunAsync(step, cancel));
                 isRecording |= needsEntry;
             }
@@ -75,6 +75,7 @@ public sealed class ProcedureRunner(Layout layout, IProgress<ProgressReport> pro
         var entry = _journal.Find(procedure.Command, procedure.Cluster);
         if (entry is { IsPaused: false })
         {
+            new RepeatedOptions(procedure, entry).RequireComplete(layout, progress);
             progress.Note($"Continuing an earlier run, whose last step was to {entry.Step}.");
         }
 
@@ -103,7 +104,7 @@ public sealed class ProcedureRunner(Layout layout, IProgress<ProgressReport> pro
         }
         catch
         {
-            if (DeploymentFile.Read(layout).Clusters.Length == clusters)
+            if (DeploymentFile.Read(layout).Clusters.Length == clusters && procedure.HasBegun?.Invoke() != true)
             {
                 _journal.Withdraw(procedure.Command, procedure.Cluster);
             }
@@ -118,7 +119,7 @@ public sealed class ProcedureRunner(Layout layout, IProgress<ProgressReport> pro
 
     private void Record(Procedure procedure, ProcedureStep step) =>
         Change(procedure, earlier =>
-            new(procedure.Command, procedure.Cluster, procedure.OptionsToContinue!, step.Name) { Process = ProcessMark.Own, Backup = earlier?.Backup }
+            new(procedure.Command, procedure.Cluster, earlier is null ? procedure.OptionsToContinue! : new RepeatedOptions(procedure, earlier).Merge(), step.Name) { Process = ProcessMark.Own, Backup = earlier?.Backup }
         );
 
     private void End(Procedure procedure)

@@ -107,7 +107,7 @@ internal static class RestoreCommand
         )
         {
             IsAcceptedNext = approvals.AreChosen,
-            Machine = StoreOption.FindMachine(parsed),
+            Machine = StoreOption.FindMachine(parsed, ClusterRestore.FindEarlierMachine(parsed.Layout())),
             HasExternalKey = parsed.GetValue(RootOfTrust) is { } root && RootsOfTrust.IsExternal(root),
         };
         var (layout, from, given) = (parsed.Layout(), StoreOptions.Find(parsed, Key, Cluster, DryRun), parsed.GetValue(Backup));

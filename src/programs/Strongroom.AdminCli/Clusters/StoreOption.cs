@@ -49,14 +49,17 @@ internal static class StoreOption
     public static bool IsEtcd(ParseResult parsed) => parsed.GetValue(Store) == InEtcd;
 
     /// <summary>Returns this machine's name if the options ask for an etcd without naming one, so that Strongroom runs it. Otherwise returns null.</summary>
-    public static string? FindMachine(ParseResult parsed)
+    /// <param name="earlier">The name from an earlier run with such an etcd. It is the default, and --machine then needs no --store.</param>
+    public static string? FindMachine(ParseResult parsed, string? earlier)
     {
-        if (IsEtcd(parsed) && parsed.GetValue(Endpoints) is null or "" && !Etcd.Any(option => parsed.GetResult(option) is { Implicit: false }))
+        var typed = parsed.GetValue(Machines.MachineOptions.Name);
+        var continues = earlier is not null && typed is not null && !IsChosen(parsed);
+        if ((IsEtcd(parsed) || continues) && parsed.GetValue(Endpoints) is null or "" && !Etcd.Any(option => parsed.GetResult(option) is { Implicit: false }))
         {
-            return Machines.MachineOptions.NameOf(parsed);
+            return typed is null && earlier is not null ? earlier : Machines.MachineOptions.NameOf(parsed);
         }
 
-        if (parsed.GetValue(Machines.MachineOptions.Name) is not null)
+        if (typed is not null)
         {
             throw new RefusalException(
                 "--machine is for an etcd that Strongroom runs.",

@@ -98,10 +98,11 @@ internal static class InitCommand
     // The choice is stored with the answers. Otherwise a run that continues without the options would create the cluster in SQLite.
     private static InitAnswers ChooseStore(ParseResult parsed, InitAnswers answers, Layout layout)
     {
-        var (earlier, machine) = (InitAnswers.ReadStored(layout), StoreOption.FindMachine(parsed));
+        var earlier = InitAnswers.ReadStored(layout);
+        var machine = StoreOption.FindMachine(parsed, answers.Machine ?? earlier.Machine);
         var named = machine is null ? StoreOption.Find(parsed) : null;
         answers = answers with { Name = parsed.GetValue(Balancer) ?? answers.Name ?? earlier.Name };
-        if (StoreOption.IsChosen(parsed))
+        if (StoreOption.IsChosen(parsed) || machine is not null)
         {
             return answers with { Etcd = named, Machine = machine };
         }

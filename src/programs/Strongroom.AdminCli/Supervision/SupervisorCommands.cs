@@ -88,7 +88,7 @@ internal static class SupervisorCommands
         var otherVersion = await new SupervisorControl(layout).TakeOverAsync(cancel);
         await OwnService.RequireAsync(layout, TimeProvider.System, cancel);
         var status = await Screen.StepAsync("starting", () => new Readiness(layout).StartAsync(cancel), state => state.IsServing ? "every HSM serves" : null);
-        var findings = StatusCommand.Show(status.IsServing ? await DeploymentHealth.ReaderOf(layout).ReadStatusAsync(cancel) : status);
+        var findings = StatusCommand.Show(await ChooseStatusAsync(layout, status, cancel));
         if (otherVersion is not null)
         {
             Screen.Warning($"{otherVersion.Message} {otherVersion.Remedy}");
@@ -97,6 +97,19 @@ internal static class SupervisorCommands
         // HSMs that wait for a person (sealed, not activated) were started as requested. Only processes that fail are an error.
         var areServersDown = status.IsServing && findings.Of(FindingKind.ServersDown).Any();
         return areServersDown || status.Hsms.Any(hsm => hsm.State is HsmRunState.Down or HsmRunState.Failed) ? 1 : 0;
+    }
+
+    // Unsealing needs a majority, and only the whole status shows that there is none. Its other findings are normal while an HSM is sealed.
+    private static async Task<DeploymentStatus> ChooseStatusAsync(Layout layout, DeploymentStatus started, CancellationToken cancel)
+    {
+        if (!started.IsServing && started.Hsms.All(hsm => hsm.State != HsmRunState.Sealed))
+        {
+            return started;
+        }
+
+        var reader = DeploymentHealth.ReaderOf(layout);
+        var whole = await reader.ReadStatusAsync(cancel);
+        return started.IsServing || reader.AddFiles(whole).Diagnose().Of(FindingKind.NoMajority).Any() ? whole : started;
     }
 
     // Quickstart deployments of older releases have no endpoint, so create one. If the endpoint's files are damaged, the HSMs are

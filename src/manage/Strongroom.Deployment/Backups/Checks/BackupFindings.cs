@@ -2,6 +2,7 @@ using System.Globalization;
 using Strongroom.Deployment.Backups.Contents;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Deployment.Backups.Checks;
@@ -100,8 +101,22 @@ public static class BackupFindings
                     + $"Only if you want to give that backup up, stop any trial that writes to the store. Run `strongroom cluster rotate-key` until the cluster has a higher epoch, and then:\n{backup}",
             BackupProblemKind.UnusableKeys => $"{ToRepairKeys} Then run:\n{backup}",
             BackupProblemKind.Scheduled => "If nobody wanted that, cancel it on any machine: aws cloudhsmv2 restore-backup --backup-id BACKUP",
-            BackupProblemKind.KmsNotRestored => ToUseKms(layout),
+            BackupProblemKind.KmsNotRestored => ToContinueRestore(layout, status.Cluster) ?? ToUseKms(layout),
             _ => $"This command makes a complete backup, or says what is wrong:\n{backup}",
         };
+    }
+
+    // The KMS of an interrupted restore waits only for the next step. Replacing an endpoint or deleting the KMS would be wrong.
+    private static string? ToContinueRestore(Layout layout, string cluster)
+    {
+        try
+        {
+            var entry = new Journal(layout).Find(LoadedBackup.Command, cluster);
+            return entry is { IsInterrupted: true } ? $"The restore has not finished. To continue, run:\n{entry.CommandToContinue(layout)}" : null;
+        }
+        catch (Exception unread) when (unread is RefusalException or IOException or UnauthorizedAccessException)
+        {
+            return null; // Another finding names the file.
+        }
     }
 }

@@ -68,6 +68,12 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
         {
             Cluster = input.Backup.Cluster,
             OptionsToContinue = input.OptionsToContinue,
+            KeptOptions =
+            [
+                .. KeptOption.Of(() => Cluster.Member is not null || HasHsm(), "--store", "--machine", "--address"),
+                .. KeptOption.Of(HasHsm, "--etcd-endpoints", "--etcd-ca", "--etcd-cert", "--etcd-key"),
+                .. KeptOption.OfNewHsm(HasHsm),
+            ],
             Pauses = () => !Accepts || _options.IsDoubtful || _checks.IsKmsWaiting,
         };
 
@@ -82,6 +88,10 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
 
     // A drill must not write to the original's repository and receivers. A copy without the KMS serves only to rescue keys, so it is a drill too.
     private bool IsTrial => _options.WithoutRegionStore || _options.WithoutKms;
+
+    /// <summary>Returns this machine's name if an unfinished restore has created an etcd. Otherwise returns null.</summary>
+    public static string? FindEarlierMachine(Layout layout) =>
+        DeploymentFile.Read(layout).Clusters.FirstOrDefault(cluster => cluster.Member is not null && new Journal(layout).Find(LoadedBackup.Command, cluster.Cluster) is not null)?.Member?.Name;
 
     /// <returns>The parts that could not be restored.</returns>
     public async Task<IReadOnlyList<RefusalException>> RunAsync(CancellationToken cancel)

@@ -12,21 +12,6 @@ namespace Strongroom.Deployment.Backups.Restore;
 /// <param name="earlier">The journal's entry of an earlier run; null if there is none.</param>
 internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEntry? earlier, IProgress<ProgressReport> progress)
 {
-    private static readonly string[] MemberOptions = ["--store", "--machine", "--address"];
-    private static readonly string[] PlaceOptions = [.. MemberOptions, "--zone", "--etcd-endpoints", "--etcd-ca", "--etcd-cert", "--etcd-key"];
-    private static readonly string[] ProtectionOptions =
-    [
-        "--root-of-trust",
-        "--share-set",
-        "--tpm",
-        "--pcrs",
-        "--external-key",
-        "--external-key-env",
-        "--fips-module",
-        "--fips-config",
-        "--fips-certificate",
-    ];
-
     private readonly string _cluster = input.Backup.Cluster;
     private readonly RestoreOptions _options = input.Options;
     private readonly KmsInBackups _kms = new(layout);
@@ -81,7 +66,6 @@ internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEn
         }
 
         var hasMember = DeploymentFile.Read(layout).Clusters.Any(cluster => cluster.Cluster == _cluster && cluster.Member is not null);
-        RequireEarlierOptions(hasMember);
         if (_options.Machine is not null && !hasMember && input.Hsm.Address is null)
         {
             throw new RefusalException("Other machines need an address of this one to join it.", "Add --address IP.");
@@ -141,26 +125,6 @@ internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEn
             $"{hsm.Hsm} of {hsm.Cluster} is {state.ToText()} in {layout.Root} already; a backup is restored into a new HSM.",
             $"Choose another --dir. If a restore into this one was interrupted at its end, finish it with: {OwnCommand.In(layout, "store accept")}"
         );
-    }
-
-    // Until the HSM exists, only the journal has these choices, and this run would overwrite them.
-    private void RequireEarlierOptions(bool hasMember)
-    {
-        if (earlier is null)
-        {
-            return;
-        }
-
-        // After an error, leaving out a root of trust or a provider is the way to correct it.
-        var needed = earlier.Process is null ? PlaceOptions : PlaceOptions.Concat(ProtectionOptions);
-        var omitted = needed.Intersect(earlier.Options).Except(input.OptionsToContinue).Where(name => !hasMember || !MemberOptions.Contains(name)).ToArray();
-        if (omitted is not [])
-        {
-            throw new RefusalException(
-                $"The unfinished restore began with {string.Join(", ", omitted)}, which this run leaves out. {EarlierChoices.InEmptyFolder(layout)} To continue, run:",
-                earlier.CommandToContinue(layout)
-            );
-        }
     }
 
     // Returns the option that has made the earlier run a trial, or null.

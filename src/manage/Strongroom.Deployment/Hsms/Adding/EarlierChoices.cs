@@ -87,6 +87,7 @@ internal sealed class EarlierChoices(Layout layout, DeployedCluster cluster, Hsm
 
         return name switch
         {
+            "--hsm" => (hsm.Hsm, value),
             "--zone" => (hsm.Zone, value),
             "--root-of-trust" => (hsm.RootOfTrust, value),
 

@@ -55,6 +55,7 @@ public sealed class HsmAddition(Layout layout, IHsmCommands commands, IProgress<
     /// <summary>Creates an HSM for a cluster on other machines, and writes its request to join.</summary>
     /// <param name="root">The root of trust, if the user has chosen one.</param>
     /// <param name="wanted">Called only if no earlier run has created the HSM.</param>
+    /// <param name="given">See <see cref="NewHsm.Given"/>.</param>
     /// <param name="file">The file for the request. Null: it is named after the HSM.</param>
     public async Task<(HsmRecord Hsm, string File, string Sha256)> EnrollAsync(
         ClusterId id,
@@ -63,7 +64,8 @@ public sealed class HsmAddition(Layout layout, IHsmCommands commands, IProgress<
         string? file,
         CancellationToken cancel,
         IReadOnlyList<string>? options = null,
-        bool withServers = false
+        bool withServers = false,
+        IEnumerable<(string Name, string Value)>? given = null
     )
     {
         using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
@@ -76,7 +78,8 @@ public sealed class HsmAddition(Layout layout, IHsmCommands commands, IProgress<
 
         // After a restart of the machine, the HSM of an earlier run is down.
         var begun = cluster.Mode == DeployedCluster.UnknownMode ? Array.Find(new ClusterControl(layout).Hsms(cluster), one => !layout.HasJoined(one.Id)) : null;
-        var hsm = begun ?? await _provisioner.FindUnjoinedAsync(cluster, cancel) ?? await _provisioner.CreateAsync(cluster, wanted(), cancel);
+        begun ??= await _provisioner.FindUnjoinedAsync(cluster, cancel);
+        var hsm = begun ?? await _provisioner.CreateAsync(cluster, wanted(), cancel);
         FipsFiles.Require(layout, hsm, options ?? [], OwnCommand.In(layout, "cluster delete", "--cluster", id.Value));
         if (root is not null && root != hsm.RootOfTrust)
         {
@@ -84,6 +87,15 @@ public sealed class HsmAddition(Layout layout, IHsmCommands commands, IProgress<
                 $"{hsm.Hsm} already exists, and its root of trust is {hsm.RootOfTrust}. To create another one, first delete it:",
                 OwnCommand.In(layout, "cluster delete", "--cluster", id.Value)
             );
+        }
+
+        if (begun is not null)
+        {
+            // A cluster with a known mode has other HSMs here, which must stay.
+            var undo = cluster.Mode == DeployedCluster.UnknownMode
+                ? OwnCommand.In(layout, "cluster delete", "--cluster", id.Value)
+                : OwnCommand.In(layout, "hsm remove", "--cluster", id.Value, "--hsm", hsm.Hsm);
+            new EarlierChoices(layout, cluster, begun).Require(given ?? [], $"To begin again, first run: {undo}");
         }
 
         string[] rootOption = root is null ? [] : ["--root-of-trust", root];

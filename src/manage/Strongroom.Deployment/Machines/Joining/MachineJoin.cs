@@ -72,13 +72,13 @@ public sealed class MachineJoin(
         )
         {
             Cluster = token.Cluster.Value,
+            KeptOptions = [.. KeptOption.Of(HasIdentity, "--machine", "--address"), .. KeptOption.OfNewHsm(() => HasIdentity() && Hsms is not [])],
 
             // `status` and the log print these options, so the token is left out.
             OptionsToContinue =
             [
                 $"{inviter}",
-                "--zone",
-                wanted.Zone,
+                .. ZoneOption,
                 "--machine",
                 name,
                 .. AddressOption,
@@ -88,6 +88,9 @@ public sealed class MachineJoin(
                 "TOKEN",
             ],
         };
+
+    // A default in this list would hide that a repeated command leaves the option out.
+    private string[] ZoneOption => wanted.Given.Any(option => option.Name == "--zone") ? ["--zone", wanted.Zone] : [];
 
     private string[] AddressOption => wanted.Address is { } address ? ["--address", $"{address}"] : [];
 

@@ -68,6 +68,8 @@ public sealed class MachineRecovery(
         {
             Cluster = Machines.Cluster.Cluster,
             OptionsToContinue = [.. lost.SelectMany(name => new[] { "--off", name }), .. AdminOptions],
+            KeptOptions = KeptOption.Of(HasBegun, "--off"),
+            HasBegun = () => Machines.Member.IsRecovering,
         };
 
     private MachineList Machines => MachineList.Find(layout) is { Member.Transfer: Command } begun ? begun : MachineList.Require(layout);

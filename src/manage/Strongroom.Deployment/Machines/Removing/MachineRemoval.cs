@@ -124,6 +124,9 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
 
     private bool CountsAsStolen(Machine machine) => IsStolen || machine.IsStolen;
 
+    // A run with --stolen can set the mark at any time, and then be killed.
+    private bool IsMarkedAsStolen(Machine machine) => Array.Exists(_list.Read(), one => one.Certificate == machine.Certificate && one.IsStolen);
+
     private bool CanErase(Machine machine) => !CountsAsStolen(machine) && _states[machine.Name] is { Hsm: MachineState.Active };
 
     private async Task FindAsync(CancellationToken cancel)
@@ -275,22 +278,33 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
         {
             foreach (var hsm in machine.Hsms.Intersect(await ListHsmsAsync(cancel)))
             {
+                var takesReceipt = CanErase(machine) && !IsMarkedAsStolen(machine);
                 await new HsmMembership(layout, time).RemoveRemoteAsync(
                     _list.Cluster,
                     hsm,
-                    CanErase(machine) ? EraseAsync : null,
+                    takesReceipt ? EraseAsync : null,
                     PendingRequests.Credentials,
                     cancel
                 );
 
-                // With --stolen, the HSM has left without a receipt, which ends all tickets of the cluster.
-                _mayKeepTickets.Clear();
-                progress.Done($"{hsm} {(CanErase(machine) ? "has destroyed its keys, and " : "")}is removed; the cluster has a new key");
+                if (!takesReceipt)
+                {
+                    // A withdrawal without a receipt ends all tickets of the cluster.
+                    _mayKeepTickets.Clear();
+                }
+                else if (IsMarkedAsStolen(machine))
+                {
+                    _mayKeepTickets.Add(machine.Name);
+                }
+
+                progress.Done($"{hsm} {(takesReceipt ? "has destroyed its keys, and " : "")}is removed; the cluster has a new key");
 
                 async Task<ReadOnlyMemory<byte>> EraseAsync() =>
                     await new MachinePort(machine).AskAsync("erase", hsm, MachineJson.Default.String, MachineJson.Default.ByteArray, cancel);
             }
         }
+
+        _leaving = Array.ConvertAll(_leaving, machine => machine with { IsStolen = machine.IsStolen || IsMarkedAsStolen(machine) });
     }
 
     private async Task<string[]> ListHsmsAsync(CancellationToken cancel)

@@ -237,6 +237,36 @@ public sealed class ProductionSetup(
             given.Where(answer => answer.Value is not (null or InitAnswers.None)).Select(answer => (answer.Name, answer.Value!)),
             $"Set them in the file of --answers, or in {InitAnswers.FileOf(Layout)}. {EarlierChoices.InEmptyFolder(Layout)}"
         );
+        if (first is not null && string.Join("; ", ListLaterConflicts(cluster)) is { Length: > 0 } conflicts)
+        {
+            throw new RefusalException(
+                $"An earlier run has made other choices in {Layout.Root}, so this run can't apply these answers: {conflicts}.",
+                $"To continue, set the earlier values in the file of --answers, or in {InitAnswers.FileOf(Layout)}. {EarlierChoices.InEmptyFolder(Layout)}"
+            );
+        }
+    }
+
+    // The steps for these answers only add what is missing.
+    private IEnumerable<string> ListLaterConflicts(DeployedCluster cluster)
+    {
+        var made = Array.ConvertAll(_clusters.Hsms(cluster), hsm => hsm.Address);
+        if (made.Length > HsmCount || made.Zip(answers.Hsms!).Skip(1).Any(pair => !Matches(pair.Second, pair.First)))
+        {
+            yield return $"\"hsms\" (earlier: {string.Join(", ", made)})";
+        }
+
+        if (!WantsKms && new KmsFiles(Layout).Read() is not null)
+        {
+            yield return "\"kms\" (the KMS exists)";
+        }
+
+        var region = new EndpointFiles(Layout).Read()?.Region ?? EndpointRecord.DefaultRegion;
+        if (answers.Backups == InitAnswers.None && new RegionFiles(Layout).Read(region)?.Store is { } store)
+        {
+            yield return $"\"backups\" (earlier: {store})";
+        }
+
+        static bool Matches(string answer, string address) => Address(answer)?.Equals(IPAddress.Parse(address)) ?? IPAddress.IsLoopback(IPAddress.Parse(address));
     }
 
     private void CreateRoots()

@@ -83,6 +83,59 @@ public sealed class AllProceduresTests : IDisposable
         }
     }
 
+    [Theory]
+    [InlineData(true, null, "first")]
+    [InlineData(true, "second", "first")]
+    [InlineData(false, "second", "second")]
+    [InlineData(false, null, "first")]
+    public async Task Repetition_loses_no_kept_option_at_any_step(bool isApplied, string? value, string expected)
+    {
+        var journal = new Journal(_layout);
+        var cases =
+            from listed in ListAll()
+            from kept in listed.KeptOptions
+            from change in listed.Steps
+            where change.Kind is StepKind.Prepare or StepKind.Change
+            select (listed, kept, change);
+        foreach (var (procedure, option, step) in cases)
+        {
+            journal.Change(procedure.Command, Cluster, _ => new(procedure.Command, Cluster, [option.Name, "first"], step.Name) { Process = "killed" });
+            var repeated = procedure with
+            {
+                Cluster = Cluster,
+                Steps = [step],
+                OptionsToContinue = value is null ? [] : [option.Name, value],
+                KeptOptions = [option with { IsApplied = () => isApplied }],
+            };
+
+            var error = await Assert.ThrowsAnyAsync<Exception>(() => RunAsync(repeated, [], step, hasEffect: false));
+
+            Assert.Equal(!isApplied && value is null, error.Message.Contains(option.Name, StringComparison.Ordinal));
+            Assert.Equal($"{option.Name} {expected}", string.Join(' ', journal.Find(procedure.Command, Cluster)!.Options));
+        }
+    }
+
+    [Theory]
+    [InlineData("--root-of-trust", true)]
+    [InlineData("--zone", true)]
+    [InlineData("--tpm", false)]
+    public void Only_a_detail_can_be_left_out_after_an_error(string name, bool isRefused)
+    {
+        var repeated = new RepeatedOptions(ListAll().Single(one => one.Command == "restore"), new("restore", Cluster, [name, "first"], ""));
+
+        Assert.Equal(isRefused, Record.Exception(() => repeated.RequireComplete(_layout, ProgressReport.Ignored)) is not null);
+    }
+
+    [Fact]
+    public async Task Recovery_keeps_its_options_when_its_first_change_fails()
+    {
+        var recovery = ListAll().Single(one => one.Command == "machine recover") with { HasBegun = () => true };
+
+        await Assert.ThrowsAsync<IOException>(() => RunAsync(recovery, [], recovery.Steps.First(step => step.Kind == StepKind.Change), hasEffect: true));
+
+        Assert.Equal("--off b", string.Join(' ', Assert.Single(new Journal(_layout).Read()).Options));
+    }
+
     [Fact]
     public void Every_procedure_has_a_row()
     {

@@ -119,15 +119,23 @@ public sealed class RepeatedOptionsTests : IDisposable
     public void Restore_refuses_each_omitted_option_when_it_was_killed_before_the_hsm_existed()
     {
         var input = new RestoreInput("", new(Cluster, "", "", ""), new(null, "a", ""), new(null, null, false, false, false));
+        DeploymentFile.Change(_layout, record => record with { Hsms = [] });
         foreach (var name in RestoreCommand.Create().Options.Select(option => option.Name).Intersect(Values.Keys).Append(Trial).Append(NoKms))
         {
             var earlier = new JournalEntry("restore", Cluster, [name], "") { Process = "killed" };
             var same = input with { OptionsToContinue = [name], Options = new(null, null, name == NoKms, name == Trial, false) };
 
-            new RestoreChecks(_layout, same, earlier, ProgressReport.Ignored).RequireRoom([]);
-            var refusal = Assert.Throws<RefusalException>(() => new RestoreChecks(_layout, input, earlier, ProgressReport.Ignored).RequireRoom([]));
+            Require(same, earlier);
+            var refusal = Assert.Throws<RefusalException>(() => Require(input, earlier));
 
             Assert.Contains(name, refusal.Message, StringComparison.Ordinal);
+        }
+
+        void Require(RestoreInput repeated, JournalEntry entry)
+        {
+            new RestoreChecks(_layout, repeated, entry, ProgressReport.Ignored).RequireRoom([]);
+            var restore = new ClusterRestore(_layout, repeated, null!, ProgressReport.Ignored, TimeProvider.System);
+            new RepeatedOptions(restore.Procedure, entry).RequireComplete(_layout, ProgressReport.Ignored);
         }
     }
 

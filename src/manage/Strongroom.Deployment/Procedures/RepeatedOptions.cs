@@ -1,0 +1,56 @@
+using Strongroom.Deployment.Procedures.Reporting;
+
+namespace Strongroom.Deployment.Procedures;
+
+/// <summary>
+/// The rule for the kept options of a repeated command. Until an option is applied, a run can change it, but can't leave it out unnoticed. Afterwards, the
+/// journal keeps the applied value. The procedure's checks refuse another value, because only they know which spellings mean the same.
+/// </summary>
+internal sealed class RepeatedOptions(Procedure procedure, JournalEntry earlier)
+{
+    private readonly string[] _given = procedure.OptionsToContinue ?? [];
+
+    /// <summary>Refuses a run that leaves out an option which only the journal has.</summary>
+    public void RequireComplete(Layout layout, IProgress<ProgressReport> progress)
+    {
+        var omitted = Array.FindAll(procedure.KeptOptions, option => earlier.Options.Contains(option.Name) && !_given.Contains(option.Name) && !option.IsApplied());
+        if (omitted is [])
+        {
+            return;
+        }
+
+        var text = $"The unfinished {procedure.Command} began with {string.Join(", ", omitted.Select(option => option.Name))}, which this run leaves out.";
+        var hasFailed = earlier.Process is null;
+        if (!hasFailed || Array.Exists(omitted, option => !option.MayBeDropped))
+        {
+            throw new RefusalException(
+                $"{text} To correct an option, give it with another value. To begin again, run `{OwnCommand.In(layout, "stop")}`, and use an empty --dir. To continue, run:",
+                earlier.CommandToContinue(layout)
+            );
+        }
+
+        progress.Warning($"{text} The defaults apply instead.");
+    }
+
+    /// <summary>Returns this run's options, with the journal's values for those that are applied.</summary>
+    public string[] Merge()
+    {
+        var merged = _given;
+        foreach (var option in procedure.KeptOptions)
+        {
+            var recorded = WordsOf(earlier.Options, option.Name);
+            if (recorded is not [] && !recorded.SequenceEqual(WordsOf(merged, option.Name)) && option.IsApplied())
+            {
+                merged = [.. Without(merged, option.Name), .. recorded];
+            }
+        }
+
+        return merged;
+    }
+
+    private static string[] WordsOf(string[] words, string name) => [.. words.Where((_, index) => BelongsTo(name, words, index))];
+
+    private static string[] Without(string[] words, string name) => [.. words.Where((_, index) => !BelongsTo(name, words, index))];
+
+    private static bool BelongsTo(string name, string[] words, int index) => words[index] == name || (index > 0 && words[index - 1] == name);
+}
