@@ -78,7 +78,8 @@ public sealed class MachineJoin(
             OptionsToContinue =
             [
                 $"{inviter}",
-                .. ZoneOption,
+                "--zone",
+                wanted.Zone,
                 "--machine",
                 name,
                 .. AddressOption,
@@ -88,9 +89,6 @@ public sealed class MachineJoin(
                 "TOKEN",
             ],
         };
-
-    // A default in this list would hide that a repeated command leaves the option out.
-    private string[] ZoneOption => wanted.Given.Any(option => option.Name == "--zone") ? ["--zone", wanted.Zone] : [];
 
     private string[] AddressOption => wanted.Address is { } address ? ["--address", $"{address}"] : [];
 

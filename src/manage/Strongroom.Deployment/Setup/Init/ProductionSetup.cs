@@ -260,7 +260,18 @@ public sealed class ProductionSetup(
             yield return "\"kms\" (the KMS exists)";
         }
 
-        var region = new EndpointFiles(Layout).Read()?.Region ?? EndpointRecord.DefaultRegion;
+        var endpoint = new EndpointFiles(Layout).Read();
+        if (WantsKms && endpoint is not null && !Matches(answers.Kms!, endpoint.Address))
+        {
+            yield return $"\"kms\" (earlier: {endpoint.Address})";
+        }
+
+        if (endpoint is not null && answers.Name is { } name && !(endpoint.Names ?? "").Split(',').Contains(name, StringComparer.OrdinalIgnoreCase))
+        {
+            yield return $"\"name\" (earlier: {endpoint.Names ?? "not set"})";
+        }
+
+        var region = endpoint?.Region ?? EndpointRecord.DefaultRegion;
         if (answers.Backups == InitAnswers.None && new RegionFiles(Layout).Read(region)?.Store is { } store)
         {
             yield return $"\"backups\" (earlier: {store})";

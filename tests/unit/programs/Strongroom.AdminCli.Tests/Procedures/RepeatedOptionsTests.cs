@@ -36,6 +36,7 @@ public sealed class RepeatedOptionsTests : IDisposable
         ["--etcd-ca"] = ("/ca", "/other"),
         ["--etcd-cert"] = ("/cert", "/other"),
         ["--etcd-key"] = ("/a/../key", "/other"),
+        ["--hsm"] = ("hsm-abcdefghijk", "hsm-bbcdefghijk"),
         ["--zone"] = ("b", "a"),
         ["--root-of-trust"] = ("tpm2", "shares"),
         ["--share-set"] = ("DIR", "DIR/other.json"),
