@@ -50,12 +50,12 @@ internal static class SecretInput
         if (file is not null)
         {
             using var stream = Open(file);
-            return FirstLine(stream, file, isNew: confirm);
+            return FirstLine(stream, file, prompt, isNew: confirm);
         }
 
         if (Console.IsInputRedirected)
         {
-            return FirstLine(Console.OpenStandardInput(), "standard input", isNew: confirm);
+            return FirstLine(Console.OpenStandardInput(), "standard input", prompt, isNew: confirm);
         }
 
         var secret = Type(prompt);
@@ -93,21 +93,32 @@ internal static class SecretInput
         }
     }
 
-    private static byte[][] FirstLine(Stream stream, string origin, bool isNew)
+    private static byte[][] FirstLine(Stream stream, string origin, string prompt, bool isNew)
     {
         using var line = SecretLine.Read(stream, MaxSecretLength)
             ?? throw new RefusalException($"The first line of {origin} is longer than {MaxSecretLength} bytes.");
+        if (line.Text.IsEmpty)
+        {
+            // A name that was mistaken for NAME:PASSWORD must not reach a script's log.
+            var wanted = prompt.Split(':')[0];
+            var found = line.IsEndOfInput ? "no line" : "an empty line";
+            throw new RefusalException(
+                $"There is no password: {origin} has {found} for \"{wanted}\".",
+                "Give one line for each secret in a pipe, or name a file with the secret on its first line. --help lists the options for files."
+            );
+        }
+
         if (isNew && SavedText.FaultOf(line.SavedBytes.Span) is { } fault)
         {
             throw new RefusalException($"Cannot read {origin}: {fault}");
         }
 
-        if (isNew && !line.Text.IsEmpty && PublicText.Describe(line.Text.Span) is { } what)
+        if (isNew && PublicText.Describe(line.Text.Span) is { } what)
         {
             throw new RefusalException($"The new password or passphrase from {origin} is refused, because it is {what}.", "Put the secret on that line.");
         }
 
-        var text = NotEmpty(line.Text.ToArray(), $"the first line of {origin}");
+        var text = line.Text.ToArray();
         var saved = line.SavedBytes.Span;
         saved = saved.EndsWith("\r"u8) ? saved[..^1] : saved;
         return saved.SequenceEqual(text) ? Forms(text) : [.. Forms(text), saved.ToArray()];
@@ -133,9 +144,6 @@ internal static class SecretInput
         Console.Error.WriteLine();
         var secret = Encoding.UTF8.GetBytes(typed, 0, length);
         Array.Clear(typed);
-        return NotEmpty(secret, "what was typed");
+        return secret.Length > 0 ? secret : throw new RefusalException("There is no password: what was typed is empty.");
     }
-
-    private static byte[] NotEmpty(byte[] secret, string origin) =>
-        secret.Length > 0 ? secret : throw new RefusalException($"There is no password: {origin} is empty.");
 }

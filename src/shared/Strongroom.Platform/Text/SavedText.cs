@@ -54,7 +54,11 @@ public static class SavedText
     /// subject, can have any encoding.
     /// </summary>
     /// <exception cref="IOException">The file can't be read, or has more than 16 MiB.</exception>
-    public static string ReadPemFile(string path)
+    public static string ReadPemFile(string path) => Decode(ReadPemOrDerFile(path));
+
+    /// <summary>Returns the bytes of a file with certificates or public keys. It reads only once, so the file can be a pipe.</summary>
+    /// <exception cref="IOException">The file can't be read, or has more than 16 MiB.</exception>
+    public static byte[] ReadPemOrDerFile(string path)
     {
         using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.Read, bufferSize: 0);
         using var content = new MemoryStream();
@@ -68,7 +72,7 @@ public static class SavedText
             );
         }
 
-        return Decode(content.ToArray());
+        return content.ToArray();
     }
 
     /// <inheritdoc cref="ReadPemFile"/>

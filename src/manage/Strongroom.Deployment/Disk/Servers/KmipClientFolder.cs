@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using System.Text;
 
 namespace Strongroom.Deployment.Disk.Servers;
 
@@ -41,8 +42,9 @@ internal sealed class KmipClientFolder(string path)
     {
         try
         {
-            var text = SavedText.ReadPemFile(file);
-            return PemEncoding.TryFind(text, out _) ? X509Certificate2.CreateFromPem(text) : X509CertificateLoader.LoadCertificateFromFile(file);
+            var saved = SavedText.ReadPemOrDerFile(file);
+            var text = Encoding.UTF8.GetString(SavedText.ToUtf8(saved));
+            return PemEncoding.TryFind(text, out _) ? X509Certificate2.CreateFromPem(text) : X509CertificateLoader.LoadCertificate(saved);
         }
         catch (CryptographicException unreadable)
         {

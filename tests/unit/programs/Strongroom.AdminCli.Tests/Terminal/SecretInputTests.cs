@@ -31,6 +31,15 @@ public sealed class SecretInputTests : IDisposable
         Assert.Equal([0x50, 0xE4, .. "ssword"u8], Assert.Single(SecretInput.ReadExisting(Save(Encoding.Latin1, "Pässword"), "Password")));
     }
 
+    [Theory]
+    [InlineData("", "no line")]
+    [InlineData("\n", "an empty line")]
+    public void Refusal_names_the_missing_secret(string text, string found)
+    {
+        var refusal = Assert.Throws<RefusalException>(() => SecretInput.Read(Save(Encoding.ASCII, text), "Password of bob:secret"));
+        Assert.EndsWith($"has {found} for \"Password of bob\".", refusal.Message, StringComparison.Ordinal);
+    }
+
     private string Save(Encoding encoding, string text)
     {
         File.WriteAllBytes(_folder["password"], [.. encoding.Preamble, .. encoding.GetBytes(text)]);
