@@ -116,6 +116,14 @@ public sealed class CallerRights
     /// <param name="arn">ARN of the user, role or session.</param>
     public string? IdOf(string arn) => _identities?.Record.IdOf(arn);
 
+    /// <summary>Whether the calling user, or the role of the calling session, already existed at a time.</summary>
+    public bool CallerExistedAt(DateTimeOffset time) =>
+        _identities?.Record is { } all
+        && (
+            Array.Exists(all.Users, user => user.Id == _caller!.PrincipalId && user.Created <= time)
+            || Array.Exists(all.AllRoles(), role => role.Id == _caller!.PrincipalId && role.Created <= time)
+        );
+
     public User? FindUser(string account, string name) =>
         Array.Find(_identities?.Record.Users ?? [], user => user.Account == account && user.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
 

@@ -45,7 +45,7 @@ internal sealed class EndpointService(
     /// <summary>Null: only the KMS logs its calls.</summary>
     public Aws.Logging.CallLog? Calls { get; init; }
 
-    /// <summary>Development mode asks an issuer only when a token arrives, because offline tests often register real issuers.</summary>
+    /// <summary>Development mode asks an issuer only after its first token, because offline tests often register real issuers.</summary>
     public Aws.WebIdentity.IssuerKeys Issuers { get; } = new(new EndpointFiles(layout).Identities, time);
 
     /// <summary>Returns a fault of the machine that makes calls fail, such as an expired certificate.</summary>
@@ -105,7 +105,7 @@ internal sealed class EndpointService(
         var certificate = endpoint.PlainHttp ? null : new ServedCertificate(_files.Certificate, _files.Key, _log);
         await control.AskAsync(ControlRequests.OpenClusterApi, stop);
         var clusters = new ForwardedClusterApi(control, FindOutage);
-        using var handler = Development?.Serve(unknown => new ApiHandler(identities, [clusters, .. apis], loggers, time, calls, ReadOrigins, unknown, Calls));
+        using var handler = Development?.Serve(unknown => new ApiHandler(identities, [clusters, .. apis], loggers, time, calls, ReadOrigins, unknown, Calls, Issuers));
         await using var server = handler is not null
             ? null
             : ApiServer.Start(endpoint.Listens, certificate, identities, [clusters, .. apis], loggers, time, calls, ReadOrigins, Calls, Issuers);

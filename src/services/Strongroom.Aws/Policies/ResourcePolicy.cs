@@ -88,11 +88,11 @@ public sealed class ResourcePolicy
         return WebTrust.RequireNew(trust);
     }
 
-    /// <summary>Returns the policy without these principals in its Allow statements.</summary>
-    internal ResourcePolicy WithoutAllowing(string[] names) =>
+    /// <summary>Returns the policy without these principals where a name gives access: in an Allow, and in the NotPrincipal of a Deny.</summary>
+    public ResourcePolicy WithoutAllowing(string[] names) =>
         new(
             Array.ConvertAll(_statements, one =>
-                one.IsDenial ? one : one with { Principals = one.Principals! with { Names = [.. one.Principals.Names.Except(names)] } }
+                one.IsDenial != one.Principals!.Except ? one : one with { Principals = one.Principals with { Names = [.. one.Principals.Names.Except(names)] } }
             )
         );
 

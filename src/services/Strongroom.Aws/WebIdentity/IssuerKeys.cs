@@ -58,13 +58,14 @@ public sealed class IssuerKeys(IdentityStore identities, TimeProvider time)
 
     /// <summary>Keeps the keys current. An issuer that hangs delays no other.</summary>
     /// <param name="canShare">Whether the KMS serves. Otherwise each write would wait in this machine's queue.</param>
-    public Task RunAsync(Func<bool> canShare, CancellationToken stop) =>
+    /// <param name="onlyUsed">Whether an issuer is asked only after its first token has arrived.</param>
+    public Task RunAsync(Func<bool> canShare, bool onlyUsed, CancellationToken stop) =>
         Background.RepeatAsync(
             MinPause,
             time,
             cancel =>
             {
-                _ = BeginDue();
+                _ = BeginDue(onlyUsed);
                 return canShare() ? Task.Run(Share, cancel) : Task.CompletedTask;
             },
             // Records that are missing or can't be changed have findings of their own.
@@ -74,7 +75,8 @@ public sealed class IssuerKeys(IdentityStore identities, TimeProvider time)
         );
 
     /// <summary>Begins the fetches that are due, and forgets deleted providers. The task ends with the last fetch.</summary>
-    internal Task BeginDue() => Task.WhenAll(FollowProviders().Select(provider => Begin(provider, RefreshAfter).Next));
+    internal Task BeginDue(bool onlyUsed = false) =>
+        Task.WhenAll(FollowProviders().Where(provider => !onlyUsed || WasAsked(provider)).Select(provider => Begin(provider, RefreshAfter).Next));
 
     /// <summary>Stores keys that have changed, and confirms the others from time to time.</summary>
     internal void Share()
@@ -155,6 +157,14 @@ public sealed class IssuerKeys(IdentityStore identities, TimeProvider time)
         }
 
         return providers;
+    }
+
+    private bool WasAsked(OidcProvider provider)
+    {
+        lock (_entries)
+        {
+            return _entries.ContainsKey(PublishedKeys.SourceOf(provider));
+        }
     }
 
     private Entry Begin(OidcProvider provider, TimeSpan pause)

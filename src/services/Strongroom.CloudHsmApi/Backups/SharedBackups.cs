@@ -23,6 +23,12 @@ internal static class SharedBackups
             return false;
         }
 
+        // Earlier releases stored names without ids. Only a caller that is older than the backup certainly had its name when the policy was set.
+        if (!call.Rights.CallerExistedAt(backup.Created))
+        {
+            policy = policy.WithoutAllowing([.. PrincipalBinding.FindUnbound(policy, backup.PolicyIds)]);
+        }
+
         call.Rights.Context["aws:ResourceAccount"] = [backup.Account];
         return policy
             .With(backup.PolicyIds ?? [])

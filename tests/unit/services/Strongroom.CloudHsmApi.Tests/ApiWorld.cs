@@ -58,6 +58,18 @@ internal sealed class ApiWorld : IDisposable
         _api = Open();
     }
 
+    /// <summary>Stores a backup's policy as releases before 0.10 did.</summary>
+    public void DropPolicyIds(string backup)
+    {
+        _api.Dispose();
+        using (var records = ApiFile.Open(new Layout(_folder.Path)))
+        {
+            records.ChangeBackup(backup, entry => entry with { PolicyIds = null });
+        }
+
+        _api = Open();
+    }
+
     /// <summary>Runs the background work, including the checks that run every 5 s.</summary>
     public Task SettleAsync()
     {

@@ -109,6 +109,30 @@ public sealed class SharingTests
     }
 
     [Theory]
+    [InlineData("""{"Effect":"Allow","Principal":{"AWS":"ALICE"},"Action":"*"}""", 1, 0)]
+    [InlineData("""{"Effect":"Allow","Principal":{"AWS":["ALICE","000000000002"]},"Action":"*"}""", 1, 1)]
+    [InlineData("""{"Effect":"Allow","Principal":"*","Action":"*"},{"Effect":"Deny","NotPrincipal":{"AWS":"ALICE"},"Action":"*"}""", 1, 0)]
+    [InlineData("""{"Effect":"Allow","Principal":"*","Action":"*"},{"Effect":"Deny","Principal":{"AWS":"ALICE"},"Action":"*"}""", 0, 0)]
+    public async Task Name_without_an_id_gives_no_access_to_a_later_user(string statements, int seenByFirst, int seenByLater)
+    {
+        const string Alice = "arn:aws:iam::000000000002:user/alice";
+        using var world = new ApiWorld();
+        await world.ActiveClusterAsync();
+        var arn = await ShareAsync(world, statements.Replace("ALICE", Alice, StringComparison.Ordinal));
+        world.DropPolicyIds(arn.Split('/')[^1]);
+        Assert.Equal(seenByFirst, await CountSharedAsync());
+
+        world.Identities = world.Identities with
+        {
+            Users = [.. world.Identities.Users.Select(user => user.Arn == Alice ? user with { Id = "AIDALATER", Created = DateTimeOffset.MaxValue } : user)],
+        };
+        Assert.Equal(seenByLater, await CountSharedAsync());
+
+        async Task<int> CountSharedAsync() =>
+            (await world.CallAsync("DescribeBackups", new() { ["Shared"] = true }, ApiWorld.OtherAccount))["Backups"]!.AsArray().Count;
+    }
+
+    [Theory]
     [InlineData("", "not valid JSON")]
     [InlineData("""{"Statement":[{"Effect":"Deny","Principal":{"AWS":"arn:aws:iam::000000000002:user/nobody"},"Action":"*"}]}""", "do not exist")]
     [InlineData("[]", "must be a JSON object")]

@@ -164,6 +164,8 @@ public sealed class WebIdentityTests(IamWorld world) : IClassFixture<IamWorld>
         var identities = world.Api.Identities;
         var first = new IssuerKeys(identities, clock);
         world.Run($"{put}['{1:D40}']");
+        await first.BeginDue(onlyUsed: true);
+        Assert.Empty(first.ListFailures());
         await Assert.ThrowsAsync<StsException>(() => FindAsync(first, "1"));
         Assert.Single(first.ListFailures());
         world.Run($"{put}['{certificate.Thumbprint}']");
@@ -208,7 +210,7 @@ public sealed class WebIdentityTests(IamWorld world) : IClassFixture<IamWorld>
         {
             clock.Advance(after);
             var before = identities.Records.Read();
-            await first.BeginDue();
+            await first.BeginDue(onlyUsed: true);
             first.Share();
             var writes = before.WritesTo(identities.Records.Read());
             Assert.Null(RightsGain.Describe(before, writes));
