@@ -25,9 +25,10 @@ kms() { # OPERATION JSON
 }
 is_expected() { # RESULT EXIT-CODE
     case $1 in
-    done) [ "$2" = 0 ] ;;
+    done | set-up) [ "$2" = 0 ] ;;
     reads) [ "$2" = 0 ] || [ "$2" = 1 ] ;;
     approvals) [ "$2" != 0 ] && grep -Eq 'must approve|waits for [12]|--as once for each admin|2 different admin' said ;;
+    lab-*) is_expected "${1#*: }" "$2" ;;
     *) [ "$2" != 0 ] && grep -Eq -- "$1" said ;;
     esac
 }
@@ -53,6 +54,7 @@ set -a
 # shellcheck disable=SC2034
 {
     ALICE='--as alice --as-password-file alice.secret' ROOTS='--ceremony vault/roots --ceremony-passphrase-file roots.secret'
+    BOB='--as bob --as-password-file bob.secret'
     HSM=$(basename "$1"/hsms/hsm-*) CLUSTER=$(basename "$1"/clusters/cluster-*) SERVER=$(jq -r .server "$1/kms/kms.json")
     HOST=${AWS_ENDPOINT_URL#https://} && HOST=${HOST%:*}
     VAULT_ADDR=https://$HOST:8200 VAULT_CACERT=$AWS_CA_BUNDLE VAULT_TOKEN=none
@@ -65,8 +67,13 @@ set -a
     OBJECT=$(strongroom kmip create-key --client db --name first | grep -oE -m 1 '[0-9a-f-]{32,}')
 }
 set +a
+strongroom user create --name own --password-file hsm.secret --as alice --as-password-file alice.secret --as bob --as-password-file bob.secret >said 2>&1
+CLOUDHSM_PIN="own:$(cat hsm.secret)"
+export CLOUDHSM_ROLE=crypto-user CLOUDHSM_PIN
+cloudhsm-cli key generate-symmetric aes --label outer --key-length-bytes 32 --attributes encrypt=true decrypt=true >said
 cat hsm.secret{,,} >passphrases
 echo 'keys: [{id: seeded}]' >seed.yaml
+echo "Keys: {Symmetric: {Aes: [{Metadata: {KeyId: bc436485-5092-42b8-92a3-0aa8b93536dc}, BackingKeys: ['$(openssl rand -hex 32)']}]}}" >local.yaml
 echo '{"prices": {"currency": "CHF", "hsm_hour": 1.5}}' >wanted.json
 echo '{"regions": {"xx-west-1": {"store": "roots", "key": "region.key"}}}' >repository.json
 strongroom certificate request --out cluster.csr >said
@@ -75,6 +82,8 @@ openssl x509 -req -in cluster.csr -CA vault/ca/customerCA.crt -CAkey vault/ca/cu
 protections >before
 /usr/bin/python3 "$here/call_control_plane.py" "$1/control-plane.sock" "$CLUSTER" ./*.secret | tee -a wrong
 run_part serving
+approved iam api enable
+/usr/bin/python3 "$here/call_as_persons.py" | tee -a wrong
 protections | diff before - | tee -a wrong || true
 run_part ending
 [ ! -s wrong ]

@@ -13,7 +13,9 @@ from commands.row import Chain, read_commands
 from commands.servers import DATABASES, ENDPOINT
 from commands.setups import BY_HAND, SETUPS
 from commands.trial import PLANTED, Trial
+from machines.admins import ADMINS
 from machines.lab import Lab
+from machines.machine import ROOT
 from snapshots import Snapshots
 
 CHAINS = [IAM, USERS, ENDPOINT, DATABASES, KMS, TRANSFERS, VOLUMES, MACHINES, DISASTERS, TRUST, BACKUPS, HSMS, RETIREMENT, BY_HAND, SETUPS]
@@ -26,6 +28,17 @@ ONLY_READING = re.compile(
 @pytest.mark.always
 def test_each_command_has_a_row() -> None:
     assert {row.command for chain in CHAINS for row in chain.rows} == {name for name in read_commands() if not ONLY_READING.fullmatch(name)}
+
+
+@pytest.mark.always
+def test_rows_show_what_the_table_of_persons_leaves_to_the_lab() -> None:
+    """A trial also runs a guarded row with one approval, or with one admin."""
+    left = re.findall(r"^lab-(\w+): .*? \| (.*)", (ROOT / "tests/system/custody/commands.txt").read_text(), re.MULTILINE)
+    assert left
+    for result, line in left:
+        rows = [row for chain in CHAINS for row in chain.rows if f"{line} ".startswith(f"{row.command} ")]
+        row = max(rows, key=lambda row: len(row.command))
+        assert result == ("approvals" if row.needs_approval or ADMINS in row.line else "done"), line
 
 
 @pytest.mark.parametrize("chain", CHAINS, ids=lambda chain: str(chain.name))
