@@ -105,7 +105,17 @@ internal sealed class EndpointService(
         var certificate = endpoint.PlainHttp ? null : new ServedCertificate(_files.Certificate, _files.Key, _log);
         await control.AskAsync(ControlRequests.OpenClusterApi, stop);
         var clusters = new ForwardedClusterApi(control, FindOutage);
-        using var handler = Development?.Serve(unknown => new ApiHandler(identities, [clusters, .. apis], loggers, time, calls, ReadOrigins, unknown, Calls, Issuers));
+        using var handler = Development?.Serve(unknown => new ApiHandler(
+            identities,
+            [clusters, .. apis],
+            loggers,
+            time,
+            calls,
+            ReadOrigins,
+            unknown,
+            Calls,
+            Issuers
+        ));
         await using var server = handler is not null
             ? null
             : ApiServer.Start(endpoint.Listens, certificate, identities, [clusters, .. apis], loggers, time, calls, ReadOrigins, Calls, Issuers);

@@ -25,7 +25,10 @@ internal static class EtcdErrors
         failed.StatusCode switch
         {
             _ when IsOfLearner(failed) => null,
-            StatusCode.ResourceExhausted when failed.Status.Detail == GateQuota.Reserved => new StoreFullException($"{location} ({GateQuota.Reserved})", failed),
+            StatusCode.ResourceExhausted when failed.Status.Detail == GateQuota.Reserved => new StoreFullException(
+                $"{location} ({GateQuota.Reserved})",
+                failed
+            ),
             StatusCode.ResourceExhausted when failed.Status.Detail.Contains("database space exceeded", StringComparison.Ordinal) => new StoreFullException(
                 $"{location} (etcd's quota is used up; docs/operate/etcd.md says how to make room)",
                 failed

@@ -87,7 +87,8 @@ public sealed class AuditRequests
     public EventRoom? Reserve(RoomClaim claim, int textBytes) => _log is null ? EventRoom.Unneeded : _log.Reserve(claim, textBytes);
 
     /// <summary>Like <see cref="Reserve(RoomClaim, int)"/>, but a logged-in admin always has an admin's claim.</summary>
-    public EventRoom? Reserve(RoomClaim claim, CallingInstance caller, int textBytes) => Reserve(_logins.Current(caller) is { Role: Role.Admin } ? RoomClaim.Admin : claim, textBytes);
+    public EventRoom? Reserve(RoomClaim claim, CallingInstance caller, int textBytes) =>
+        Reserve(_logins.Current(caller) is { Role: Role.Admin } ? RoomClaim.Admin : claim, textBytes);
 
     /// <summary>Whether the audit log is full, and whether it can't be written.</summary>
     public (bool IsFull, bool IsFailing) Trouble => _log?.ReadStatus() is { } status ? (status.IsFull, status.Failure is not null) : (false, false);

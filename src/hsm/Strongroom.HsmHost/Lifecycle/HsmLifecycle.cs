@@ -165,7 +165,8 @@ internal sealed class HsmLifecycle : IAsyncDisposable
         _readings.TextAsync(_running.State, _running.Cluster, _running.Identity, _running.Service?.Receivers, cancel);
 
     /// <inheritdoc cref="AuditLog.Reserve"/>
-    public EventRoom? ReserveEventRoom(int textBytes) => _running.Cluster is { } cluster ? cluster.Module.Audit.Reserve(RoomClaim.Admin, textBytes) : EventRoom.Unneeded;
+    public EventRoom? ReserveEventRoom(int textBytes) =>
+        _running.Cluster is { } cluster ? cluster.Module.Audit.Reserve(RoomClaim.Admin, textBytes) : EventRoom.Unneeded;
 
     public async ValueTask DisposeAsync()
     {

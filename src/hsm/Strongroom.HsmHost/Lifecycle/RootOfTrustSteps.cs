@@ -153,7 +153,13 @@ internal sealed class RootOfTrustSteps(
     }
 
     // Returns warnings about what the earlier secret still opens.
-    private async Task<string?[]> ChangeAsync(SetRootOfTrustRequest request, RootChoice choice, string change, string? approvedVariables, CancellationToken cancel)
+    private async Task<string?[]> ChangeAsync(
+        SetRootOfTrustRequest request,
+        RootChoice choice,
+        string change,
+        string? approvedVariables,
+        CancellationToken cancel
+    )
     {
         if (choice.NeedsProofOfShares(trust.Current.Described, arePresentSharesGiven: !request.Shares.IsEmpty))
         {

@@ -4,7 +4,17 @@ namespace Strongroom.Deployment.Procedures;
 /// <param name="IsApplied">Whether a step has stored its effect, so that later steps don't need the option.</param>
 public sealed record KeptOption(string Name, Func<bool> IsApplied)
 {
-    private static readonly string[] HsmDetails = ["--share-set", "--tpm", "--pcrs", "--external-key", "--external-key-env", "--fips-module", "--fips-config", "--fips-certificate"];
+    private static readonly string[] HsmDetails =
+    [
+        "--share-set",
+        "--tpm",
+        "--pcrs",
+        "--external-key",
+        "--external-key-env",
+        "--fips-module",
+        "--fips-config",
+        "--fips-certificate",
+    ];
 
     /// <summary>True if no value turns the option off. After an error, leaving it out is then the only correction.</summary>
     public bool MayBeDropped { get; init; }

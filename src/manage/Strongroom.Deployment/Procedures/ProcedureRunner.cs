@@ -119,7 +119,16 @@ public sealed class ProcedureRunner(Layout layout, IProgress<ProgressReport> pro
 
     private void Record(Procedure procedure, ProcedureStep step) =>
         Change(procedure, earlier =>
-            new(procedure.Command, procedure.Cluster, earlier is null ? procedure.OptionsToContinue! : new RepeatedOptions(procedure, earlier).Merge(), step.Name) { Process = ProcessMark.Own, Backup = earlier?.Backup }
+            new(
+                procedure.Command,
+                procedure.Cluster,
+                earlier is null ? procedure.OptionsToContinue! : new RepeatedOptions(procedure, earlier).Merge(),
+                step.Name
+            )
+            {
+                Process = ProcessMark.Own,
+                Backup = earlier?.Backup,
+            }
         );
 
     private void End(Procedure procedure)

@@ -13,7 +13,9 @@ internal sealed class RepeatedOptions(Procedure procedure, JournalEntry earlier)
     /// <summary>Refuses a run that leaves out an option which only the journal has.</summary>
     public void RequireComplete(Layout layout, IProgress<ProgressReport> progress)
     {
-        var omitted = Array.FindAll(procedure.KeptOptions, option => earlier.Options.Contains(option.Name) && !_given.Contains(option.Name) && !option.IsApplied());
+        var omitted = Array.FindAll(procedure.KeptOptions, option =>
+            earlier.Options.Contains(option.Name) && !_given.Contains(option.Name) && !option.IsApplied()
+        );
         if (omitted is [])
         {
             return;

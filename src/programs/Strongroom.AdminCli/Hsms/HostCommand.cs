@@ -128,7 +128,16 @@ internal static class HostCommand
 
         string[] options = [.. NewHsmOptions.Given(parsed), .. ofMachine?.Options ?? []];
         var addition = new HsmAddition(layout, new TerminalHsmCommands(), Screen.Progress, TimeProvider.System);
-        var (hsm, file, sha256) = await addition.EnrollAsync(id, root, ReadOptions, parsed.GetValue(Out), cancel, options, parsed.GetValue(WithServers), NewHsmOptions.ListTyped(parsed));
+        var (hsm, file, sha256) = await addition.EnrollAsync(
+            id,
+            root,
+            ReadOptions,
+            parsed.GetValue(Out),
+            cancel,
+            options,
+            parsed.GetValue(WithServers),
+            NewHsmOptions.ListTyped(parsed)
+        );
         Screen.Done($"{hsm.Hsm} runs and applies to {id}: {file}");
         Screen.Line("Next, copy that file to a machine of the cluster, and there:");
         string[] admin = parsed.GetValue(WithServers) ? [] : ["--as", "admin"];

@@ -85,7 +85,9 @@ internal sealed class PolicyOperations(RecordStore records, KeyAccess access, Ke
     private static string StatementOf(KeyRecord old, KeyRecord wanted, bool isShort)
     {
         var hashes = $"replace the policy of KMS key {old.Arn}: SHA-256 of the new one {HashOf(wanted.Policy)}, of the old one {HashOf(old.Policy)}";
-        return isShort ? hashes : ApprovalActs.Shorten($"{hashes}. The new policy: {ApprovalActs.Escape(PolicyText.Format(wanted.Policy))}", ApprovalActs.MaxLength);
+        return isShort
+            ? hashes
+            : ApprovalActs.Shorten($"{hashes}. The new policy: {ApprovalActs.Escape(PolicyText.Format(wanted.Policy))}", ApprovalActs.MaxLength);
     }
 
     private static string HashOf(string policy) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(policy)));

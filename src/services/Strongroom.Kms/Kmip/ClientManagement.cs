@@ -35,31 +35,36 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
         }
 
         var act = KmipActs.CreateClient(wanted, call.Input.Blob("Certificate")!);
-        var client = await rights.RunAsync(act, () => records.ChangeInTurnAsync(
-                Turn,
-                set =>
-                {
-                    KeyStates.Require(set.Key(key.Name) ?? throw KmsErrors.NotFound($"Key '{key.Arn}' does not exist"), KeyNeed.NotEnding);
-                    access.RequireForKmipScope(call, scope, keyName);
-                    RequireKeyOf(scope, key.Id);
-                    return set.KmipClient(wanted.Path) switch
+        var client = await rights.RunAsync(
+            act,
+            () =>
+                records.ChangeInTurnAsync(
+                    Turn,
+                    set =>
                     {
-                        null when set.State.Kmip.Clients.Count(other => other.Account == account) >= MaxClientsOfAccount => throw KmsErrors.Limit(
-                            $"An account can have at most {MaxClientsOfAccount} KMIP clients."
-                        ),
-                        null when !call.Input.ContainsKey("Scope") && IsOfEarlierUser(wanted, user.Created) => throw KmsErrors.Invalid(
-                            $"The scope {wanted.Scope} has objects that are older than this user. Name the scope to confirm that the user gets them."
-                        ),
-                        null => Add(set, wanted, certificate),
-                        var old when IsRepeat(old) => old,
-                        _ => throw new AwsException(
-                            "AlreadyExistsException",
-                            $"The KMIP client {wanted.Name} exists with another user, scope, key or certificate."
-                        ),
-                    };
-                },
-                cancel
-            ), cancel);
+                        KeyStates.Require(set.Key(key.Name) ?? throw KmsErrors.NotFound($"Key '{key.Arn}' does not exist"), KeyNeed.NotEnding);
+                        access.RequireForKmipScope(call, scope, keyName);
+                        RequireKeyOf(scope, key.Id);
+                        return set.KmipClient(wanted.Path) switch
+                        {
+                            null when set.State.Kmip.Clients.Count(other => other.Account == account) >= MaxClientsOfAccount => throw KmsErrors.Limit(
+                                $"An account can have at most {MaxClientsOfAccount} KMIP clients."
+                            ),
+                            null when !call.Input.ContainsKey("Scope") && IsOfEarlierUser(wanted, user.Created) => throw KmsErrors.Invalid(
+                                $"The scope {wanted.Scope} has objects that are older than this user. Name the scope to confirm that the user gets them."
+                            ),
+                            null => Add(set, wanted, certificate),
+                            var old when IsRepeat(old) => old,
+                            _ => throw new AwsException(
+                                "AlreadyExistsException",
+                                $"The KMIP client {wanted.Name} exists with another user, scope, key or certificate."
+                            ),
+                        };
+                    },
+                    cancel
+                ),
+            cancel
+        );
         return Show(call, client);
 
         bool IsRepeat(KmipClient old) => old == wanted with { Certificates = old.Certificates } && old.Certificate(certificate.Fingerprint) is not null;
@@ -77,27 +82,34 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
         }
 
         var act = KmipActs.RenewClient(present, call.Input.Blob("Certificate")!);
-        var client = await rights.RunAsync(act, () => records.ChangeInTurnAsync(
-                Turn,
-                set =>
-                {
-                    var old = Find(call, set.KmipClient);
-                    RequireCredential(call, old.UserArn);
-                    if ((old.UserId, old.Scope) != (present.UserId, present.Scope))
+        var client = await rights.RunAsync(
+            act,
+            () =>
+                records.ChangeInTurnAsync(
+                    Turn,
+                    set =>
                     {
-                        throw KmsErrors.NotFound($"The KMIP client {old.Name} was replaced during its renewal. Check its user and scope, and try again.");
-                    }
+                        var old = Find(call, set.KmipClient);
+                        RequireCredential(call, old.UserArn);
+                        if ((old.UserId, old.Scope) != (present.UserId, present.Scope))
+                        {
+                            throw KmsErrors.NotFound($"The KMIP client {old.Name} was replaced during its renewal. Check its user and scope, and try again.");
+                        }
 
-                    return !old.HasUser(call)
-                            ? throw KmsErrors.NotFound($"The user {old.UserName} was deleted. Create a client for another user, with the scope {old.Scope}.")
-                        : old.Certificate(certificate.Fingerprint) is not null ? old
-                        : old.Certificates.Length < MaxCertificates ? Add(set, old, certificate)
-                        : Array.Find(old.Certificates, one => one.NotAfter < time.GetUtcNow()) is { } expired
-                            ? Add(set, old with { Certificates = [.. old.Certificates.Except([expired])] }, certificate)
-                        : throw KmsErrors.Limit($"A KMIP client can have at most {MaxCertificates} certificates. Revoke an old one by its fingerprint.");
-                },
-                cancel
-            ), cancel);
+                        return !old.HasUser(call)
+                                ? throw KmsErrors.NotFound(
+                                    $"The user {old.UserName} was deleted. Create a client for another user, with the scope {old.Scope}."
+                                )
+                            : old.Certificate(certificate.Fingerprint) is not null ? old
+                            : old.Certificates.Length < MaxCertificates ? Add(set, old, certificate)
+                            : Array.Find(old.Certificates, one => one.NotAfter < time.GetUtcNow()) is { } expired
+                                ? Add(set, old with { Certificates = [.. old.Certificates.Except([expired])] }, certificate)
+                            : throw KmsErrors.Limit($"A KMIP client can have at most {MaxCertificates} certificates. Revoke an old one by its fingerprint.");
+                    },
+                    cancel
+                ),
+            cancel
+        );
         return Show(call, client);
     }
 

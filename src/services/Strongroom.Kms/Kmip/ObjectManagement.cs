@@ -136,27 +136,32 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
 
         string[] lost = [];
         var restored = Show(
-            await rights.RunAsync(act, () => ChangeAsync(
-                call,
-                (old, attributes) =>
-                {
-                    lost = old.Deletion is null ? [] : index.TakenNames(old, mayLose: !call.Input.Flag("KeepNames"));
-                    attributes.RemoveNames(lost);
-                    attributes.Remove(KmipTag.DestroyDate);
-                    if (allowsGet)
-                    {
-                        KmipAccess.RequireOperator(call, old.Scope, "UnlockKmipObject");
-                        attributes.AllowGet();
-                    }
+            await rights.RunAsync(
+                act,
+                () =>
+                    ChangeAsync(
+                        call,
+                        (old, attributes) =>
+                        {
+                            lost = old.Deletion is null ? [] : index.TakenNames(old, mayLose: !call.Input.Flag("KeepNames"));
+                            attributes.RemoveNames(lost);
+                            attributes.Remove(KmipTag.DestroyDate);
+                            if (allowsGet)
+                            {
+                                KmipAccess.RequireOperator(call, old.Scope, "UnlockKmipObject");
+                                attributes.AllowGet();
+                            }
 
-                    if (call.Input.Flag("Activate"))
-                    {
-                        attributes.Reactivate(time.GetUtcNow());
-                    }
-                },
+                            if (call.Input.Flag("Activate"))
+                            {
+                                attributes.Reactivate(time.GetUtcNow());
+                            }
+                        },
+                        cancel
+                    ),
                 cancel
             )
-        , cancel));
+        );
         restored["LostNames"] = Texts(lost);
         return restored;
     }

@@ -59,7 +59,8 @@ internal sealed class RecordSync(
     public async Task StartAsync(CancellationToken cancel)
     {
         store.RequireUpgradedServers = () => ServerVersion.RequireUpgraded(store.State.Deployment.Records, _servers.Where(server => server != machine?.Server));
-        store.NeedsShortStatements = () => ServerVersion.AnyNeedsShortStatements(store.State.Deployment.Records, _servers.Where(server => server != machine?.Server));
+        store.NeedsShortStatements = () =>
+            ServerVersion.AnyNeedsShortStatements(store.State.Deployment.Records, _servers.Where(server => server != machine?.Server));
         await LookAtMachinesAsync(cancel);
         await PrepareImportAsync(cancel);
         await RunStepAsync(SyncAsync, cancel);
@@ -108,15 +109,18 @@ internal sealed class RecordSync(
             var before = stored.Head is null ? local.WithQueue() : stored.Records;
             ServerVersion.RequireReadable(before, writes, _servers.Where(server => server != machine?.Server));
             var act = RightsGain.Describe(before, writes);
-            var isCommitted = await WriteApprovedAsync(act, () =>
-                WithLimitAsync(
-                    limit =>
-                        stored.Head is null
-                            ? _earlier.SendAsync(stored, local, writes, limit)
-                            : _writer.WriteAsync(stored, writes, DeploymentStage.Complete, 0, limit),
-                    cancel
-                )
-            , cancel);
+            var isCommitted = await WriteApprovedAsync(
+                act,
+                () =>
+                    WithLimitAsync(
+                        limit =>
+                            stored.Head is null
+                                ? _earlier.SendAsync(stored, local, writes, limit)
+                                : _writer.WriteAsync(stored, writes, DeploymentStage.Complete, 0, limit),
+                        cancel
+                    ),
+                cancel
+            );
 
             await UpdateAfterCommitAsync();
             return isCommitted;

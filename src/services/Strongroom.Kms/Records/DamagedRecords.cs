@@ -61,7 +61,8 @@ public sealed class DamagedRecords(string folder)
 
         // Commands of release 0.9.0 ask for the short statement. The KMS has made the list, so a requester can't hide a record in it.
         var approval = File.ReadAllBytes(_approval);
-        var isApproved = RepairApproval.IsRight(keys, StatementOf(damaged), approval) || RepairApproval.IsRight(keys, StatementOf(damaged, isShort: true), approval);
+        var isApproved =
+            RepairApproval.IsRight(keys, StatementOf(damaged), approval) || RepairApproval.IsRight(keys, StatementOf(damaged, isShort: true), approval);
         return isApproved ? Acceptance.OfDamage(damaged) : null;
     }
 

@@ -48,11 +48,15 @@ internal static class VariablesText
             var content = new byte[MaxFileBytes + 1];
             using var stream = File.OpenRead(file);
             var length = stream.ReadAtLeast(content, content.Length, throwOnEndOfStream: false);
-            return length <= MaxFileBytes ? content[..length] : throw new StateException($"{file} is too long to show to approvers. Shorten it, or add --shares");
+            return length <= MaxFileBytes
+                ? content[..length]
+                : throw new StateException($"{file} is too long to show to approvers. Shorten it, or add --shares");
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
         {
-            throw new StateException($"the HSM can't read --external-key-env: {failed.Message} Move the file to /etc/strongroom, and let the HSM's user read it");
+            throw new StateException(
+                $"the HSM can't read --external-key-env: {failed.Message} Move the file to /etc/strongroom, and let the HSM's user read it"
+            );
         }
     }
 }

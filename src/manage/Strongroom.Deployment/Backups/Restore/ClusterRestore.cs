@@ -91,7 +91,10 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
 
     /// <summary>Returns this machine's name if an unfinished restore has created an etcd. Otherwise returns null.</summary>
     public static string? FindEarlierMachine(Layout layout) =>
-        DeploymentFile.Read(layout).Clusters.FirstOrDefault(cluster => cluster.Member is not null && new Journal(layout).Find(LoadedBackup.Command, cluster.Cluster) is not null)?.Member?.Name;
+        DeploymentFile
+            .Read(layout)
+            .Clusters.FirstOrDefault(cluster => cluster.Member is not null && new Journal(layout).Find(LoadedBackup.Command, cluster.Cluster) is not null)
+            ?.Member?.Name;
 
     /// <returns>The parts that could not be restored.</returns>
     public async Task<IReadOnlyList<RefusalException>> RunAsync(CancellationToken cancel)

@@ -39,7 +39,9 @@ internal static class PolicyChecks
         try
         {
             var policy = ResourcePolicy.ParseAboutItself(backup.Policy!, BackupEntry.MaxPolicyLength);
-            var unbound = PrincipalBinding.FindUnbound(policy, backup.PolicyIds).Select(name => $"{name} was stored without its unique id, so the name gives no access to a user or role that is newer than the backup");
+            var unbound = PrincipalBinding
+                .FindUnbound(policy, backup.PolicyIds)
+                .Select(name => $"{name} was stored without its unique id, so the name gives no access to a user or role that is newer than the backup");
             return unbound.Concat(policy.FindOutdated());
         }
         catch (PolicyException malformed)

@@ -92,9 +92,10 @@ public sealed class HsmAddition(Layout layout, IHsmCommands commands, IProgress<
         if (begun is not null)
         {
             // A cluster with a known mode has other HSMs here, which must stay.
-            var undo = cluster.Mode == DeployedCluster.UnknownMode
-                ? OwnCommand.In(layout, "cluster delete", "--cluster", id.Value)
-                : OwnCommand.In(layout, "hsm remove", "--cluster", id.Value, "--hsm", hsm.Hsm);
+            var undo =
+                cluster.Mode == DeployedCluster.UnknownMode
+                    ? OwnCommand.In(layout, "cluster delete", "--cluster", id.Value)
+                    : OwnCommand.In(layout, "hsm remove", "--cluster", id.Value, "--hsm", hsm.Hsm);
             new EarlierChoices(layout, cluster, begun).Require(given ?? [], $"To begin again, first run: {undo}");
         }
 

@@ -277,7 +277,8 @@ public sealed class ProductionSetup(
             yield return $"\"backups\" (earlier: {store})";
         }
 
-        static bool Matches(string answer, string address) => Address(answer)?.Equals(IPAddress.Parse(address)) ?? IPAddress.IsLoopback(IPAddress.Parse(address));
+        static bool Matches(string answer, string address) =>
+            Address(answer)?.Equals(IPAddress.Parse(address)) ?? IPAddress.IsLoopback(IPAddress.Parse(address));
     }
 
     private void CreateRoots()

@@ -51,7 +51,9 @@ public sealed class FullHsmTests
         Assert.Equal(Refusals.AuditFull.Text, change.Cause);
 
         // KMS servers ask this before they withdraw a right. The handler answers that this client is not such a server.
-        var enrolment = await Assert.ThrowsAsync<HsmRefusedException>(async () => await client.CallAsync<KeepTokensFromRequest, KeepTokensFromReply>(new(0), Cancel));
+        var enrolment = await Assert.ThrowsAsync<HsmRefusedException>(async () =>
+            await client.CallAsync<KeepTokensFromRequest, KeepTokensFromReply>(new(0), Cancel)
+        );
         Assert.Equal((ulong)Rv.UserNotLoggedIn, enrolment.Rv);
 
         first.MakeRoom();
