@@ -43,11 +43,13 @@ public sealed class ResourcePolicy
         AboutItself(new PolicyReader(longest, isOfResource: true).Read(document), document);
 
     /// <summary>Checks a new policy. Policies that an earlier release has stored need not follow these rules.</summary>
+    /// <param name="service">The service of the resource, such as kms.</param>
     /// <exception cref="PolicyException">AWS would refuse the policy.</exception>
-    public ResourcePolicy RequireNew()
+    public ResourcePolicy RequireNew(string service)
     {
         PolicyText.RequireUnicode(_document);
         StatementCheck.RequireNew(_statements);
+        StatementCheck.RequireDenialsAbout(service, _statements);
         return _statements.Any(statement => statement is { IsDenial: false, Principals.Except: true })
             ? throw new PolicyException("NotPrincipal can be used only with Effect Deny. With Allow, it would allow access to everybody else.")
             : this;
@@ -85,6 +87,7 @@ public sealed class ResourcePolicy
 
         PolicyText.RequireUnicode(document);
         StatementCheck.RequireNew(trust._statements, admitsProviders: true);
+        StatementCheck.RequireDenialsAbout("sts", trust._statements);
         return WebTrust.RequireNew(trust);
     }
 
@@ -113,7 +116,7 @@ public sealed class ResourcePolicy
     public IEnumerable<string> FindIdleStatements() => StatementCheck.FindIdle(_statements);
 
     /// <inheritdoc cref="StatementCheck.FindOutdated" path="/summary"/>
-    public IEnumerable<string> FindOutdated() => StatementCheck.FindOutdated(_statements, RequireNew);
+    public IEnumerable<string> FindOutdated(string service) => StatementCheck.FindOutdated(_statements, () => RequireNew(service));
 
     /// <summary>Returns the policy without the conditions that a forecast can't decide.</summary>
     public ResourcePolicy For(Outlook outlook) => NeedsValues ? new(UnknownValues.Rewrite(_statements, outlook)) : this;

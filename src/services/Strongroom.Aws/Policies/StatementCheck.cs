@@ -33,6 +33,17 @@ internal static class StatementCheck
         }
     }
 
+    /// <summary>A resource's policy is asked only about the actions of that resource's service.</summary>
+    /// <exception cref="PolicyException">A Deny covers none of them.</exception>
+    public static void RequireDenialsAbout(string service, Statement[] statements)
+    {
+        var at = Array.FindIndex(statements, statement => statement.IsDenial && !CanCover(statement, service));
+        if (at >= 0)
+        {
+            throw new PolicyException($"Statement {at + 1}: it would deny nothing, because this policy applies only to the actions {service}:*.");
+        }
+    }
+
     /// <summary>Says for each statement that can never apply why that is so.</summary>
     public static IEnumerable<string> FindIdle(Statement[] statements, bool admitsProviders = false) =>
         from numbered in statements.Select((statement, at) => (Cause: FindIdleCause(statement, admitsProviders), Number: at + 1))
@@ -63,6 +74,11 @@ internal static class StatementCheck
 
         return found;
     }
+
+    private static bool CanCover(Statement statement, string service) =>
+        statement.ExceptActions
+            ? !statement.Actions.Contains($"{service}:*", StringComparer.OrdinalIgnoreCase)
+            : Array.Exists(statement.Actions, action => Wildcards.Match(action.Split(':')[0], service, null, ignoreCase: true));
 
     private static string? FirstFault(IEnumerable<string> names, Func<string, string?> check) => names.Select(check).FirstOrDefault(fault => fault is not null);
 

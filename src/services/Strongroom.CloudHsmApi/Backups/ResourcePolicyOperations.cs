@@ -33,7 +33,7 @@ internal sealed class ResourcePolicyOperations(ApiFile records)
     {
         try
         {
-            var (policy, backup) = (SharedBackups.ReadPolicy(document).RequireNew(), Find(records.Current, call));
+            var (policy, backup) = (SharedBackups.ReadPolicy(document).RequireNew("cloudhsm"), Find(records.Current, call));
             var deleted = backup.Policy is null ? [] : call.Rights.FindDeleted(SharedBackups.ReadPolicy(backup.Policy), backup.PolicyIds);
 
             // A backup can be shared with an account before that is created.

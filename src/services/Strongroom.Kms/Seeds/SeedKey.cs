@@ -90,7 +90,7 @@ public sealed partial record SeedKey(
 
     /// <exception cref="PolicyException">The policy is not valid.</exception>
     public IEnumerable<string> Principals() =>
-        Policy is null ? [] : ResourcePolicy.Parse(Policy.ToString(), ResourcePolicy.MaxKeyPolicyLength).RequireNew().Principals;
+        Policy is null ? [] : ResourcePolicy.Parse(Policy.ToString(), ResourcePolicy.MaxKeyPolicyLength).RequireNew("kms").Principals;
 
     /// <summary>Returns the key's record, without material.</summary>
     internal KeyRecord ToRecord(string account, string region, DateTimeOffset now) =>

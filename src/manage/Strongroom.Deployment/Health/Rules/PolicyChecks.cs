@@ -42,7 +42,7 @@ internal static class PolicyChecks
             var unbound = PrincipalBinding
                 .FindUnbound(policy, backup.PolicyIds)
                 .Select(name => $"{name} was stored without its unique id, so the name gives no access to a user or role that is newer than the backup");
-            return unbound.Concat(policy.FindOutdated());
+            return unbound.Concat(policy.FindOutdated("cloudhsm"));
         }
         catch (PolicyException malformed)
         {

@@ -25,7 +25,7 @@ public sealed class PolicyRuleTests
             "{"
             + version
             + """ "Statement":{"Effect":"Deny","Principal":"*","Action":"*","Condition":{"StringEquals":{"sts:RoleSessionName":"${aws:username}"}}}}""";
-        Assert.Throws<PolicyException>(() => ResourcePolicy.Parse(ofResource, 4096).RequireNew());
+        Assert.Throws<PolicyException>(() => ResourcePolicy.Parse(ofResource, 4096).RequireNew("kms"));
         Assert.Throws<PolicyException>(() => ResourcePolicy.ParseNewTrust(ofResource));
 
         // A policy that an earlier release has stored keeps its meaning.

@@ -18,8 +18,8 @@ public sealed class PolicyTextTests
         Func<object>[] checks =
         [
             Policy.Parse(user).RequireNew,
-            ResourcePolicy.Parse(key, ResourcePolicy.MaxKeyPolicyLength).RequireNew,
-            ResourcePolicy.ParseAboutItself(trust, ResourcePolicy.MaxKeyPolicyLength).RequireNew,
+            () => ResourcePolicy.Parse(key, ResourcePolicy.MaxKeyPolicyLength).RequireNew("kms"),
+            () => ResourcePolicy.ParseAboutItself(trust, ResourcePolicy.MaxKeyPolicyLength).RequireNew("kms"),
             () => ResourcePolicy.ParseNewTrust(trust),
         ];
 

@@ -42,6 +42,20 @@ public sealed class StatementCheckTests
     }
 
     [Theory]
+    [InlineData("Action", "*", null)]
+    [InlineData("Action", "KMS:Decrypt", null)]
+    [InlineData("NotAction", "kms:Describe*", null)]
+    [InlineData("Action", "s3:*", "only to the actions kms:*")]
+    [InlineData("Action", "sts:AssumeRole", "only to the actions kms:*")]
+    [InlineData("NotAction", "kms:*", "only to the actions kms:*")]
+    public void Deny_of_a_resource_must_cover_an_action_of_its_service(string member, string action, string? refusal)
+    {
+        var policy = ResourcePolicy.Parse($$"""{"Statement":{"Effect":"Deny","Principal":"*","{{member}}":"{{action}}","Resource":"*"} }""", 4096);
+
+        AssertText(refusal, Record.Exception(() => policy.RequireNew("kms"))?.Message);
+    }
+
+    [Theory]
     [InlineData("AWS", null)]
     [InlineData("aws", "not a kind of principal")]
     [InlineData("Federated", "Federated")]
@@ -127,7 +141,7 @@ public sealed class StatementCheckTests
     public void Deny_must_be_able_to_apply_here_or_in_AWS(string members, string? refusal)
     {
         var policy = ResourcePolicy.Parse($"{{'Statement':{{'Effect':'Deny','Action':'kms:Sign',{members}}}}}".Replace('\'', '"'), 4096);
-        AssertText(refusal, Record.Exception(policy.RequireNew)?.Message);
+        AssertText(refusal, Record.Exception(() => policy.RequireNew("kms"))?.Message);
     }
 
     [Fact]
