@@ -13,9 +13,6 @@ namespace Strongroom.Hsm.Audit;
 /// </summary>
 public sealed class AuditLog : IAsyncDisposable
 {
-    // Lower than the threshold of the first alarm in RoomAlarms and in the rules of monitoring/.
-    private const double MaxTaken = 0.75;
-
     private readonly AuditOptions _options;
     private readonly SegmentDirectory _directory;
     private readonly LogDamage _damage;
@@ -23,6 +20,7 @@ public sealed class AuditLog : IAsyncDisposable
     private readonly LogHeads _heads;
     private readonly LogReader _reader;
     private readonly RoomAlarms _alarms;
+    private readonly RoomCuts _cuts;
     private readonly GroupSync _sync;
     private readonly PassedTime _passed;
     private readonly SemaphoreSlim _wake = new(0);
@@ -48,6 +46,7 @@ public sealed class AuditLog : IAsyncDisposable
         _heads = new LogHeads(options, signer, keeper, _writer);
         _reader = new LogReader(options.Directory, _writer);
         _alarms = new RoomAlarms(options, _writer);
+        _cuts = new RoomCuts(options, directory, _writer);
         _sync = new GroupSync(_writer.MakeDurable);
         _earlierGcmKeys = new(() => Task.Run(() => EarlierGcmKeys.Read(options.Directory, _stop.Token)));
         LogFindings(found, known);
@@ -323,24 +322,11 @@ public sealed class AuditLog : IAsyncDisposable
         }
     }
 
-    // Only the log's capacity is a reason to delete events, never a full disk. Events that a receiver still has to read are deleted last.
     private async Task MakeRoomAsync()
     {
-        if (!_options.RemovesOldest)
+        while (_cuts.FindNext() is { } cut)
         {
-            return;
-        }
-
-        var tooMuch = _writer.ReadUsage().Used - (long)(_options.Capacity * MaxTaken);
-        if (tooMuch > 0 && _directory.Oldest(tooMuch, _options.Forwarded(), _options.Clock.GetUtcNow()) is { } read)
-        {
-            await CutAsync(read);
-            _writer.PrepareNext();
-        }
-
-        while (_writer.IsAtLimit && _directory.Oldest(1, ulong.MaxValue, _options.Clock.GetUtcNow()) is { } oldest)
-        {
-            await CutAsync(oldest);
+            await CutAsync(cut);
             _writer.PrepareNext();
         }
     }

@@ -103,6 +103,12 @@ public sealed record AuditOptions(string Directory, string Cluster, string Hsm)
     /// <summary>Whether the oldest segments are deleted to make space for new ones.</summary>
     internal bool RemovesOldest => WhenFull == AuditFull.RemoveOldest || (WhenFull is null && ServesKms());
 
+    /// <summary>
+    /// Whether segments that the backup repository has are deleted to make space. With <see cref="AuditFull.Refuse"/>, a lower capacity needs no approvals. So
+    /// under a quorum, that must not let one person remove the HSMs' own copies.
+    /// </summary>
+    internal bool FreesStored => WhenFull != AuditFull.Refuse || Capacity >= AuditRetention.Default.Capacity || Approved?.Find() is null;
+
     private ApprovedRetention? Approved { get; init; }
 
     // The size of segments does not change while the log is open.

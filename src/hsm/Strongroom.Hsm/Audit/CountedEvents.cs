@@ -18,6 +18,10 @@ internal sealed class CountedEvents(AuditOptions options, SegmentRoom room)
     private readonly Allowance _others = new(options);
     private readonly SortedDictionary<AuditOperation, long> _counts = [];
 
+    // By the user's name, because a user can open any number of connections. Only admins create users, so callers can't make these grow.
+    private readonly Dictionary<(string User, bool IsUse), Allowance> _refusals = [];
+    private readonly Dictionary<(string User, AuditOperation Operation), long> _refusalCounts = [];
+
     /// <summary>Whether the log has reached its first alarm.</summary>
     public bool IsNearlyFull { get; set; }
 
@@ -28,20 +32,45 @@ internal sealed class CountedEvents(AuditOptions options, SegmentRoom room)
         if (isCounted)
         {
             _counts[e.Operation] = _counts.GetValueOrDefault(e.Operation) + 1;
+            return true;
         }
 
-        return isCounted;
+        return e.Subject.Role != Role.None && IsRefusal(e.Result) && TryCountRefusal(e.Subject.User, e.Operation);
     }
 
     /// <summary>Returns the counts since the last call. Empty if nothing was counted.</summary>
     public string TakeSummary()
     {
-        string summary = string.Join(' ', _counts.Select(count => string.Create(CultureInfo.InvariantCulture, $"{count.Key}={count.Value}")));
+        var ofAll = _counts.Select(count => string.Create(CultureInfo.InvariantCulture, $"{count.Key}={count.Value}"));
+        var ofUsers = _refusalCounts.Select(count => string.Create(CultureInfo.InvariantCulture, $"{count.Key.User}:{count.Key.Operation}={count.Value}"));
+        string summary = string.Join(' ', ofAll.Concat(ofUsers.Order(StringComparer.Ordinal)));
         _counts.Clear();
+        _refusalCounts.Clear();
         return summary;
     }
 
     private static bool IsOfSession(AuditOperation operation) => operation is AuditOperation.OpenSession or AuditOperation.CloseSession;
+
+    // After the listed results, a key was used, a password was tried, or a change may have been made.
+    private static bool IsRefusal(Rv result) =>
+        result is not (Rv.Ok or Rv.SignatureInvalid or Rv.EncryptedDataInvalid or Rv.AeadDecryptFailed or Rv.WrappedKeyInvalid or Rv.PinIncorrect or Rv.DeviceError or Rv.GeneralError);
+
+    private bool TryCountRefusal(string user, AuditOperation operation)
+    {
+        var kind = (user, RecordQueue.IsUse(operation) || operation is AuditOperation.SealData or AuditOperation.OpenData or AuditOperation.UseKeyToken);
+        if (!_refusals.TryGetValue(kind, out Allowance? allowance))
+        {
+            _refusals[kind] = allowance = new(options);
+        }
+
+        if (allowance.TryTake())
+        {
+            return false;
+        }
+
+        _refusalCounts[(user, operation)] = _refusalCounts.GetValueOrDefault((user, operation)) + 1;
+        return true;
+    }
 
     private bool IsCountedWithoutLogin(in AuditEvent e)
     {

@@ -67,7 +67,7 @@ internal sealed class RecordQueue(AuditOptions options, ulong lastSequence)
                 return PassOver();
             }
 
-            if ((e.Subject.Role == Role.None || Room.IsFull) && Counted.TryCount(e))
+            if ((e.Subject.Role == Role.None || Room.IsFull || e.Result != Rv.Ok) && Counted.TryCount(e))
             {
                 return _appended;
             }

@@ -233,11 +233,12 @@ internal sealed class SegmentDirectory : IDisposable
     /// </summary>
     /// <param name="bytes">Number of bytes that are needed.</param>
     /// <param name="through">Events after this one must not be deleted.</param>
+    /// <param name="lastSegment">Segments after this one must not be deleted.</param>
     /// <param name="now">The time of the deletion.</param>
-    public CutRecord? Oldest(long bytes, ulong through, DateTimeOffset now)
+    public CutRecord? Oldest(long bytes, ulong through, uint lastSegment, DateTimeOffset now)
     {
         CutRecord? cut = null;
-        foreach (var closed in Stock())
+        foreach (var closed in Stock().TakeWhile(one => one.File.Number <= lastSegment))
         {
             if (bytes <= 0 || OpeningAfter(closed.File.Number) is not { } next || next.FirstSequence - 1 > through)
             {

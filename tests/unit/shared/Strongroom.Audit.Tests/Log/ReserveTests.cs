@@ -81,6 +81,27 @@ public sealed class ReserveTests
         );
     }
 
+    [Theory]
+    [InlineData(AuditOperation.Sign, Role.CryptoUser, Rv.KeyHandleInvalid, 1024)]
+    [InlineData(AuditOperation.CreateUser, Role.CryptoUser, Rv.UserNotLoggedIn, 1024)]
+    [InlineData(AuditOperation.UseKeyToken, Role.KmsServer, Rv.ArgumentsBad, 1024)]
+    [InlineData(AuditOperation.Sign, Role.CryptoUser, Rv.Ok, 1100)]
+    [InlineData(AuditOperation.Decrypt, Role.CryptoUser, Rv.EncryptedDataInvalid, 1100)]
+    [InlineData(AuditOperation.DestroyObject, Role.CryptoUser, Rv.DeviceError, 1100)]
+    public async Task Refusals_of_one_user_have_a_daily_limit_and_hide_nothing_else(AuditOperation operation, Role role, Rv result, int written)
+    {
+        await using var test = new TestLog(options => options with { Capacity = 16 << 20, Clock = new TestClock() });
+        await test.OpenAsync();
+
+        Assert.Equal(written, Append(test, 550, operation, role, result, "web") + Append(test, 550, operation, role, result, "web"));
+        Assert.Equal(1, Append(test, 1, operation, role, Rv.Ok, "web"));
+        Assert.Equal(1, Append(test, 1, operation, role, result, "other"));
+
+        await test.Log.DisposeAsync();
+        var summary = test.Entries().Find(entry => entry.Event.Operation == AuditOperation.AuditSummary);
+        Assert.Equal(written == 1100 ? null : $"web:{operation}=76", summary?.Event.Detail);
+    }
+
     // The log has one segment, so its own loop adds no events during a test.
     private static async Task<TestLog> FillAsync()
     {
@@ -95,9 +116,9 @@ public sealed class ReserveTests
     }
 
     // Returns how many of the events were written.
-    private static int Append(TestLog test, int count, AuditOperation operation, Role role, Rv result = Rv.Ok)
+    private static int Append(TestLog test, int count, AuditOperation operation, Role role, Rv result = Rv.Ok, string user = "")
     {
-        var (subject, before) = (new AuditSubject("", role, default, "127.0.0.9"), test.Log.LastSequence);
+        var (subject, before) = (new AuditSubject(user, role, default, "127.0.0.9"), test.Log.LastSequence);
         for (var i = 0; i < count; i++)
         {
             test.Log.Append(

@@ -1,0 +1,38 @@
+using Strongroom.Audit;
+using Strongroom.Audit.Records;
+
+namespace Strongroom.Hsm.Audit;
+
+/// <summary>Chooses the segments that are deleted to make space. Only the log's capacity is a reason for that, never a full disk.</summary>
+internal sealed class RoomCuts(AuditOptions options, SegmentDirectory directory, LogWriter writer)
+{
+    // Lower than the threshold of the first alarm in RoomAlarms and in the rules of monitoring/.
+    private const double MaxTaken = 0.75;
+
+    /// <returns>Null if nothing must or may be deleted now.</returns>
+    public CutRecord? FindNext()
+    {
+        long excess = writer.ReadUsage().Used - (long)(options.Capacity * MaxTaken);
+        bool isAtLimit = writer.IsAtLimit;
+        if (excess <= 0 && !isAtLimit)
+        {
+            return null;
+        }
+
+        // Until the limit, the log waits for its receivers and for the repository.
+        uint? stored = StoredReceipt.Read(options.Directory);
+        CutRecord? early = FindOldest(excess, options.Forwarded(), stored, mayLose: stored is null);
+        return early is null && isAtLimit ? FindOldest(1, ulong.MaxValue, stored, mayLose: true) : early;
+    }
+
+    private CutRecord? FindOldest(long bytes, ulong lastEvent, uint? stored, bool mayLose)
+    {
+        DateTimeOffset now = options.Clock.GetUtcNow();
+        if (options.FreesStored && directory.Oldest(bytes, lastEvent, stored ?? 0, now) is { } moved)
+        {
+            return moved with { Reason = StoredReceipt.CutReason };
+        }
+
+        return mayLose && options.RemovesOldest ? directory.Oldest(bytes, lastEvent, uint.MaxValue, now) : null;
+    }
+}

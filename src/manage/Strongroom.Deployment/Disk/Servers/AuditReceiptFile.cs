@@ -1,0 +1,30 @@
+using Strongroom.Audit;
+
+namespace Strongroom.Deployment.Disk.Servers;
+
+/// <summary>Writes the <see cref="StoredReceipt"/> of an HSM. Only the control plane can, because the servers' user has no access to an HSM's folder.</summary>
+internal sealed class AuditReceiptFile(Layout layout, HsmRecord hsm)
+{
+    private readonly string _folder = Path.Combine(layout.Hsm(hsm.Id), "audit");
+
+    private string Receipt => Path.Combine(_folder, StoredReceipt.FileName);
+
+    /// <param name="isReadBack">Whether the segment with this path was read back from the present repository.</param>
+    public void Write(Func<string, bool> isReadBack)
+    {
+        var text = StoredReceipt.Describe(_folder, isReadBack);
+        if (!File.Exists(Receipt) || File.ReadAllText(Receipt) != text)
+        {
+            PrivateFile.Write(Receipt, text);
+        }
+    }
+
+    /// <summary>Tells the HSM that there is no repository to wait for.</summary>
+    public void Delete()
+    {
+        if (File.Exists(Receipt))
+        {
+            File.Delete(Receipt);
+        }
+    }
+}

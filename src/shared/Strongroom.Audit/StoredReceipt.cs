@@ -1,0 +1,43 @@
+using System.Globalization;
+
+namespace Strongroom.Audit;
+
+/// <summary>
+/// Tells an HSM which of its segments the backup repository has. The receipt is a file beside the segments, so only a user who could delete those can write
+/// it. It has the name and length of the newest segment that was read back together with all earlier ones.
+/// </summary>
+public static class StoredReceipt
+{
+    public const string FileName = "in-repository";
+
+    /// <summary>The reason in the record of a cut that relies on a receipt. A reader must still find the segments in the repository.</summary>
+    public const string CutReason = "moved to the backup repository";
+
+    /// <summary>Returns the receipt for the oldest segments, up to the first one that was not read back.</summary>
+    /// <param name="isReadBack">Gets the path of a compressed segment.</param>
+    public static string Describe(string folder, Func<string, bool> isReadBack) =>
+        LogFiles.Segments(folder).TakeWhile(segment => segment.Compressed && isReadBack(segment.Path)).LastOrDefault() is { } last ? TextOf(last) : "";
+
+    /// <returns>The number of the last stored segment. 0 if the receipt matches no segment. Null without a receipt, which means without a repository.</returns>
+    public static uint? Read(string folder)
+    {
+        try
+        {
+            var text = File.ReadAllText(Path.Combine(folder, FileName));
+            var named = LogFiles.Segments(folder).FirstOrDefault(segment => Path.GetFileName(segment.Path) == text.Split(' ')[0]);
+            return named is { Compressed: true } && TextOf(named) == text ? named.Number : 0;
+        }
+        catch (FileNotFoundException)
+        {
+            return null;
+        }
+        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
+        {
+            return 0;
+        }
+    }
+
+    // The HSM can delete the segment at any time.
+    private static string TextOf(SegmentFile segment) =>
+        new FileInfo(segment.Path) is { Exists: true } file ? string.Create(CultureInfo.InvariantCulture, $"{file.Name} {file.Length}") : "";
+}
