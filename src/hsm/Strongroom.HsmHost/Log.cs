@@ -106,14 +106,8 @@ internal static partial class Log
     [LoggerMessage(1103, LogLevel.Error, "{Function} failed inside the HSM")]
     public static partial void ControlFailed(ILogger logger, Function function, Exception exception);
 
-    [LoggerMessage(1300, LogLevel.Warning, "audit: {Receiver} does not accept events: {Cause}; they stay in the log and are sent again")]
-    public static partial void ReceiverRefuses(ILogger logger, string receiver, string cause);
-
-    [LoggerMessage(1301, LogLevel.Information, "audit: {Receiver} takes events again, after {Attempts} attempts")]
-    public static partial void ReceiverTakesAgain(ILogger logger, string receiver, int attempts);
-
-    [LoggerMessage(1302, LogLevel.Error, "audit: forwarding to {Receiver} stopped for a while: {Cause}")]
-    public static partial void ForwardingStopped(ILogger logger, string receiver, string cause);
+    [LoggerMessage(1300, LogLevel.Warning, "audit: {Text}")]
+    public static partial void Forwarding(ILogger logger, string text);
 
     [LoggerMessage(2000, LogLevel.Information, "serving applications on {Address}, certificate {Subject}, key SHA-256 {Key}")]
     public static partial void Listening(ILogger logger, string address, string subject, string key);

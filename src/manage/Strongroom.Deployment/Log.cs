@@ -69,6 +69,9 @@ internal static partial class Log
     [LoggerMessage(1042, LogLevel.Warning, "this machine's member of etcd is not as it should be: {Cause}")]
     public static partial void MemberNotKept(this ILogger log, string cause);
 
+    [LoggerMessage(1048, LogLevel.Warning, "forwarding calls: {Text}")]
+    public static partial void ForwardingCalls(this ILogger log, string text);
+
     [LoggerMessage(1043, LogLevel.Warning, "{Job} fails, and is tried again: {Cause}")]
     public static partial void TrailJobFailed(this ILogger log, string job, string cause);
 

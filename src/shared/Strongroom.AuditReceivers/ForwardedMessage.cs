@@ -1,3 +1,4 @@
+using System.Globalization;
 using Strongroom.Audit;
 using Strongroom.Audit.Exports;
 using Strongroom.Audit.Following;
@@ -33,6 +34,12 @@ public sealed record ForwardedMessage(DateTimeOffset Time, Severity Severity, st
             { Head: { } head } => new(head.Time, Severity.Informational, head.Hsm, head.Reboot, "Head", head.ToJson()),
             _ => throw new ArgumentException("an item is an event or a head", nameof(item)),
         };
+
+    /// <summary>Returns this record with at most <see cref="ShortJson.MaxBytes"/> of JSON.</summary>
+    public ForwardedMessage Shorten() => this with { Json = ShortJson.Of(Json) };
+
+    /// <summary>Names the record, so that a person can find it in the log.</summary>
+    internal string Describe() => string.Create(CultureInfo.InvariantCulture, $"{Operation} at {Time.UtcDateTime:yyyy-MM-ddTHH:mm:ss.ffffffZ}");
 
     private static Severity SeverityOf(AuditEntry entry) =>
         entry.Event switch

@@ -7,6 +7,7 @@ public interface IReceiver : IAsyncDisposable
     /// Sends events and heads in order. Completes when the receiver has acknowledged them. In protocols without acknowledgements, it
     /// completes when they are sent.
     /// </summary>
+    /// <returns>Null if the receiver has rejected nothing.</returns>
     /// <exception cref="IOException">The receiver did not accept the items. They will be sent again.</exception>
-    Task SendAsync(IReadOnlyList<ForwardedMessage> items, CancellationToken cancel);
+    Task<Rejection?> SendAsync(IReadOnlyList<ForwardedMessage> items, CancellationToken cancel);
 }

@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Globalization;
-using System.Net;
 using System.Net.Http.Headers;
+using System.Text;
 using System.Text.Json;
 using Strongroom.Audit;
 using Strongroom.Files;
@@ -26,20 +26,17 @@ internal sealed class OtlpReceiver : IReceiver
     {
         (_to, _service) = (to, service);
         var handler = new Outgoing { ReadTls = () => ReceiverTrust.Options(caFile) }.CreateHandler();
-        _http = new HttpClient(handler) { Timeout = MaxWait };
+        _http = new HttpClient(handler) { Timeout = MaxWait, MaxResponseContentBufferSize = 4 << 20 };
     }
 
-    public async Task SendAsync(IReadOnlyList<ForwardedMessage> items, CancellationToken cancel)
+    public async Task<Rejection?> SendAsync(IReadOnlyList<ForwardedMessage> items, CancellationToken cancel)
     {
         using var content = new ByteArrayContent(Body(items).ToArray());
         content.Headers.ContentType = new MediaTypeHeaderValue("application/json");
         try
         {
             using var answer = await _http.PostAsync(_to, content, cancel);
-            if (answer.StatusCode != HttpStatusCode.OK)
-            {
-                throw new IOException($"the collector answered {(int)answer.StatusCode}");
-            }
+            return OtlpAnswer.Read(answer.StatusCode, Encoding.UTF8.GetString(await answer.Content.ReadAsByteArrayAsync(cancel)), items.Count);
         }
         catch (Exception e) when (e is HttpRequestException || (e is OperationCanceledException && !cancel.IsCancellationRequested))
         {

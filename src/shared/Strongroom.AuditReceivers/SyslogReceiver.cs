@@ -22,12 +22,12 @@ internal sealed class SyslogReceiver(DnsEndPoint to, string? caFile) : IReceiver
 
     private SslStream? _stream;
 
-    public async Task SendAsync(IReadOnlyList<ForwardedMessage> items, CancellationToken cancel)
+    public async Task<Rejection?> SendAsync(IReadOnlyList<ForwardedMessage> items, CancellationToken cancel)
     {
         var bytes = new MemoryStream();
         foreach (var item in items)
         {
-            var message = Encoding.UTF8.GetBytes(Message(item));
+            var message = Encoding.UTF8.GetBytes(Message(item.Shorten()));
             bytes.Write(Encoding.ASCII.GetBytes(string.Create(CultureInfo.InvariantCulture, $"{message.Length} "))); // Octet counting, RFC 5425 section 4.3.
             bytes.Write(message);
         }
@@ -39,6 +39,7 @@ internal sealed class SyslogReceiver(DnsEndPoint to, string? caFile) : IReceiver
             deadline.CancelAfter(MaxWait);
             await stream.WriteAsync(bytes.GetBuffer().AsMemory(0, (int)bytes.Length), deadline.Token);
             await stream.FlushAsync(deadline.Token);
+            return null;
         }
         catch (Exception e)
             when (e is IOException or SocketException or AuthenticationException || (e is OperationCanceledException && !cancel.IsCancellationRequested))

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Strongroom.AuditReceivers;
 using Strongroom.Hsm;
 using Strongroom.Metrics;
 
@@ -7,36 +8,52 @@ namespace Strongroom.HsmHost.AuditForwarding;
 /// <summary>All receivers of an HSM's audit log. A slow receiver does not delay the others.</summary>
 internal sealed class Receivers : IAsyncDisposable
 {
-    private readonly IReadOnlyList<Forwarder> _forwarders;
+    private readonly List<(Forwarder Forwarder, ForwardedAuditLog Log)> _all = [];
+    private readonly Module _module;
 
     /// <summary>Starts forwarding to every receiver in the settings.</summary>
     public Receivers(StateDirectory state, string folder, Module module, ILoggerFactory loggers)
     {
+        _module = module;
         var logger = loggers.CreateLogger("Strongroom.Forwarding");
-        _forwarders =
-        [
-            .. state.Hsm.Audit.Forward.Select(settings => new Forwarder(
-                settings,
-                settings.Connect(("strongroom-hsm", Product.Version)),
-                new LocalFeed(module, folder),
-                () => module.Audit.LastEvent,
-                ForwardPosition.FileOf(state, settings),
-                logger
-            )),
-        ];
+        foreach (var settings in state.Hsm.Audit.Forward)
+        {
+            var log = new ForwardedAuditLog(new LocalFeed(module, folder), ForwardPosition.FileOf(state, settings));
+            var forwarder = new Forwarder(settings.Name, settings.Connect(("strongroom-hsm", Product.Version)), log, text => Log.Forwarding(logger, text), TimeProvider.System)
+            {
+                Interval = TimeSpan.FromMilliseconds(200),
+            };
+            _all.Add((forwarder, log));
+            forwarder.Start();
+        }
     }
 
-    /// <summary>Returns the metrics of all receivers.</summary>
-    public IEnumerable<Counter> Read() => _forwarders.SelectMany(forwarder => forwarder.Read());
+    /// <summary>One metric for each receiver that fails now, and for each that has rejected a record within the last day.</summary>
+    public IEnumerable<Counter> Failing => _all.SelectMany(one => TroublesOf(one.Forwarder)).Where(counter => counter.Value == 1);
 
-    /// <summary>One metric for each receiver that has not accepted the last events.</summary>
-    public IEnumerable<Counter> Failing => _forwarders.Select(forwarder => forwarder.Failing).Where(counter => counter.Value == 1);
+    /// <summary>Returns the metrics of all receivers.</summary>
+    public IEnumerable<Counter> Read() => _all.SelectMany(one => MetricsOf(one.Forwarder, one.Log, _module.Audit.LastEvent));
 
     public async ValueTask DisposeAsync()
     {
-        foreach (var forwarder in _forwarders)
+        foreach (var (forwarder, _) in _all)
         {
             await forwarder.DisposeAsync();
         }
     }
+
+    private static Counter[] MetricsOf(Forwarder forwarder, ForwardedAuditLog log, ulong lastEvent) =>
+        [
+            new($"strongroom_audit_forward_lag_events{{receiver=\"{forwarder.Name}\"}}", lastEvent - Math.Min(lastEvent, log.Reached), IsGauge: true),
+            new($"strongroom_audit_forwarded_total{{receiver=\"{forwarder.Name}\"}}", log.Sent),
+            new($"strongroom_audit_forward_failures_total{{receiver=\"{forwarder.Name}\"}}", forwarder.Failures),
+            new($"strongroom_audit_forward_rejected_total{{receiver=\"{forwarder.Name}\"}}", forwarder.Rejected),
+            .. TroublesOf(forwarder),
+        ];
+
+    private static Counter[] TroublesOf(Forwarder forwarder) =>
+        [
+            new($"strongroom_audit_forward_failing{{receiver=\"{forwarder.Name}\"}}", forwarder.Failure is null ? 0 : 1ul, IsGauge: true),
+            new($"strongroom_audit_forward_rejecting{{receiver=\"{forwarder.Name}\"}}", forwarder.IsRejecting ? 1ul : 0, IsGauge: true),
+        ];
 }

@@ -82,6 +82,8 @@ internal static class MetricsHelp
         ["strongroom_audit_unkept_events"] = "Events behind the head that the cluster's store keeps.",
         ["strongroom_audit_forward_lag_events"] = "Events not yet forwarded, by receiver.",
         ["strongroom_audit_forward_failing"] = "1 if the last attempt to forward has failed, by receiver.",
+        ["strongroom_audit_forward_rejecting"] = "1 if a record was rejected within the last day, by receiver.",
+        ["strongroom_audit_forward_rejected_total"] = "Records that were rejected and are not sent again, by receiver.",
         ["strongroom_audit_forwarded_total"] = "Events forwarded since the HSM's start, by receiver.",
         ["strongroom_audit_forward_failures_total"] = "Attempts to forward that failed, by receiver.",
     }

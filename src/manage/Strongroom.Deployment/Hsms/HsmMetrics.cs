@@ -8,6 +8,7 @@ public static class HsmMetrics
     private const string StoreMember = "strongroom_store_member_up{member=";
     private const string FullDisk = "strongroom_disk_full{disk=\"";
     private const string FailingReceiver = "strongroom_audit_forward_failing{receiver=\"";
+    private const string RejectingReceiver = "strongroom_audit_forward_rejecting{receiver=\"";
     private const string LostFile = "strongroom_file_lost{file=\"";
     private const string AnchorEnd = "strongroom_certificate_expiry_timestamp_seconds{certificate=\"client-ca-";
 
@@ -42,6 +43,9 @@ public static class HsmMetrics
 
     /// <summary>The names of the audit log's receivers that accept no events.</summary>
     public static IEnumerable<string> FailingReceivers(IReadOnlyDictionary<string, ulong> counters) => LabelsOfSet(counters, FailingReceiver);
+
+    /// <summary>The names of the audit log's receivers that have rejected a record within the last day.</summary>
+    public static IEnumerable<string> RejectingReceivers(IReadOnlyDictionary<string, ulong> counters) => LabelsOfSet(counters, RejectingReceiver);
 
     /// <summary>The files of its folder that were deleted or changed since the HSM used them.</summary>
     public static IEnumerable<string> LostFiles(IReadOnlyDictionary<string, ulong> counters) => LabelsOfSet(counters, LostFile);

@@ -134,6 +134,16 @@ internal static class HsmRules
             );
         }
 
+        foreach (var receiver in HsmMetrics.RejectingReceivers(hsm.Counters))
+        {
+            yield return new(
+                FindingKind.ReceiverRejecting,
+                receiver,
+                $"the receiver {receiver} has rejected records of the audit log of {hsm.Hsm}",
+                $"To see the records and the cause, run:\n{OwnCommand.In(facts.Layout, "logs", "--hsm", hsm.Hsm)}"
+            );
+        }
+
         foreach (var receiver in HsmMetrics.FailingReceivers(hsm.Counters))
         {
             yield return new(

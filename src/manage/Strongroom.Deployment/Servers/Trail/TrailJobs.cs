@@ -13,16 +13,12 @@ internal sealed class TrailJobs(ILogger log)
     /// <summary>The jobs that fail now, each with its cause.</summary>
     public ReportedFinding[] Failures => [.. _failures.Values.OrderBy(failure => failure.Text, StringComparer.Ordinal)];
 
-    /// <summary>Ends the failure of a job that is no longer wanted.</summary>
-    public void Forget(string job) => _failures.TryRemove(job, out _);
-
     public bool Fails(string job) => _failures.ContainsKey(job);
 
     public Task RepeatAsync(string job, TimeSpan interval, Func<CancellationToken, Task> step, CancellationToken stop) =>
         Background.RepeatAsync(interval, TimeProvider.System, cancel => TryAsync(job, step, cancel), stop);
 
-    /// <param name="receiver">The receiver that the job sends to, or null.</param>
-    public async Task TryAsync(string job, Func<CancellationToken, Task> step, CancellationToken cancel, string? receiver = null)
+    public async Task TryAsync(string job, Func<CancellationToken, Task> step, CancellationToken cancel)
     {
         try
         {
@@ -44,7 +40,7 @@ internal sealed class TrailJobs(ILogger log)
                         or ArgumentException
             )
         {
-            var failure = new ReportedFinding(FindingKind.TrailJobFailing.Code, receiver ?? job, $"{job} fails: {failed.Message}");
+            var failure = new ReportedFinding(FindingKind.TrailJobFailing.Code, job, $"{job} fails: {failed.Message}");
             if (_failures.GetValueOrDefault(job) != failure)
             {
                 log.TrailJobFailed(job, failed.Message);

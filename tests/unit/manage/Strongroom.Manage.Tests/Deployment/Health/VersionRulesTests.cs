@@ -38,6 +38,7 @@ public sealed class VersionRulesTests
     [Theory]
     [InlineData("strongroom_info{version=\"0.2.0\"}", "hsm-aaaaaaaaaaa runs version 0.2.0")]
     [InlineData("strongroom_audit_forward_failing{receiver=\"siem\"}", "to the receiver siem,")]
+    [InlineData("strongroom_audit_forward_rejecting{receiver=\"siem\"}", "siem has rejected")]
     public void Counter_of_an_HSM_causes_one_warning(string counter, string text)
     {
         var counters = new Dictionary<string, ulong> { [counter] = 1 };

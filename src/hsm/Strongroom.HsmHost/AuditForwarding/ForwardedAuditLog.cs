@@ -1,0 +1,66 @@
+using Strongroom.Audit.Following;
+using Strongroom.AuditReceivers;
+
+namespace Strongroom.HsmHost.AuditForwarding;
+
+/// <summary>The events and heads of the audit log for one receiver, from the first segment on.</summary>
+internal sealed class ForwardedAuditLog : IForwardedLog
+{
+    private readonly string _positionFile;
+    private readonly AuditFollower _follower;
+    private ForwardPosition _saved;
+    private ulong _read;
+
+    // The metrics read these two from other threads.
+    private volatile ForwardPosition _reached;
+    private ulong _sent;
+
+    public ForwardedAuditLog(IAuditFeed feed, string positionFile)
+    {
+        _positionFile = positionFile;
+        _reached = _saved = ForwardPosition.Read(positionFile);
+        _follower = new AuditFollower(feed, _saved.Segment, _saved.Sequence);
+    }
+
+    public bool IsAtEnd { get; private set; }
+
+    /// <summary>The number of the last acknowledged event.</summary>
+    public ulong Reached => _reached.Sequence;
+
+    /// <summary>How many events were acknowledged since the start.</summary>
+    public ulong Sent => Volatile.Read(ref _sent);
+
+    public async ValueTask<IReadOnlyList<ForwardedMessage>> ReadAsync(int most, CancellationToken cancel)
+    {
+        var items = await _follower.NextAsync(most, cancel);
+        IsAtEnd = items.Count < most;
+        _read += (ulong)items.Count(item => item.Entry is not null);
+        return [.. items.Select(ForwardedMessage.Of)];
+    }
+
+    public void Acknowledge()
+    {
+        _reached = new(_follower.Segment, _follower.Last);
+        Volatile.Write(ref _sent, _read);
+    }
+
+    public void SavePosition()
+    {
+        if (_saved == _reached)
+        {
+            return;
+        }
+
+        try
+        {
+            _reached.Write(_positionFile);
+            _saved = _reached;
+        }
+        catch (StateException failed)
+        {
+            throw new IOException(failed.Message, failed);
+        }
+    }
+
+    public void Dispose() => _follower.Dispose();
+}

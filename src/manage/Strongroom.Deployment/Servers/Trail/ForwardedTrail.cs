@@ -1,0 +1,154 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using Strongroom.AuditReceivers;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Trail;
+
+namespace Strongroom.Deployment.Servers.Trail;
+
+/// <summary>The log of calls for one receiver, with its signed heads. A record tells the receiver about calls that can't be read.</summary>
+internal sealed class ForwardedTrail(string folder, string machine, string receiver, TimeProvider time) : IForwardedLog
+{
+    private const int MaxBatchBytes = 1 << 20;
+
+    private readonly ForwardingFiles _files = new(folder, receiver);
+    private readonly List<ForwardedMessage> _batch = [];
+
+    // The part that is being read stays open between batches, because a compressed file can only be read from its start.
+    private IEnumerator<ForwardedMessage>? _records;
+    private Position? _read;
+    private Position? _acknowledged;
+    private Position? _saved;
+    private ulong _head;
+
+    public bool IsAtEnd => _records is null;
+
+    public ValueTask<IReadOnlyList<ForwardedMessage>> ReadAsync(int most, CancellationToken cancel)
+    {
+        // An enumerator closes its files when it ends or throws. After an exception, the next read continues this batch with a new one.
+        var records = _records ?? ReadToEnd().GetEnumerator();
+        _records = null;
+        var bytes = 0;
+        while (records.MoveNext())
+        {
+            _batch.Add(records.Current);
+            bytes += records.Current.Json.Length;
+            if (_batch.Count >= most || bytes >= MaxBatchBytes)
+            {
+                _records = records;
+                break;
+            }
+        }
+
+        ForwardedMessage[] batch = [.. _batch];
+        _batch.Clear();
+        return new(batch);
+    }
+
+    public void Acknowledge() => _acknowledged = _read;
+
+    public void SavePosition()
+    {
+        if (_acknowledged is not { } position || position == _saved)
+        {
+            return;
+        }
+
+        // After a power failure, the position must not be beyond the part's end.
+        Array.Find(TrailPart.In(folder), part => part.Name == position.Part.Name)?.Sync();
+        _files.WritePosition(position.Part.Name, position.Bytes);
+        _saved = position;
+    }
+
+    public void Dispose() => _records?.Dispose();
+
+    private IEnumerable<ForwardedMessage> ReadToEnd()
+    {
+        _read ??= _saved = ReadSavedPosition();
+
+        foreach (var message in TrailPart.In(folder).Where(IsAhead).SelectMany(ReadPart))
+        {
+            yield return message;
+        }
+
+        if (MarkFile.FindSigned(folder) is { Signature.Head: var head } && head.Sequence != _head)
+        {
+            _head = head.Sequence;
+            yield return new(head.Time, Severity.Informational, machine, 0, "Head", head.ToJson());
+        }
+    }
+
+    private Position? ReadSavedPosition()
+    {
+        var (name, bytes) = _files.ReadPosition();
+        return TrailPart.Parse(Path.Combine(folder, $"{name}.jsonl")) is { } part ? new(part, bytes) : null;
+    }
+
+    private bool IsAhead(TrailPart part)
+    {
+        if (_read is null)
+        {
+            return part.Form != PartForm.Gone;
+        }
+
+        var order = (part.Day, part.Number).CompareTo((_read.Part.Day, _read.Part.Number));
+        return order > 0 || (order == 0 && !_read.IsFinished);
+    }
+
+    private IEnumerable<ForwardedMessage> ReadPart(TrailPart listed)
+    {
+        var (part, opened) = listed.Use(present => (present, present.Open(OffsetIn(present))));
+        using var content = opened;
+        using var lines = TrailLines.Of(content).GetEnumerator();
+        _read = new(part, OffsetIn(part));
+        bool? hasLine;
+        while ((hasLine = TryMoveNext(lines)) == true)
+        {
+            _read = _read with { Bytes = _read.Bytes + lines.Current.Length + 1 };
+            if (TrailLines.IsEvent(lines.Current.Span))
+            {
+                yield return MessageOf(Encoding.UTF8.GetString(lines.Current.Span));
+            }
+        }
+
+        if (hasLine is null || part.Form > PartForm.Compressed)
+        {
+            _read = _read with { IsFinished = true };
+            yield return Notice("MissingCalls", new() { ["part"] = part.Name, ["cause"] = hasLine is null ? "damaged" : "deleted from this machine" });
+        }
+    }
+
+    // Returns null if the rest of the part is damaged. Later parts must still be sent.
+    private static bool? TryMoveNext(IEnumerator<ReadOnlyMemory<byte>> lines)
+    {
+        try
+        {
+            return lines.MoveNext();
+        }
+        catch (InvalidDataException)
+        {
+            return null;
+        }
+    }
+
+    // A part without its uses has other offsets.
+    private long OffsetIn(TrailPart part) => _read is { } read && read.Part.Name == part.Name && part.Form <= PartForm.Compressed ? read.Bytes : 0;
+
+    private ForwardedMessage MessageOf(string line)
+    {
+        try
+        {
+            var call = LoggedCall.Parse(line);
+            var id = string.Concat(call.Operation.Where(char.IsAsciiLetterOrDigit).Take(32)); // RFC 5424, MSGID
+            return new(call.Time, call.Error is "" ? Severity.Informational : Severity.Warning, machine, 0, id is "" ? "-" : id, line);
+        }
+        catch (RefusalException)
+        {
+            return Notice("DamagedEvent", new() { ["line"] = line });
+        }
+    }
+
+    private ForwardedMessage Notice(string operation, JsonObject members) => new(time.GetUtcNow(), Severity.Critical, machine, 0, operation, members.ToJsonString());
+
+    private sealed record Position(TrailPart Part, long Bytes, bool IsFinished = false);
+}

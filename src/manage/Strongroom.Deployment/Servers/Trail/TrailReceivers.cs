@@ -1,0 +1,59 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
+using Strongroom.AuditReceivers;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Health.Findings;
+
+namespace Strongroom.Deployment.Servers.Trail;
+
+/// <summary>Runs a forwarder for each receiver of the log of calls. One loop changes them, and any thread can read the findings.</summary>
+internal sealed class TrailReceivers(Layout layout, ILogger log, TimeProvider time)
+{
+    private readonly ConcurrentDictionary<(ForwardSettings Settings, string Folder), Forwarder> _running = [];
+
+    public IEnumerable<ReportedFinding> Findings => _running.Values.OrderBy(forwarder => forwarder.Name, StringComparer.Ordinal).SelectMany(FindingsOf);
+
+    /// <summary>Starts and stops forwarders, as the settings of this machine's HSMs ask.</summary>
+    public async Task UpdateAsync(Func<string> machine)
+    {
+        // The folder changes when the servers take over the log of an earlier release.
+        var folder = new TrailFolders(layout).Own;
+        var wanted = DeploymentFile.Read(layout).Hsms.SelectMany(hsm => ForwardingFiles.ReadReceivers(layout, hsm)).DistinctBy(one => one.Name).Select(settings => (settings, folder)).ToArray();
+        await StopAsync(_running.Keys.Except(wanted));
+        foreach (var (settings, _) in wanted.Except(_running.Keys))
+        {
+            _running[(settings, folder)] = new(
+                settings.Name,
+                settings.Connect(("strongroom", InstalledPrograms.Version)),
+                new ForwardedTrail(folder, machine(), settings.Name, time),
+                log.ForwardingCalls,
+                TimeProvider.System
+            );
+            _running[(settings, folder)].Start();
+        }
+    }
+
+    public Task StopAsync() => StopAsync(_running.Keys);
+
+    private static IEnumerable<ReportedFinding> FindingsOf(Forwarder forwarder)
+    {
+        if (forwarder.Failure is { } cause)
+        {
+            yield return new(FindingKind.TrailJobFailing.Code, forwarder.Name, $"forwarding calls to {forwarder.Name} fails: {cause}");
+        }
+
+        if (forwarder.IsRejecting)
+        {
+            yield return new(FindingKind.ReceiverRejecting.Code, forwarder.Name, $"the receiver {forwarder.Name} has rejected records of the log of calls");
+        }
+    }
+
+    private async Task StopAsync(IEnumerable<(ForwardSettings, string)> receivers)
+    {
+        foreach (var receiver in receivers)
+        {
+            await _running[receiver].DisposeAsync();
+            _running.TryRemove(receiver, out _);
+        }
+    }
+}
