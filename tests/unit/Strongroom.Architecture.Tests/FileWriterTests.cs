@@ -16,7 +16,7 @@ public sealed partial class FileWriterTests
         "LentFiles ClusterFolder ErasureReceiptFile FipsFiles HsmClusterFiles HsmStateFolders JoinFiles PoolFile MemberFiles ServersFolders",
         // This machine's logs, counters and processes.
         "AccessKeyUses ChangeTurn ChildLog FileLog InstalledPrograms PidFile TrailKeeping ForwardingFiles Journal LogCopy SystemdFiles TrailCertificates TrailLog",
-        "CommandEvents MarkFile TrailMarker TrailVerification UsageFile UsageMeter",
+        "AuditReceiptFile CommandEvents MarkFile TrailMarker TrailVerification UsageFile UsageMeter",
         // Copies of records, and anchors.
         "EarlierFiles HsmSetting InheritedSettings KmipCertificateDates KmsSetting RecordFile RecordOpening RegionFiles SettingFile",
         "ScopeFile ApiRecordFile MergeFiles PriceList WholeFileSetting",

@@ -172,6 +172,12 @@ public sealed partial record FindingKind
         );
     public static FindingKind ReceiverFailing { get; } =
         Warning("receiver-failing", "An audit log does not reach a receiver.", "Read the cause with `strongroom logs`. The HSM keeps trying.");
+    public static FindingKind ReceiverRejecting { get; } =
+        Warning(
+            "receiver-rejecting",
+            "A receiver has rejected records of a log, and does not get them again.",
+            "Read the cause with `strongroom logs`, and correct the receiver's settings. The warning ends after a day, or at a restart."
+        );
     public static FindingKind TrailJobFailing { get; } =
         Warning("trail-job-failing", "The log of calls can't be signed, stored or forwarded.", "Remove the cause. The servers then continue by themselves.");
     public static FindingKind TrailCut { get; } =

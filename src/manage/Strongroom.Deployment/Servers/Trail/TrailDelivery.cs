@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging;
-using Strongroom.AuditReceivers;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Servers.ControlPlane;
@@ -21,6 +20,7 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
     private readonly TrailRetention _retention = new(layout);
     private readonly TrailAnchoring _anchoring = new(layout);
     private readonly TrailJobs _jobs = new(log);
+    private readonly TrailReceivers _receivers = new(layout, log, time);
     private readonly TaskCompletionSource _lastMark = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     // Counts the signatures, so that each is sent on at once.
@@ -39,7 +39,7 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
         ];
 
     /// <summary>The jobs that fail now, each with its cause.</summary>
-    public ReportedFinding[] Failures => _jobs.Failures;
+    public ReportedFinding[] Failures => [.. _jobs.Failures, .. _receivers.Findings];
 
     /// <summary>The machine's name in the log.</summary>
     public string Machine =>
@@ -59,8 +59,6 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
 
     /// <summary>Says that the log gets no more marks, so that its end is sent.</summary>
     public void End() => _lastMark.TrySetResult();
-
-    private static string JobOf(ForwardSettings receiver) => $"forwarding calls to {receiver.Name}";
 
     private async Task<string?> SignAsync(TrailMark mark, CancellationToken cancel)
     {
@@ -129,35 +127,7 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
 
     private async Task ForwardAsync(CancellationToken stop)
     {
-        Dictionary<ForwardSettings, (TrailForwarder Forwarder, Task Sending)> running = [];
-        await _jobs.RepeatAsync("forwarding calls", Second, StepAsync, stop);
-        foreach (var (forwarder, sending) in running.Values)
-        {
-            await sending;
-            await forwarder.DisposeAsync();
-        }
-
-        async Task StepAsync(CancellationToken cancel)
-        {
-            ForwardSettings[] wanted =
-            [
-                .. DeploymentFile.Read(layout).Hsms.SelectMany(hsm => ForwardingFiles.ReadReceivers(layout, hsm)).DistinctBy(one => one.Name),
-            ];
-            foreach (var (settings, (forwarder, _)) in running.Where(one => one.Value.Sending.IsCompleted && !wanted.Contains(one.Key)).ToArray())
-            {
-                running.Remove(settings);
-                _jobs.Forget(JobOf(settings));
-                await forwarder.DisposeAsync();
-            }
-
-            foreach (var settings in wanted.Where(one => running.All(other => other.Key.Name != one.Name || other.Value.Sending.IsCompleted)))
-            {
-                var forwarder = running.TryGetValue(settings, out var known) ? known.Forwarder : new(_folders.Own, Machine, settings);
-                running[settings] = (
-                    forwarder,
-                    Task.Run(() => _jobs.TryAsync(JobOf(settings), forwarder.SendAsync, cancel, settings.Name), CancellationToken.None)
-                );
-            }
-        }
+        await _jobs.RepeatAsync("forwarding calls", Second, _ => _receivers.UpdateAsync(() => Machine), stop);
+        await _receivers.StopAsync();
     }
 }
