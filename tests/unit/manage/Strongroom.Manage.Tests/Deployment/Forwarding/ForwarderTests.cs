@@ -5,7 +5,7 @@ using System.Text.Json.Nodes;
 using Strongroom.AuditReceivers;
 using Strongroom.Deployment.Servers.Trail;
 
-namespace Strongroom.Manage.Tests.Deployment.Servers;
+namespace Strongroom.Manage.Tests.Deployment.Forwarding;
 
 /// <summary>The forwarder of both logs, with the files of a trail and a scripted receiver.</summary>
 public sealed class ForwarderTests : IDisposable
