@@ -180,6 +180,12 @@ public sealed partial record FindingKind
         );
     public static FindingKind TrailJobFailing { get; } =
         Warning("trail-job-failing", "The log of calls can't be signed, stored or forwarded.", "Remove the cause. The servers then continue by themselves.");
+    public static FindingKind RecordsAtRisk { get; } =
+        Warning(
+            "records-at-risk",
+            "Within four weeks, a log will lack the space to keep its records.",
+            "Choose, repair or enlarge the backup repository, or raise the log's limit. See docs/reference/log-retention.md."
+        );
     public static FindingKind TrailCut { get; } =
         Warning(
             "trail-cut",
