@@ -4,14 +4,14 @@ using Strongroom.Files;
 namespace Strongroom.Trail;
 
 /// <summary>
-/// Compresses and indexes the finished parts of a log. While the log needs too much space, it deletes the uses of keys from its oldest parts. It deletes
-/// management events only because of their age.
+/// Compresses and indexes the finished parts of a log. While the log needs too much space, it deletes the uses of keys from its oldest parts, first
+/// from those that the repository has. It deletes management events only because of their age.
 /// </summary>
 /// <param name="isExpired">Whether the retention of management events is over for a part that was last marked at this time.</param>
 /// <param name="report">Gets each part from which events were deleted, in its new form.</param>
 public sealed class TrailKeeping(string folder, Func<DateTimeOffset, bool> isExpired, Action<TrailPart> report)
 {
-    /// <summary>The days for which management events are kept, unless a setting says otherwise.</summary>
+    /// <summary>The days for which calls are kept, unless a setting says otherwise.</summary>
     public const int DefaultDays = 400;
 
     // These stay as they are. A later form would replace the good copies on other machines.
@@ -19,6 +19,9 @@ public sealed class TrailKeeping(string folder, Func<DateTimeOffset, bool> isExp
 
     /// <summary>Gets a size above the maximum, and confirms that uses may be deleted because of it.</summary>
     public Func<long, bool> IsTooLarge { get; init; } = _ => true;
+
+    /// <summary>Returns the names of the parts that were read back from the repository.</summary>
+    public Func<string[]> ListStored { get; init; } = () => [];
 
     /// <param name="maxBytes">The maximum size of all parts that still have their uses.</param>
     /// <exception cref="IOException">A part can't be replaced. The remaining parts are unchanged.</exception>
@@ -35,18 +38,9 @@ public sealed class TrailKeeping(string folder, Func<DateTimeOffset, bool> isExp
             TryRewrite(part, PartForm.Compressed, cancel);
         }
 
-        var size = TrailPart.In(folder).Where(part => part.Form <= PartForm.Compressed).Sum(part => new FileInfo(part.File).Length);
-        foreach (var part in Closed().Where(part => part.Form == PartForm.Compressed).TakeWhile(_ => size > maxBytes && IsTooLarge(size)))
-        {
-            var length = new FileInfo(part.File).Length;
-            if (TryRewrite(part, PartForm.Changes, cancel))
-            {
-                size -= length;
-                report(part with { Form = PartForm.Changes });
-            }
-        }
-
+        // Expired parts go first, because their space can spare younger ones.
         Expire();
+        Thin(maxBytes, cancel);
     }
 
     /// <summary>Deletes the parts whose retention has ended. The marks of the newest one stay: their signed time shows that the log was not cut off early.</summary>
@@ -132,7 +126,36 @@ public sealed class TrailKeeping(string folder, Func<DateTimeOffset, bool> isExp
     }
 
     // Only a part whose successor is marked certainly has all its marks.
-    private TrailPart[] Closed() => TrailPart.In(folder) is var parts ? parts[..Math.Max(0, Array.FindLastIndex(parts, part => File.Exists(part.Marks)))] : [];
+    private TrailPart[] Closed()
+    {
+        var parts = TrailPart.In(folder);
+        return parts[..Math.Max(0, Array.FindLastIndex(parts, part => File.Exists(part.Marks)))];
+    }
+
+    private void Thin(long maxBytes, CancellationToken cancel)
+    {
+        var size = TrailPart.In(folder).Where(part => part.Form <= PartForm.Compressed).Sum(part => new FileInfo(part.File).Length);
+        if (size <= maxBytes)
+        {
+            return;
+        }
+
+        var stored = ListStored().ToHashSet();
+        foreach (var part in Closed().Where(part => part.Form == PartForm.Compressed).OrderByDescending(part => stored.Contains(part.Name)))
+        {
+            if (size <= maxBytes || !IsTooLarge(size))
+            {
+                return;
+            }
+
+            var length = new FileInfo(part.File).Length;
+            if (TryRewrite(part, PartForm.Changes, cancel))
+            {
+                size -= length;
+                report(part with { Form = PartForm.Changes });
+            }
+        }
+    }
 
     private bool TryRewrite(TrailPart part, PartForm form, CancellationToken cancel)
     {

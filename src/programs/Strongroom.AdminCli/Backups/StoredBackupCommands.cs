@@ -4,6 +4,8 @@ using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.Retention;
 using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Deployment.Servers.Trail;
+using Strongroom.Trail;
 
 namespace Strongroom.AdminCli.Backups;
 
@@ -17,6 +19,13 @@ internal static class StoredBackupCommands
         HelpName = "DAYS",
         DefaultValueFactory = _ => ClusterEntry.DefaultRetentionDays,
     };
+    private static readonly Option<int> KeepLogDays = new("--keep-log-days")
+    {
+        Description = "delete no part of a trail or audit log that is younger, whatever the deployment has announced. Set it to trail_days",
+        HelpName = "DAYS",
+        DefaultValueFactory = _ => TrailKeeping.DefaultDays,
+    };
+
     private static readonly Option<string?> IncludingLast = new("--including-last")
     {
         Description = "also delete the last backups of this cluster, if their deletion is announced",
@@ -35,10 +44,10 @@ internal static class StoredBackupCommands
             ),
             CommandLineOptions.Command(
                 "expire",
-                "Delete the backups whose deletion the deployment has announced, but may not carry out. Run it on another machine, with credentials that can delete. Exits with 1 if they may not delete a backup that is due.",
+                "Delete the backups and old logs whose deletion the deployment has announced, but may not carry out. Run it on another machine, with credentials that can delete. Exits with 1 if they may not delete a backup or log that is due.",
                 "strongroom backup expire --from s3://vault/site --s3-credentials expiry.credentials",
                 ExpireAsync,
-                [StoreOptions.From, .. StoreOptions.S3, KeepDays, IncludingLast, DryRun]
+                [StoreOptions.From, .. StoreOptions.S3, KeepDays, KeepLogDays, IncludingLast, DryRun]
             ),
         ];
 
@@ -78,14 +87,16 @@ internal static class StoredBackupCommands
     private static async Task<int> ExpireAsync(ParseResult parsed, CancellationToken cancel)
     {
         var store = StoreOptions.Find(parsed) ?? throw new RefusalException("Option '--from' is required.", $"See: {OwnCommand.Of("backup expire --help")}");
+        var logs = new AnnouncedLogExpiry(store, parsed.GetValue(KeepLogDays), Screen.Progress, TimeProvider.System);
         var kept = await new StoreExpiry(store, parsed.GetValue(KeepDays), Screen.Progress, TimeProvider.System)
         {
             IncludingLastOf = parsed.GetValue(IncludingLast),
         }.RunAsync(parsed.GetValue(DryRun), cancel);
-        if (kept > 0)
+        var keptLogs = await logs.RunAsync(parsed.GetValue(DryRun), cancel);
+        if (kept + keptLogs > 0)
         {
             throw new RefusalException(
-                $"The store keeps {kept} of the backups that are due.",
+                kept > 0 ? $"The store keeps {kept} of the backups that are due." : $"The store keeps expired files of {keptLogs} of the logs.",
                 "Use credentials that allow s3:DeleteObject and s3:DeleteObjectVersion."
             );
         }

@@ -14,12 +14,14 @@ internal sealed class TimedRegionStore(IRegionStore store, string place, TimePro
     // A listing can have many pages.
     private static readonly TimeSpan ListWithin = TimeSpan.FromMinutes(2);
 
+    public bool HasManyFiles { get; init; }
+
     public async Task<IReadOnlyList<StoredFile>> ListAsync(bool withVersions, CancellationToken cancel)
     {
         IReadOnlyList<StoredFile> files = [];
         await RunAsync(
             "list its files",
-            withVersions ? ListWithin : MaxSilence,
+            withVersions || HasManyFiles ? ListWithin : MaxSilence,
             async (_, limit) => files = await store.ListAsync(withVersions, limit),
             cancel
         );

@@ -7,12 +7,15 @@ namespace Strongroom.Deployment.Backups.Uploads;
 /// <summary>Connects to the store that a <see cref="RegionRecord"/> describes.</summary>
 internal static class RegionStores
 {
-    public static IRegionStore Open(RegionRecord record) =>
+    public static IRegionStore Open(RegionRecord record) => Open(record, hasManyFiles: false);
+
+    /// <param name="hasManyFiles">Whether each listing gets the longer time limit.</param>
+    public static IRegionStore Open(RegionRecord record, bool hasManyFiles) =>
         new TimedRegionStore(
             record.Bucket is null ? new FolderRegionStore(record.Store, record.IsMarked) : new S3RegionStore(record),
             record.Store,
             TimeProvider.System
-        );
+        ) { HasManyFiles = hasManyFiles };
 
     /// <summary>Checks that a store's files can be listed.</summary>
     /// <exception cref="RefusalException">The store can't be used.</exception>

@@ -40,11 +40,6 @@ public sealed class KmsSetting : SharedSetting
             return SettingFile.ReadAuthorities((string)value!);
         }
 
-        if (_member is TrailGigabytes or TrailDays && (int)value < 1)
-        {
-            throw new RefusalException($"{_member} must be at least 1.");
-        }
-
         if (_member == "proxy_addresses" && !value.AsObject().All(host => IPEndPoint.TryParse((string?)host.Value ?? "", out _)))
         {
             throw new RefusalException("Each value in proxy_addresses must be an IP address with a port.");

@@ -80,6 +80,9 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
                 { Format: KmsRecord.CurrentFormat, ProxyTimeoutMs: < 1 or > MaxProxyTimeout } record => throw new RefusalException(
                     $"{RecordFile}: proxy_timeout_ms must be between 1 and {MaxProxyTimeout}, not {record.ProxyTimeoutMs}."
                 ),
+                { Format: KmsRecord.CurrentFormat, TrailGigabytes: < 1 } record => throw new RefusalException(
+                    $"{RecordFile}: trail_gigabytes must be at least 1, not {record.TrailGigabytes}."
+                ),
                 { Format: KmsRecord.CurrentFormat, TrailDays: < 1 or > 36500 } record => throw new RefusalException(
                     $"{RecordFile}: trail_days must be between 1 and 36500, not {record.TrailDays}."
                 ),

@@ -1,4 +1,5 @@
 using System.IO.Compression;
+using System.Text.Json.Nodes;
 using Strongroom.Audit;
 using Strongroom.Deployment.Servers.Trail;
 using Strongroom.Trail;
@@ -41,6 +42,12 @@ internal static class LocalLogs
     /// <summary>Returns the number of bytes that a listed file has now.</summary>
     public static long CountWritten(string path) => new FileInfo(path).Length;
 
+    /// <summary>Returns a time after all records of a listed file.</summary>
+    public static DateTimeOffset EndOf(string path) => TrailPart.Parse($"{LogPiece.StemOf(Path.GetFileName(path))}.marks")?.EndOfDay ?? File.GetLastWriteTimeUtc(path);
+
+    /// <summary>Returns the member "audit" of hsm.json.</summary>
+    public static JsonNode? ReadAuditSettings(Layout layout, HsmRecord hsm) => SavedJson.ReadNode(layout.HsmSettings(hsm.Id))?["audit"];
+
     /// <summary>Opens a listed file without locking out its writer.</summary>
     public static Stream OpenAt(string path, long offset) =>
         new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete) { Position = offset };
@@ -48,10 +55,10 @@ internal static class LocalLogs
     /// <summary>Returns the bytes at the place of a piece. They are fewer if the file ends earlier.</summary>
     public static async Task<byte[]> ReadPieceAsync(string path, bool decompresses, LogPiece piece, CancellationToken cancel)
     {
-        await using var file = OpenAt(path, 0);
+        await using var file = OpenAt(path, decompresses ? 0 : piece.Offset);
         await using Stream content = decompresses ? new GZipStream(file, CompressionMode.Decompress) : file;
         var buffer = new byte[Math.Max(piece.Length, 1 << 16)];
-        for (var left = piece.Offset; left > 0; )
+        for (var left = decompresses ? piece.Offset : 0; left > 0; )
         {
             var skipped = await content.ReadAsync(buffer.AsMemory(0, (int)Math.Min(left, buffer.Length)), cancel);
             left = skipped == 0 ? 0 : left - skipped;

@@ -6,6 +6,17 @@ internal sealed class ShippedLogFolders(string repository, string cluster)
     /// <summary>Whether a missing folder only means that nothing was sent yet.</summary>
     public bool HasRepository => Directory.Exists(repository);
 
+    public long FreeBytes => new DriveInfo(repository).AvailableFreeSpace;
+
+    public void DeleteIfEmpty(string source)
+    {
+        var folder = Path.Combine(repository, "logs", cluster, source);
+        if (Directory.Exists(folder) && !Directory.EnumerateFileSystemEntries(folder).Any())
+        {
+            Directory.Delete(folder);
+        }
+    }
+
     /// <summary>Deletes the folder for the pieces of a growing file.</summary>
     public void DeleteGrowing(string source, string growing)
     {

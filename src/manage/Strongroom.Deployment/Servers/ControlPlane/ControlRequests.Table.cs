@@ -67,6 +67,9 @@ public static class ControlRequests
     /// <summary>Takes the size of the log in bytes.</summary>
     public static ControlRequest<long, bool> IsTrailTooLarge { get; } = new(nameof(IsTrailTooLarge));
 
+    /// <summary>Returns the oldest local parts of the log that were read back from the repository.</summary>
+    public static ControlRequest<string, string[]> ListStoredParts { get; } = new(nameof(ListStoredParts));
+
     public static ControlRequest<ForwardedCall, JsonObject> LookUpEvents { get; } = new(nameof(LookUpEvents));
 
     public static ControlRequest<string, JsonObject> VerifyTrail { get; } = new(nameof(VerifyTrail));

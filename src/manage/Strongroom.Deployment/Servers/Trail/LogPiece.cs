@@ -43,7 +43,18 @@ internal sealed record LogPiece(string File, long Offset, int Length, long Total
     /// <summary>Returns the length that the pieces have without a hole; null if the first piece is missing.</summary>
     public static long? EndOf(IEnumerable<LogPiece> pieces) => From(0, pieces).LastOrDefault() is { } last ? last.Offset + last.Length : null;
 
-    /// <summary>Returns the names of the files that replace a file: compressed, or without the uses of keys.</summary>
+    /// <summary>Returns the pieces of a file that never changes, in order. Null if some have not arrived.</summary>
+    public static LogPiece[]? Whole(IEnumerable<LogPiece> pieces) =>
+        pieces.OrderByDescending(piece => piece.Total)
+            .GroupBy(piece => piece.Total, (_, same) => From(0, same).ToArray())
+            .FirstOrDefault(chain => chain is [.., var last] && last.Offset + last.Length == last.Total);
+
+    public static bool IsCertificate(string file) => file.EndsWith(".crt", StringComparison.Ordinal);
+
+    /// <summary>Whether a file has all records of its part or segment, compressed or not.</summary>
+    public static bool HasAllRecords(string file) => file.Split('.') is [.., "jsonl" or "log"] or [.., "jsonl" or "log", "gz"];
+
+    /// <summary>Returns the names of the files that replace a local file: compressed, or without the uses of keys.</summary>
     public static string[] LaterForms(string file) =>
         file.Contains(".jsonl", StringComparison.Ordinal) ? [$"{file}.gz", $"{StemOf(file)}.changes.gz"] : [$"{file}.gz"];
 

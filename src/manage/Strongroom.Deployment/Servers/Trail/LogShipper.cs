@@ -4,48 +4,53 @@ using Strongroom.Trail;
 
 namespace Strongroom.Deployment.Servers.Trail;
 
-/// <summary>Sends what is new in one log's files to the store for backups. After a failure, use a new object, which asks the store what it has.</summary>
+/// <summary>
+/// Sends what is new in one log's files to the repository, and reads files back. It never replaces stored records by fewer or by other ones. After a
+/// failure, use a new object, which asks the repository what it has.
+/// </summary>
 internal sealed class LogShipper(LogStore store, string log)
 {
+    // Local files that contradict the repository. They are neither sent nor compared again.
+    private readonly HashSet<string> _differing = [];
+
     // The branch that this disk continues. The first run chooses it.
     private string _source = "";
 
-    // The pieces of each finished file.
-    private Dictionary<string, List<LogPiece>>? _finished;
+    // The oldest part that the repository had at the first run. Empty if it had none.
+    private string _oldest = "";
 
-    // The bytes of each growing file that the store has; null until they are needed.
+    // The pieces of each finished file.
+    private Dictionary<string, List<LogPiece>> _finished = [];
+
+    // The bytes of each growing file that the repository has; null until they are needed.
     private Dictionary<string, long?> _growing = [];
 
-    // The store's credentials may not delete.
+    // The repository's credentials may not delete.
     private bool _canDelete = true;
 
-    public LogStore Store => store;
+    /// <summary>Gets the name of each finished file that the repository lacks, before it is sent.</summary>
+    public Action<string> NoteMissing { get; init; } = _ => { };
 
     /// <param name="files">In the order in which a reader needs them. A file that can grow has the length up to which it is final.</param>
-    /// <param name="isExpired">Whether a file of this time, which the machine no longer has, can go.</param>
+    /// <param name="isExpired">Whether the repository may have deleted a file of this time because of its age.</param>
     public async Task RunAsync(IReadOnlyList<(string Path, long? Final)> files, Func<DateTimeOffset, bool> isExpired, CancellationToken cancel)
     {
-        if (_finished is null)
+        if (_source is "")
         {
-            _source = (await LogBranch.ChooseAsync(store, log, files.Select(file => file.Path), cancel)).Source;
-            await store.AddFolderAsync([_source], (await store.ListSourcesAsync(cancel)).Contains(_source), cancel);
-            var (pieces, growing) = await store.ListFilesAsync(_source, cancel);
-            (_finished, _growing) = (
-                pieces.GroupBy(piece => piece.File).ToDictionary(same => same.Key, same => same.ToList()),
-                growing.ToDictionary(name => name, _ => (long?)null)
-            );
+            await ListAsync(files.Select(file => file.Path), cancel);
         }
 
-        foreach (var (path, final) in files)
+        foreach (var (path, final) in files.Where(file => IsWanted(file.Path, isExpired)))
         {
             await (final is { } end ? SendGrowingAsync(path, end, cancel) : SendFinishedAsync(path, cancel));
         }
 
         try
         {
-            await (
-                _canDelete ? DeleteAsync(files.ToDictionary(file => Path.GetFileName(file.Path), file => file.Final), isExpired, cancel) : Task.CompletedTask
-            );
+            foreach (var (path, _) in files.Where(file => _canDelete && file.Final is null))
+            {
+                await DeleteGrowingFormAsync(path, cancel);
+            }
         }
         catch (DeletionRefusedException)
         {
@@ -53,16 +58,115 @@ internal sealed class LogShipper(LogStore store, string log)
         }
     }
 
+    /// <summary>Whether the repository returns the bytes of a finished file. A damaged piece is sent again.</summary>
+    public async Task<bool> ReadBackAsync(string path, CancellationToken cancel)
+    {
+        var name = Path.GetFileName(path);
+        if (_differing.Contains(name) || FindWhole(name) is not { } pieces || pieces[0].Total != LocalLogs.CountWritten(path))
+        {
+            return false;
+        }
+
+        foreach (var piece in pieces)
+        {
+            var local = await LocalLogs.ReadPieceAsync(path, decompresses: false, piece, cancel);
+            var stored = await store.TryGetAsync(_source, piece, cancel);
+            if (stored is null)
+            {
+                await store.PutAsync(_source, piece, local, cancel);
+                stored = await store.GetAsync(_source, piece, cancel);
+            }
+
+            if (!stored.AsSpan().SequenceEqual(local))
+            {
+                _differing.Add(name);
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    private static string GrowingFormOf(string name) => name.EndsWith(".gz", StringComparison.Ordinal) ? name[..^".gz".Length] : name;
+
+    private LogPiece[]? FindWhole(string name) => _finished.TryGetValue(name, out var pieces) ? LogPiece.Whole(pieces) : null;
+
+    private async Task ListAsync(IEnumerable<string> files, CancellationToken cancel)
+    {
+        _source = (await LogBranch.ChooseAsync(store, log, files, cancel)).Source;
+        await store.AddFolderAsync([_source], (await store.ListSourcesAsync(cancel)).Contains(_source), cancel);
+        var (pieces, growing) = await store.ListFilesAsync(_source, cancel);
+        _finished = pieces.GroupBy(piece => piece.File).ToDictionary(same => same.Key, same => same.ToList());
+        _growing = growing.ToDictionary(name => name, _ => (long?)null);
+        _oldest = _finished.Keys.Concat(growing).Where(name => !LogPiece.IsCertificate(name)).Select(LogPiece.StemOf).Min(StringComparer.Ordinal) ?? "";
+    }
+
+    private bool IsWanted(string path, Func<DateTimeOffset, bool> isExpired)
+    {
+        var name = Path.GetFileName(path);
+        if (LogPiece.IsCertificate(name))
+        {
+            return true;
+        }
+
+        var part = LogPiece.StemOf(name);
+        if (name.Contains(".changes.", StringComparison.Ordinal) && FindWhole($"{part}.jsonl.gz") is not null)
+        {
+            return false;
+        }
+
+        if (_differing.Contains($"{part}.jsonl.gz") || FindWhole(name) is not null)
+        {
+            return false;
+        }
+
+        // Another machine can expire a part before this one deletes its own copy.
+        var mayBeExpired = string.CompareOrdinal(part, _oldest) <= 0 && !_growing.ContainsKey(GrowingFormOf(name));
+        return !mayBeExpired || !isExpired(LocalLogs.EndOf(path));
+    }
+
     private async Task SendFinishedAsync(string path, CancellationToken cancel)
     {
         var (name, total) = (Path.GetFileName(path), LocalLogs.CountWritten(path));
-        var pieces = _finished!.GetValueOrDefault(name) ?? [];
+        var pieces = _finished.GetValueOrDefault(name) ?? [];
         var sent = LogPiece.EndOf(pieces.Where(piece => piece.Total == total));
-        if (!(sent >= total))
+        if (sent >= total)
         {
-            pieces.AddRange(await PutAsync(path, sent ?? 0, total, total, cancel));
-            _finished![name] = pieces;
+            return;
         }
+
+        NoteMissing(name);
+        if (await ContradictsStoredLinesAsync(path, cancel))
+        {
+            _differing.Add(name);
+            return;
+        }
+
+        _finished[name] = [.. pieces, .. await PutAsync(path, sent ?? 0, total, total, cancel)];
+    }
+
+    // The servers can rewrite the trail's files. The lines are a hash chain, so the last stored piece stands for all before it.
+    private async Task<bool> ContradictsStoredLinesAsync(string path, CancellationToken cancel)
+    {
+        var growing = GrowingFormOf(Path.GetFileName(path));
+        if (TrailPart.Parse(path) is not { Form: PartForm.Compressed } part || !_growing.ContainsKey(growing))
+        {
+            return false;
+        }
+
+        if (!TrailVerifier.IsWhole(part))
+        {
+            return true;
+        }
+
+        var last = LogPiece.From(0, await store.ListPiecesAsync(_source, growing, cancel)).LastOrDefault();
+        if (last is null || await store.TryGetAsync(_source, last, cancel) is not { } stored)
+        {
+            return false;
+        }
+
+        var local = await LocalLogs.ReadPieceAsync(path, decompresses: true, last, cancel);
+        return !stored.AsSpan().SequenceEqual(local);
     }
 
     private async Task SendGrowingAsync(string path, long final, CancellationToken cancel)
@@ -94,7 +198,7 @@ internal sealed class LogShipper(LogStore store, string log)
         do
         {
             pieces.Add(
-                new(Path.GetFileName(path), file.Position, (int)Math.Min(LogPiece.MaxLength, end - file.Position), total) { Written = DateTimeOffset.UtcNow }
+                new(Path.GetFileName(path), file.Position, (int)Math.Min(LogPiece.MaxLength, end - file.Position), total)
             );
             var content = new byte[pieces[^1].Length];
             await file.ReadExactlyAsync(content, cancel);
@@ -103,28 +207,13 @@ internal sealed class LogShipper(LogStore store, string log)
         return pieces;
     }
 
-    private async Task DeleteAsync(Dictionary<string, long?> present, Func<DateTimeOffset, bool> isExpired, CancellationToken cancel)
+    private async Task DeleteGrowingFormAsync(string finished, CancellationToken cancel)
     {
-        bool IsReplaced(string name) => LogPiece.LaterForms(name).Any(present.ContainsKey);
-
-        // All files of a part expire together, although they were stored at different times.
-        bool IsExpired(string name, DateTimeOffset? written) =>
-            !present.ContainsKey(name) && (TrailPart.Parse($"{LogPiece.StemOf(name)}.marks")?.EndOfDay ?? written) is { } time && isExpired(time);
-
-        foreach (var (name, pieces) in _finished!.Where(file => IsReplaced(file.Key) || IsExpired(file.Key, file.Value.Max(piece => piece.Written))).ToArray())
+        var growing = GrowingFormOf(Path.GetFileName(finished));
+        if (_growing.ContainsKey(growing) && await ReadBackAsync(finished, cancel))
         {
-            foreach (var piece in pieces)
-            {
-                await store.DeleteAsync(_source, piece, cancel);
-            }
-
-            _finished!.Remove(name);
-        }
-
-        foreach (var name in _growing.Keys.Where(name => IsReplaced(name) || present.GetValueOrDefault(name, 0) is null || IsExpired(name, null)).ToArray())
-        {
-            await store.DeleteFolderAsync(_source, name, cancel);
-            _growing.Remove(name);
+            await store.DeleteFolderAsync(_source, growing, cancel);
+            _growing.Remove(growing);
         }
     }
 }

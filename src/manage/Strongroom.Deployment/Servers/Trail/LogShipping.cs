@@ -1,62 +1,117 @@
+using System.Collections.Concurrent;
 using Strongroom.Audit;
 using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Health.Findings;
 using Strongroom.Trail;
 
 namespace Strongroom.Deployment.Servers.Trail;
 
-/// <summary>Sends this machine's log of calls and the audit logs of its HSMs to the store for backups. One loop uses this class.</summary>
-internal sealed class LogShipping(Layout layout, Func<DateTimeOffset, bool> isExpired)
+/// <summary>Sends this machine's trail and the audit logs of its HSMs to the repository. One loop sends, and any thread can read the properties.</summary>
+internal sealed class LogShipping(Layout layout, TimeProvider time)
 {
-    // A snapshot can preserve this process with its memory. Its clock then jumps, and the shippers must ask the store again.
-    private static readonly TimeSpan MaxPause = TimeSpan.FromMinutes(1);
+    private const string OfTrail = "trail";
 
-    private readonly Dictionary<string, (LogShipper Shipper, DateTimeOffset Used)> _shippers = [];
+    private readonly TrailFolders _folders = new(layout);
+    private readonly TrailRetention _retention = new(layout);
 
-    /// <summary>Sends the log up to its newest mark, so the store has only lines that are durable here.</summary>
+    // By the HSM's id, or by OfTrail.
+    private readonly ConcurrentDictionary<string, LogArchive> _archives = [];
+    private volatile ReportedFinding[] _forecasts = [];
+
+    /// <summary>The local parts of the trail that were read back from the repository, oldest first.</summary>
+    public string[] StoredParts => _archives.GetValueOrDefault(OfTrail)?.Confirmed ?? [];
+
+    /// <summary>The logs that will soon lose records.</summary>
+    public ReportedFinding[] Forecasts => _forecasts;
+
+    private LogLimits TrailLimits => new(_folders.Retention, _folders.MaxBytes);
+
+    /// <summary>Sends the log up to its newest mark, so the repository has only lines that are durable here.</summary>
     public async Task SendCallsAsync(CancellationToken cancel)
     {
-        var folder = new TrailFolders(layout).Own;
-        if (
-            LogStore.Of(layout, new TrailAnchoring(layout).Cluster) is not { } store
-            || MarkFile.FindSigned(folder) is not { Mark.Log: var id }
-            || !TrailLink.IsLogId(id)
-        )
+        if (MarkFile.FindSigned(_folders.Own) is { Mark.Log: var id } && TrailLink.IsLogId(id) && Open(OfTrail, id, new TrailAnchoring(layout).Cluster) is { } archive)
         {
-            return;
+            await archive.SendAsync(LocalLogs.ListCallFiles(_folders.Own), TrailLimits, cancel);
         }
-
-        await SendAsync(store, id, LocalLogs.ListCallFiles(folder), cancel);
     }
 
     public async Task SendAuditLogsAsync(CancellationToken cancel)
     {
         var deployment = DeploymentFile.Read(layout);
-        foreach (var hsm in deployment.Hsms)
+        foreach (var hsm in deployment.Hsms.Where(hsm => LocalLogs.HasAuditLog(layout, hsm)))
         {
-            if (
-                LocalLogs.HasAuditLog(layout, hsm)
-                && LogStore.Of(layout, Array.Find(deployment.Clusters, cluster => cluster.Cluster == hsm.Cluster)) is { } store
-            )
+            var receipt = new AuditReceiptFile(layout, hsm);
+            if (Open(hsm.Hsm, hsm.Hsm, Array.Find(deployment.Clusters, cluster => cluster.Cluster == hsm.Cluster)) is not { } archive)
             {
-                await SendAsync(store, hsm.Hsm, LocalLogs.ListAuditFiles(layout, hsm), cancel);
+                receipt.Delete();
+                continue;
+            }
+
+            try
+            {
+                await archive.SendAsync(LocalLogs.ListAuditFiles(layout, hsm), _retention.ReadAuditLimits(hsm), cancel);
+            }
+            finally
+            {
+                var confirmed = archive.Confirmed.ToHashSet();
+                receipt.Write(path => confirmed.Contains(LogPiece.StemOf(Path.GetFileName(path))));
             }
         }
     }
 
-    private async Task SendAsync(LogStore store, string source, List<(string, long?)> files, CancellationToken cancel)
+    /// <summary>Updates <see cref="Forecasts"/>.</summary>
+    public void Forecast()
     {
-        var isCurrent =
-            _shippers.Remove(source, out var known) && known.Shipper.Store.Record == store.Record && (DateTimeOffset.UtcNow - known.Used).Duration() < MaxPause;
-        var shipper = isCurrent ? known.Shipper : new LogShipper(store, source);
         try
         {
-            await shipper.RunAsync(files, isExpired, cancel);
+            var ofTrail = ForecastOf(OfTrail, "the trail", () => TrailPart.In(_folders.Own).Select(part => part.File), TrailLimits);
+            var ofHsms =
+                from hsm in DeploymentFile.Read(layout).Hsms
+                where LocalLogs.HasAuditLog(layout, hsm)
+                select ForecastOf(hsm.Hsm, $"the audit log of {hsm.Hsm}", () => LocalLogs.ListAuditFiles(layout, hsm).Select(file => file.Item1), _retention.ReadAuditLimits(hsm));
+            _forecasts = [.. ofHsms.Prepend(ofTrail).OfType<ReportedFinding>()];
         }
         catch (FileNotFoundException)
         {
-            // A file got its next form meanwhile. The next round sends that.
+            // A file got its next form meanwhile. The last forecast stays until the next round.
+        }
+    }
+
+    // Returns null if there is no repository.
+    private LogArchive? Open(string subject, string log, DeployedCluster? cluster)
+    {
+        if (LogStore.Of(layout, cluster) is not { } store)
+        {
+            _archives.TryRemove(subject, out _);
+            return null;
         }
 
-        _shippers[source] = (shipper, DateTimeOffset.UtcNow);
+        if (_archives.TryGetValue(subject, out var known) && known.Log == log && known.Store.IsSameAs(store))
+        {
+            return known;
+        }
+
+        return _archives[subject] = new(store, log, time);
+    }
+
+    private ReportedFinding? ForecastOf(string subject, string title, Func<IEnumerable<string>> list, LogLimits limits)
+    {
+        var archive = _archives.GetValueOrDefault(subject);
+        if (archive is { IsFailing: false })
+        {
+            return null;
+        }
+
+        // The open file is left out, because it will shrink when it is compressed.
+        var parts =
+            from path in list()
+            where LogPiece.HasAllRecords(path) && Path.GetExtension(path) == ".gz"
+            select (LocalLogs.EndOf(path), LocalLogs.CountWritten(path), string.CompareOrdinal(Path.GetFileName(path), archive?.LastSent) < 0);
+        if (LogForecast.FindDaysUntilLoss([.. parts], limits, time.GetUtcNow()) is not { } days)
+        {
+            return null;
+        }
+
+        return new(FindingKind.RecordsAtRisk.Code, subject, $"{title} does not reach a backup repository. At the present rate, its size limit costs records {LogForecast.Describe(days)}");
     }
 }

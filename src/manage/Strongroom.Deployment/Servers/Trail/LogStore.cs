@@ -21,6 +21,13 @@ internal sealed class LogStore(RegionRecord record, byte[] regionKey, string clu
 
     public RegionRecord Record => record;
 
+    public string Cluster => cluster;
+
+    /// <summary>Null for a bucket.</summary>
+    public long? FreeBytes => record.Bucket is null ? Folders.FreeBytes : null;
+
+    private byte[] RegionKey => regionKey;
+
     private ShippedLogFolders Folders => new(record.Store, cluster);
 
     /// <returns>Null if the deployment has no store.</returns>
@@ -33,6 +40,15 @@ internal sealed class LogStore(RegionRecord record, byte[] regionKey, string clu
         }
 
         return new(regions.Read(region)!, regions.ReadKey(region), cluster.Cluster);
+    }
+
+    public bool IsSameAs(LogStore other) => record == other.Record && cluster == other.Cluster && regionKey.AsSpan().SequenceEqual(other.RegionKey);
+
+    /// <summary>Returns the date of the newest backup or notice. The repository's own clock has certainly reached it.</summary>
+    public async Task<DateTimeOffset> ReadClockAsync(CancellationToken cancel)
+    {
+        using var store = RegionStores.Open(record);
+        return (await store.ListAsync(withVersions: false, cancel)).Select(file => file.Written).DefaultIfEmpty().Max();
     }
 
     public async Task<string[]> ListSourcesAsync(CancellationToken cancel) => FoldersIn(await ListAsync("", cancel));
@@ -75,6 +91,17 @@ internal sealed class LogStore(RegionRecord record, byte[] regionKey, string clu
         }
     }
 
+    /// <summary>Unlists a source whose files are deleted.</summary>
+    public async Task DeleteSourceAsync(string source, CancellationToken cancel)
+    {
+        using var store = Open("");
+        await store.DeleteAsync(source + FolderEnding, cancel);
+        if (record.Bucket is null)
+        {
+            Folders.DeleteIfEmpty(source);
+        }
+    }
+
     public async Task PutAsync(string source, LogPiece piece, byte[] content, CancellationToken cancel)
     {
         using var packed = new MemoryStream();
@@ -106,9 +133,22 @@ internal sealed class LogStore(RegionRecord record, byte[] regionKey, string clu
             await gzip.ReadExactlyAsync(content, cancel);
             return content;
         }
-        catch (Exception damaged) when (damaged is CryptographicException or NotSupportedException or OverflowException or InvalidDataException)
+        catch (Exception damaged) when (IsDamage(damaged))
         {
             throw new IOException($"{source}/{piece.Name} in {record.Store} is damaged, or was written with another region key.", damaged);
+        }
+    }
+
+    /// <returns>Null if the piece is damaged.</returns>
+    public async Task<byte[]?> TryGetAsync(string source, LogPiece piece, CancellationToken cancel)
+    {
+        try
+        {
+            return await GetAsync(source, piece, cancel);
+        }
+        catch (IOException failed) when (IsDamage(failed.InnerException))
+        {
+            return null;
         }
     }
 
@@ -117,6 +157,8 @@ internal sealed class LogStore(RegionRecord record, byte[] regionKey, string clu
         using var store = Open(source, piece);
         await store.DeleteAsync(piece.Name, cancel);
     }
+
+    private static bool IsDamage(Exception? failure) => failure is CryptographicException or NotSupportedException or OverflowException or InvalidDataException;
 
     private static List<LogPiece> PiecesIn(IEnumerable<StoredFile> files) => [.. files.Select(LogPiece.Parse).OfType<LogPiece>()];
 
@@ -138,7 +180,7 @@ internal sealed class LogStore(RegionRecord record, byte[] regionKey, string clu
         );
 
     private IRegionStore Open(string source) =>
-        RegionStores.Open(record with { Store = $"{record.Store.TrimEnd('/')}/logs/{cluster}/{source}", IsMarked = false });
+        RegionStores.Open(record with { Store = $"{record.Store.TrimEnd('/')}/logs/{cluster}/{source}", IsMarked = false }, hasManyFiles: source.Length > 0);
 
     private async Task<IReadOnlyList<StoredFile>> ListAsync(string source, CancellationToken cancel)
     {

@@ -18,6 +18,8 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
         FetchEvery = TimeSpan.FromMinutes(5);
     private readonly TrailFolders _folders = new(layout);
     private readonly TrailRetention _retention = new(layout);
+    private readonly LogShipping _shipping = new(layout, time);
+    private readonly RepositoryKeeping _repository = new(layout, time);
     private readonly TrailAnchoring _anchoring = new(layout);
     private readonly TrailJobs _jobs = new(log);
     private readonly TrailReceivers _receivers = new(layout, log, time);
@@ -33,13 +35,14 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
     public (string Name, Func<CancellationToken, Task> Run)[] Loops =>
         [
             ("linking the log of calls", LinkAsync),
+            ("expiring logs in the store", ExpireAsync),
             ("sending logs to the store", ShipAsync),
             ("fetching other logs", FetchAsync),
             ("forwarding calls", ForwardAsync),
         ];
 
-    /// <summary>The jobs that fail now, each with its cause.</summary>
-    public ReportedFinding[] Failures => [.. _jobs.Failures, .. _receivers.Findings];
+    /// <summary>The jobs that fail now, each with its cause, and the logs that will soon lose records.</summary>
+    public ReportedFinding[] Failures => [.. _jobs.Failures, .. _receivers.Findings, .. _shipping.Forecasts, .. _repository.Forecasts];
 
     /// <summary>The machine's name in the log.</summary>
     public string Machine =>
@@ -54,6 +57,7 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
         answers.Add(ControlRequests.SignMark, SignAsync);
         answers.Add(ControlRequests.IsExpired, IsExpired);
         answers.Add(ControlRequests.IsTrailTooLarge, bytes => bytes > _retention.Find()?.Bytes);
+        answers.Add(ControlRequests.ListStoredParts, _ => _shipping.StoredParts.Take(1000).ToArray());
         answers.AddAction(ControlRequests.EndTrail, End);
     }
 
@@ -82,16 +86,33 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
     private bool IsOver(DateTimeOffset written, TimeSpan retention) =>
         written + retention <= time.GetUtcNow() && PassedTime.Read(layout.TimeFile)?.IsOver(written + retention, retention) == true;
 
+    private Task ExpireAsync(CancellationToken stop)
+    {
+        const string Job = "expiring logs in the store for backups";
+        var timer = new PollTimer(TimeSpan.FromMinutes(1));
+        return Background.RepeatAfterPauseAsync(ShipEvery, TimeProvider.System, StepAsync, stop);
+
+        // A run lists all logs, so only a failure repeats it early.
+        async Task StepAsync(CancellationToken cancel)
+        {
+            if (timer.IsOver || _jobs.Fails(Job))
+            {
+                timer = new(TimeSpan.FromHours(1));
+                await _jobs.TryAsync(Job, _repository.RunAsync, cancel);
+            }
+        }
+    }
+
     private async Task ShipAsync(CancellationToken stop)
     {
         const string Job = "sending logs to the store for backups";
-        var (shipping, sent, timer) = (new LogShipping(layout, IsExpired), 0L, new PollTimer(TimeSpan.Zero));
+        var (sent, timer) = (0L, new PollTimer(TimeSpan.Zero));
         await Background.RepeatAsync(Second / 2, TimeProvider.System, StepAsync, stop);
 
         // The machine may stop for good.
         using var last = new CancellationTokenSource(4 * Second);
         await _lastMark.Task.WaitAsync(last.Token);
-        await _jobs.TryAsync(Job, limit => SendAsync(withAuditLogs: true, limit), last.Token);
+        await SendAsync(withAuditLogs: true, last.Token);
 
         // After a failure, only the timer starts the next attempt.
         Task StepAsync(CancellationToken cancel)
@@ -99,13 +120,18 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
             var (signed, isDue) = (Interlocked.Read(ref _signed), timer.IsOver);
             var isNew = signed != sent && !_jobs.Fails(Job);
             (timer, sent) = (isDue ? new PollTimer(ShipEvery) : timer, signed);
-            return isDue || isNew ? _jobs.TryAsync(Job, limit => SendAsync(isDue, limit), cancel) : Task.CompletedTask;
+            return isDue || isNew ? SendAsync(isDue, cancel) : Task.CompletedTask;
         }
 
         async Task SendAsync(bool withAuditLogs, CancellationToken cancel)
         {
-            await shipping.SendCallsAsync(cancel);
-            await (withAuditLogs ? shipping.SendAuditLogsAsync(cancel) : Task.CompletedTask);
+            await _jobs.TryAsync(Job, _shipping.SendCallsAsync, cancel);
+            if (withAuditLogs)
+            {
+                // The servers can damage the trail. That must not keep the audit logs from the repository.
+                await _jobs.TryAsync("sending audit logs to the store for backups", _shipping.SendAuditLogsAsync, cancel);
+                await _jobs.TryAsync("measuring the logs", limit => Task.Run(_shipping.Forecast, limit), cancel);
+            }
         }
     }
 

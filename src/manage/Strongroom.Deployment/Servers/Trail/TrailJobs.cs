@@ -38,6 +38,7 @@ internal sealed class TrailJobs(ILogger log)
                         or System.Text.Json.JsonException
                         or InvalidOperationException
                         or ArgumentException
+                        or FormatException
             )
         {
             var failure = new ReportedFinding(FindingKind.TrailJobFailing.Code, job, $"{job} fails: {failed.Message}");

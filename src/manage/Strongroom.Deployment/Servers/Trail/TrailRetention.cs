@@ -1,3 +1,5 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
 using Strongroom.Deployment.Backups.Catalog;
 using Strongroom.Deployment.Clusters.Settings;
 using Strongroom.Deployment.Clusters.Settings.Merging;
@@ -7,7 +9,7 @@ using Strongroom.Trail;
 
 namespace Strongroom.Deployment.Servers.Trail;
 
-/// <summary>The limits of the trail that are in effect. The servers can edit kms.json, so under a quorum it can only raise the limits in the cluster's records.</summary>
+/// <summary>The limits of both logs that are in effect. The servers can edit kms.json, so under a quorum it can only raise the limits in the cluster's records.</summary>
 internal sealed class TrailRetention(Layout layout)
 {
     private readonly TrailFolders _folders = new(layout);
@@ -35,5 +37,53 @@ internal sealed class TrailRetention(Layout layout)
         var days = KmsSetting.FindNumber(records, KmsSetting.TrailDays) ?? TrailKeeping.DefaultDays;
         long gigabytes = KmsSetting.FindNumber(records, KmsSetting.TrailGigabytes) ?? TrailFolders.DefaultGigabytes;
         return (TimeSpan.FromDays(Math.Max(own.Age.Days, days)), Math.Max(own.Bytes, gigabytes << 30));
+    }
+
+    /// <summary>Returns how long the repository keeps a cluster's logs. They are those of all machines, so this machine's files alone never shorten it.</summary>
+    /// <returns>Null while the shared settings can't be read. The audit logs' time is null if they have no limit.</returns>
+    public (TimeSpan Trail, TimeSpan? Audit)? FindInRepository(string cluster)
+    {
+        if (_settings.FindMainCluster()?.Read()?.Records is not { } main || new ClusterRecords(layout, cluster).Read()?.Records is not { } records)
+        {
+            return null;
+        }
+
+        var shared = records.Find(SharedValue.Kind, "hsm/audit")?.Json is { } json ? JsonNode.Parse(json) : null;
+        var own = DeploymentFile.Read(layout).Hsms.Where(hsm => hsm.Cluster == cluster && LocalLogs.HasAuditLog(layout, hsm)).Select(hsm => LocalLogs.ReadAuditSettings(layout, hsm));
+        int?[] auditDays = [.. own.Append(shared).Select(audit => (int?)audit?["keepDays"])];
+        var trailDays = Math.Max(_folders.Retention.Days, KmsSetting.FindNumber(main, KmsSetting.TrailDays) ?? TrailKeeping.DefaultDays);
+        if (auditDays.Any(days => days is null))
+        {
+            return (TimeSpan.FromDays(trailDays), null);
+        }
+
+        return (TimeSpan.FromDays(trailDays), TimeSpan.FromDays(Math.Max(trailDays, auditDays.Max() ?? 0)));
+    }
+
+    /// <summary>Estimates from hsm.json when an HSM needs space. This only times the reading back and the forecast. The HSM decides what it deletes.</summary>
+    public LogLimits ReadAuditLimits(HsmRecord hsm)
+    {
+        try
+        {
+            return LimitsOf(LocalLogs.ReadAuditSettings(layout, hsm), servesKms: new KmsFiles(layout).Read()?.Cluster == hsm.Cluster);
+        }
+        catch (Exception invalid) when (invalid is IOException or JsonException or InvalidOperationException or FormatException or ArgumentException or RefusalException)
+        {
+            // The HSM still runs with its earlier settings, and its log must still be sent. Other findings name the file.
+            return LimitsOf(audit: null, servesKms: true);
+        }
+    }
+
+    private static LogLimits LimitsOf(JsonNode? audit, bool servesKms)
+    {
+        long capacity = (int?)audit?["capacityMiB"] ?? 8192;
+        long segment = (int?)audit?["segmentMiB"] ?? 32;
+        var age = (int?)audit?["keepDays"] is { } days ? TimeSpan.FromDays(days) : TimeSpan.MaxValue;
+
+        // The HSM makes room at three quarters of its capacity, and reserves two segments.
+        return new(age, Math.Max(0, (capacity * 3 / 4) - (2 * segment)) << 20)
+        {
+            LosesRecords = audit?["whenFull"] is { } full ? !full.ToString().Equals("refuse", StringComparison.OrdinalIgnoreCase) : servesKms,
+        };
     }
 }

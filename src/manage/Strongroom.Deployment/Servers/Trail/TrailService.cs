@@ -62,6 +62,7 @@ public sealed class TrailService(Layout layout, CallLog calls, ControlPlaneClien
         var keeping = new TrailKeeping(_folders.Present, IsExpired, ReportDeletion)
         {
             IsTooLarge = bytes => control.Ask(ControlRequests.IsTrailTooLarge, bytes),
+            ListStored = () => control.Ask(ControlRequests.ListStoredParts),
         };
         return _jobs.RepeatAsync("compressing the log of calls", 3 * Second, cancel => Task.Run(() => keeping.Run(_folders.MaxBytes, cancel), cancel), stop);
     }

@@ -1,0 +1,71 @@
+using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Procedures.Reporting;
+
+namespace Strongroom.Deployment.Servers.Trail;
+
+/// <summary>
+/// Deletes the old logs that a deployment may not delete itself. Only the deployment knows its retention, so nothing goes without its notice. A thief can
+/// forge a notice, but can't change the repository's dates.
+/// </summary>
+/// <param name="keptDays">No part that is younger is deleted.</param>
+public sealed class AnnouncedLogExpiry(RegionRecord repository, int keptDays, IProgress<ProgressReport> progress, TimeProvider time)
+{
+    private readonly TimeSpan _kept = keptDays is >= 1 and <= 36500 ? TimeSpan.FromDays(keptDays) : throw new RefusalException($"Logs can be kept for 1 to 36500 days, not for {keptDays}.");
+
+    /// <param name="isDryRun">Whether only to report what would be deleted.</param>
+    /// <returns>The number of logs with parts that are due, but that the credentials may not delete. Locked parts do not count.</returns>
+    public async Task<int> RunAsync(bool isDryRun, CancellationToken cancel)
+    {
+        try
+        {
+            var refused = 0;
+            foreach (var notices in (await LogNotice.ListAsync(repository, cancel)).GroupBy(notice => (notice.Cluster, notice.Source)))
+            {
+                refused += await TryExpireAsync([.. notices.OrderBy(notice => notice.Part, StringComparer.Ordinal)], isDryRun, cancel) ? 0 : 1;
+            }
+
+            return refused;
+        }
+        catch (IOException failed)
+        {
+            throw new RefusalException($"The store can't be used: {failed.Message}", inner: failed);
+        }
+    }
+
+    private async Task<bool> TryExpireAsync(LogNotice[] notices, bool isDryRun, CancellationToken cancel)
+    {
+        var (cluster, name, last) = notices[^1];
+        var store = new LogStore(repository, regionKey: [], cluster);
+        var stored = await store.ReadClockAsync(cancel);
+        var now = stored < time.GetUtcNow() ? stored : time.GetUtcNow();
+        var source = await ExpiringSource.ListAsync(store, name, cancel);
+        var announced = await source.FindExpiredAsync((part, _) => string.CompareOrdinal(part, last) <= 0, cancel);
+        var due = await source.FindExpiredAsync((part, end) => string.CompareOrdinal(part, last) <= 0 && now - end >= _kept, cancel);
+        var isEarly = due.Count < announced.Count;
+        if (isEarly)
+        {
+            progress.Warning($"Parts of the log {name} are announced as expired, but stay until they are {keptDays} days old. If the retention is shorter, set --keep-log-days. If not, a machine may be compromised.");
+        }
+
+        try
+        {
+            if (due is [.., var newest])
+            {
+                await (isDryRun ? Task.CompletedTask : source.DeleteAsync(due, cancel));
+                progress.Line($"The log {name} {(isDryRun ? "would be" : "is")} deleted up to {newest}.");
+            }
+
+            foreach (var notice in notices.SkipLast(isEarly ? 1 : 0).Where(_ => !isDryRun))
+            {
+                await notice.DeleteAsync(repository, cancel);
+            }
+
+            return true;
+        }
+        catch (DeletionRefusedException refusal)
+        {
+            progress.Line(refusal.IsLocked ? $"A file of the log {name} stays until its object lock ends." : $"A file of the log {name} stays: {refusal.Message.TrimEnd('.')}.");
+            return refusal.IsLocked;
+        }
+    }
+}

@@ -1,0 +1,115 @@
+using Strongroom.Deployment.Disk.Servers;
+
+namespace Strongroom.Deployment.Servers.Trail;
+
+/// <summary>Keeps one log in the repository, and knows which local parts the machine can free without a loss. One loop sends.</summary>
+internal sealed class LogArchive(LogStore store, string log, TimeProvider time)
+{
+    // New records wait while old ones are read back.
+    private const long MaxBytesReadBack = 128 << 20;
+
+    // A snapshot can preserve this process with its memory. Its clock then jumps, and the repository must be asked again.
+    private static readonly TimeSpan MaxPause = TimeSpan.FromMinutes(1);
+
+    // A new listing shows the files that the repository has lost.
+    private static readonly TimeSpan ListEvery = TimeSpan.FromHours(1);
+
+    private readonly HashSet<string> _readBack = [];
+    private volatile string[] _confirmed = [];
+    private LogShipper? _shipper;
+    private DateTimeOffset _listed, _used;
+
+    public LogStore Store => store;
+
+    public string Log => log;
+
+    /// <summary>The local parts or segments whose files were all read back, oldest first. Any thread can read it.</summary>
+    public string[] Confirmed => _confirmed;
+
+    /// <summary>The newest part of the last complete run. Empty before that run.</summary>
+    public string LastSent { get; private set; } = "";
+
+    /// <summary>Whether the last run has failed.</summary>
+    public bool IsFailing { get; private set; }
+
+    /// <exception cref="IOException">The repository has failed. The next call tries again.</exception>
+    public async Task SendAsync(IReadOnlyList<(string Path, long? Final)> files, LogLimits limits, CancellationToken cancel)
+    {
+        var shipper = TakeShipper();
+        IsFailing = true;
+        try
+        {
+            await shipper.RunAsync(files, written => time.GetUtcNow() - written >= limits.Age, cancel);
+            await ReadBackAsync(shipper, files, limits.Bytes / 2, cancel);
+            LastSent = files.Count > 0 ? PartOf(files[^1].Path) : "";
+        }
+        catch (FileNotFoundException gone) when (files.Any(file => Path.GetFileName(file.Path) == Path.GetFileName(gone.FileName)))
+        {
+            // A local file got its next form meanwhile. The next run sends that.
+        }
+        finally
+        {
+            _confirmed = [.. _readBack.Order(StringComparer.Ordinal)];
+        }
+
+        (_shipper, _used, IsFailing) = (shipper, time.GetUtcNow(), false);
+    }
+
+    private static string PartOf(string path) => LogPiece.StemOf(Path.GetFileName(path));
+
+    // Only a run that succeeds puts its shipper back.
+    private LogShipper TakeShipper()
+    {
+        var (known, now) = (_shipper, time.GetUtcNow());
+        _shipper = null;
+        if (known is not null && (now - _used).Duration() < MaxPause && now - _listed < ListEvery)
+        {
+            return known;
+        }
+
+        _listed = now;
+        return new(store, log) { NoteMissing = name => _readBack.Remove(LogPiece.StemOf(name)) };
+    }
+
+    // The newest bytes are left out. So a part is checked when its local copy will soon go, and a restart does not download the whole log.
+    private async Task ReadBackAsync(LogShipper shipper, IReadOnlyList<(string Path, long? Final)> files, long newestBytes, CancellationToken cancel)
+    {
+        var whole = files.Where(file => LogPiece.HasAllRecords(file.Path)).Select(file => (Part: PartOf(file.Path), Bytes: LocalLogs.CountWritten(file.Path))).ToArray();
+        _readBack.IntersectWith(whole.Select(one => one.Part));
+        var filesOf = files.ToLookup(file => PartOf(file.Path));
+        var (left, read) = (whole.Sum(one => one.Bytes), 0L);
+        foreach (var (part, bytes) in whole)
+        {
+            if (left <= newestBytes || read >= MaxBytesReadBack)
+            {
+                return;
+            }
+
+            left -= bytes;
+            if (!_readBack.Contains(part) && await IsStoredAsync(part))
+            {
+                _readBack.Add(part);
+                read += bytes;
+            }
+        }
+
+        async Task<bool> IsStoredAsync(string part)
+        {
+            if (filesOf[part].Any(file => file.Final is not null))
+            {
+                return false;
+            }
+
+            // The large file is last, so that a wrong index does not make each run download it.
+            foreach (var (path, _) in filesOf[part].Reverse())
+            {
+                if (!await shipper.ReadBackAsync(path, cancel))
+                {
+                    return false;
+                }
+            }
+
+            return true;
+        }
+    }
+}

@@ -1,0 +1,39 @@
+using Strongroom.Audit;
+using Strongroom.Deployment.Backups.Repositories;
+
+namespace Strongroom.Deployment.Servers.Trail;
+
+/// <summary>Deletes a cluster's logs in the repository when their days are over, also those of other and of lost machines.</summary>
+/// <param name="hasPassed">Whether this machine knows that a duration has passed since a date. The repository's clock must agree.</param>
+internal sealed class LogExpiry(LogStore store, Func<DateTimeOffset, TimeSpan, bool> hasPassed)
+{
+    /// <param name="auditAge">Null if the audit logs have no time limit.</param>
+    /// <returns>The bytes by which the logs grow each day.</returns>
+    public async Task<double> RunAsync(TimeSpan trailAge, TimeSpan? auditAge, CancellationToken cancel)
+    {
+        var now = await store.ReadClockAsync(cancel);
+        var growth = 0.0;
+        foreach (var name in await store.ListSourcesAsync(cancel))
+        {
+            var source = await ExpiringSource.ListAsync(store, name, cancel);
+            var limit = TrailLink.IsLogId(LogBranch.Parse(name).Log) ? trailAge : auditAge;
+            growth += LogForecast.GrowthOf(source.Sizes, limit, now);
+            if (limit is not { } age)
+            {
+                continue;
+            }
+
+            var expired = await source.FindExpiredAsync((_, end) => now - end >= age && hasPassed(end, age), cancel);
+            try
+            {
+                await (expired is [] ? Task.CompletedTask : source.DeleteAsync(expired, cancel));
+            }
+            catch (DeletionRefusedException)
+            {
+                await new LogNotice(store.Cluster, name, expired[^1]).WriteAsync(store.Record, cancel);
+            }
+        }
+
+        return growth;
+    }
+}

@@ -1,0 +1,50 @@
+using Strongroom.Trail;
+
+namespace Strongroom.Deployment.Servers.Trail;
+
+/// <summary>Says weeks ahead when a lack of space will cost records, at the rate of the last week.</summary>
+internal static class LogForecast
+{
+    private const int WarningDays = 28, MeasuredDays = 7;
+
+    /// <summary>For a log that does not reach a repository.</summary>
+    /// <param name="parts">The local parts that have all their records, oldest first.</param>
+    /// <returns>The days until the first record goes. Null if that is far away, or if the record is old enough by then.</returns>
+    public static int? FindDaysUntilLoss(IReadOnlyList<(DateTimeOffset End, long Bytes, bool IsStored)> parts, LogLimits limits, DateTimeOffset now)
+    {
+        var onlyHere = parts.Where(part => !part.IsStored).ToArray();
+        if (!limits.LosesRecords || onlyHere is [])
+        {
+            return null;
+        }
+
+        var days = DaysFor(limits.Bytes - onlyHere.Sum(part => part.Bytes), BytesPerDay([.. parts.Select(part => (part.End, part.Bytes))], now));
+        
+        // No disk can keep a log without a time limit, so such a log is measured against the default.
+        var wanted = limits.Age == TimeSpan.MaxValue ? TrailKeeping.DefaultDays : limits.Age.TotalDays;
+        return (now - onlyHere[0].End).TotalDays + days < wanted ? days : null;
+    }
+
+    /// <summary>Returns the bytes by which a log in the repository grows each day, after those that expire.</summary>
+    /// <param name="age">Null if nothing expires.</param>
+    public static double GrowthOf(IReadOnlyList<(DateTimeOffset End, long Bytes)> files, TimeSpan? age, DateTimeOffset now)
+    {
+        // Files that are long overdue show that nobody deletes them.
+        var isExpiring = !files.Any(file => now - file.End > age + TimeSpan.FromDays(WarningDays));
+        var expiring = files.Where(file => isExpiring && now.AddDays(MeasuredDays) - file.End > age).Sum(file => file.Bytes);
+        return BytesPerDay(files, now) - (expiring / Math.Min(MeasuredDays, age?.TotalDays ?? MeasuredDays));
+    }
+
+    /// <returns>The days for which the space is enough. Null if no warning is due yet.</returns>
+    public static int? DaysFor(long freeBytes, double bytesPerDay) =>
+        bytesPerDay > 0 && freeBytes <= bytesPerDay * WarningDays ? (int)(Math.Max(0, freeBytes) / bytesPerDay) : null;
+
+    public static string Describe(int days) => days < 2 ? "now or within two days" : $"in about {days} days";
+
+    // A young log counts as a day old, so that a short burst raises no warning.
+    private static double BytesPerDay(IReadOnlyList<(DateTimeOffset End, long Bytes)> files, DateTimeOffset now)
+    {
+        var days = Math.Clamp((now - files.Select(file => file.End).DefaultIfEmpty(now).Min()).TotalDays, 1, MeasuredDays);
+        return files.Where(file => (now - file.End).TotalDays < MeasuredDays).Sum(file => file.Bytes) / days;
+    }
+}

@@ -1,0 +1,42 @@
+using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Backups.Uploads;
+
+namespace Strongroom.Deployment.Servers.Trail;
+
+/// <summary>The empty file logs/CLUSTER~SOURCE~PART~expired. It tells <c>backup expire</c> that a log's days are over, up to and including this part.</summary>
+internal sealed record LogNotice(string Cluster, string Source, string Part)
+{
+    private string Name => $"{Cluster}~{Source}~{Part}~expired";
+
+    public static async Task<LogNotice[]> ListAsync(RegionRecord repository, CancellationToken cancel)
+    {
+        using var store = Open(repository);
+        try
+        {
+            return [.. (await store.ListAsync(withVersions: false, cancel)).Select(file => Parse(file.Name.Split('~'))).OfType<LogNotice>()];
+        }
+        catch (DirectoryNotFoundException)
+        {
+            return [];
+        }
+    }
+
+    public async Task WriteAsync(RegionRecord repository, CancellationToken cancel)
+    {
+        if (!(await ListAsync(repository, cancel)).Contains(this))
+        {
+            using var store = Open(repository);
+            await store.UploadAsync(Name, [], cancel);
+        }
+    }
+
+    public async Task DeleteAsync(RegionRecord repository, CancellationToken cancel)
+    {
+        using var store = Open(repository);
+        await store.DeleteAsync(Name, cancel);
+    }
+
+    private static LogNotice? Parse(string[] words) => words is [var cluster, var source, var part, "expired"] && words.All(LogPiece.IsName) ? new(cluster, source, part) : null;
+
+    private static IRegionStore Open(RegionRecord repository) => RegionStores.Open(repository with { Store = $"{repository.Store.TrimEnd('/')}/logs", IsMarked = false });
+}

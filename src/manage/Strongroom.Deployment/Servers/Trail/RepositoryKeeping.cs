@@ -1,0 +1,44 @@
+using Strongroom.Deployment.Health.Findings;
+
+namespace Strongroom.Deployment.Servers.Trail;
+
+/// <summary>Expires the logs of this machine's clusters in their repositories, and watches the space there. One loop runs it.</summary>
+internal sealed class RepositoryKeeping(Layout layout, TimeProvider time)
+{
+    // A new machine has seen no jump of its clock, so it can't know that the clock is wrong. Its settings can also be those of an old backup.
+    private static readonly TimeSpan MinMachineAge = TimeSpan.FromDays(7);
+
+    private volatile ReportedFinding[] _forecasts = [];
+
+    /// <summary>The repositories that will soon be full. Any thread can read it.</summary>
+    public ReportedFinding[] Forecasts => _forecasts;
+
+    public async Task RunAsync(CancellationToken cancel)
+    {
+        var passed = PassedTime.Read(layout.TimeFile);
+        List<(LogStore Store, double Growth)> measured = [];
+        foreach (var cluster in DeploymentFile.Read(layout).Clusters)
+        {
+            if (LogStore.Of(layout, cluster) is { } store && new TrailRetention(layout).FindInRepository(cluster.Cluster) is { } ages)
+            {
+                var expiry = new LogExpiry(store, (date, age) => time.GetUtcNow() - date >= age && HasPassed(passed, date, age));
+                measured.Add((store, await expiry.RunAsync(ages.Trail, ages.Audit, cancel)));
+            }
+        }
+
+        _forecasts = [.. measured.GroupBy(one => one.Store.Record.Store).Select(same => ForecastOf(same.First().Store, same.Sum(one => one.Growth))).OfType<ReportedFinding>()];
+    }
+
+    internal static bool HasPassed(TimeRecord? passed, DateTimeOffset date, TimeSpan age) =>
+        passed is not null && passed.Counted - passed.Jumps[0].At >= MinMachineAge && passed.IsOver(date + age, age);
+
+    private static ReportedFinding? ForecastOf(LogStore store, double growth)
+    {
+        if (store.FreeBytes is not { } free || LogForecast.DaysFor(free, growth) is not { } days)
+        {
+            return null;
+        }
+
+        return new(FindingKind.RecordsAtRisk.Code, store.Record.Store, $"at the present rate, the logs fill the backup repository {store.Record.Store} {LogForecast.Describe(days)}");
+    }
+}
