@@ -39,6 +39,25 @@ internal sealed class RemoteHsms(HsmClientOptions cluster)
     public Task<HsmDescription[]> DescribeAsync(HsmPlace[] places, CancellationToken cancel) =>
         Task.WhenAll(places.Select(place => DescribeAsync(place, cancel)));
 
+    /// <summary>Whether an HSM answers. A refusal of this machine's client certificate is an answer too.</summary>
+    public async Task<bool> AnswersAsync(HsmPlace place, CancellationToken cancel)
+    {
+        var only = cluster with { Hsms = [new IPEndPoint(IPAddress.Parse(place.Address), place.Port)], FollowCluster = false, StopsWhenCertificateIsRefused = true };
+        return await AskAsync(only, TryAsync, AnswerWithin, cancel) is "";
+
+        static async Task<string?> TryAsync(HsmClient client, CancellationToken within)
+        {
+            try
+            {
+                return (await client.GetClusterInfoAsync(within)).Version;
+            }
+            catch (HsmUnreachableException refused) when (refused.IsCertificateRefused)
+            {
+                return null;
+            }
+        }
+    }
+
     /// <summary>Uses a key at one HSM. Returns null if that can't be tried, because the HSM is too old or this machine has no client certificate.</summary>
     public async Task<HsmProbe?> ProbeAsync(IPEndPoint hsm, CancellationToken cancel)
     {

@@ -52,6 +52,7 @@ def test_lost_machine_is_replaced(scene: Scene) -> None:
     lose(scene, "a", "bc")
     assert "machine remove a" in b.wait_until_refuses(STATUS, "One more failure stops the service")
     b.wait_until_succeeds("strongroom ready")
+    assert "of the machine a from" in b.run("strongroom trail list")
     b.assert_refuses("strongroom machine remove c", "no working majority")
     assert re.search(r"(?s)must log in again.*waits for", run_while_admins_approve(lab, b, page("b", "machine remove")))
     d.boot()
@@ -63,7 +64,7 @@ def test_lost_machine_is_replaced(scene: Scene) -> None:
     assert len(d.run("strongroom iam account list").splitlines()) == 1
     assert "Only the newest 50" in d.run("strongroom trail list --since 1d")
     assert "alias/old" in d.run("strongroom trail list --since 1d --operation CreateAlias")
-    d.run("strongroom trail verify")
+    assert "unknown-end" in d.run("strongroom trail verify --json")
 
     # In TLS 1.3, etcd hangs up while curl already sends. So curl fails in the handshake (35), in HTTP/2 (16), or as it sends or receives (52, 55, 56).
     a.boot()
