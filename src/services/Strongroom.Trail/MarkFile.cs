@@ -34,7 +34,7 @@ public static class MarkFile
         TrailPart
             .In(folder)
             .Reverse()
-            .Select(part => ReadLast(part) is { Signature: null } ? Read(part).SkipLast(1).LastOrDefault() : ReadLast(part))
+            .Select(ReadLastSigned)
             .FirstOrDefault(mark => mark is not null);
 
     /// <summary>Returns the length of the complete lines, which never change.</summary>
@@ -42,6 +42,16 @@ public static class MarkFile
     {
         using var file = (part with { Form = PartForm.Gone }).OpenFile();
         return EndOfLines(file);
+    }
+
+    /// <summary>Returns the part's oldest mark, or null.</summary>
+    internal static SignedMark? ReadFirst(TrailPart part) => Read(part, content => TrailLines.Of(content).Take(2)).FirstOrDefault();
+
+    /// <summary>Returns the part's newest mark that has a signature, or null.</summary>
+    internal static SignedMark? ReadLastSigned(TrailPart part)
+    {
+        var last = ReadLast(part);
+        return last is { Signature: null } ? Read(part).FindLast(mark => mark.Signature is not null) : last;
     }
 
     /// <summary>Appends a line durably, in place of one that a crash has cut off.</summary>
@@ -88,7 +98,7 @@ public static class MarkFile
         List<SignedMark> marks = [];
         try
         {
-            using var content = (part with { Form = PartForm.Gone }).OpenFile();
+            using var content = part.OpenStored(part.Marks);
             foreach (var line in lines(content))
             {
                 if (IsSignature(line) && marks is [.., { Signature: null } last])

@@ -59,12 +59,13 @@ internal sealed record TrailBlock(long Offset, int Length, long First, long Last
     {
         try
         {
-            using var index = new BinaryReader(new MemoryStream(File.ReadAllBytes(part.Index)));
+            using var index = new BinaryReader(part.OpenStored(part.Index));
+            var end = index.BaseStream.Length;
             var (blocks, offset) = (new List<TrailBlock>(), 0L);
-            for (var isKnown = index.ReadByte() == Format; isKnown && index.BaseStream.Position < index.BaseStream.Length; offset += blocks[^1].Length)
+            for (var isKnown = index.ReadByte() == Format; isKnown && index.BaseStream.Position < end; offset += blocks[^1].Length)
             {
                 var (length, first, last, filter) = (index.ReadInt32(), index.ReadInt64(), index.ReadInt64(), index.ReadInt32());
-                if (length <= 0 || filter <= 0 || filter > index.BaseStream.Length - index.BaseStream.Position)
+                if (length <= 0 || filter <= 0 || filter > end - index.BaseStream.Position)
                 {
                     return null;
                 }
@@ -74,7 +75,7 @@ internal sealed record TrailBlock(long Offset, int Length, long First, long Last
 
             return offset == fileLength ? blocks : null;
         }
-        catch (Exception unusable) when (unusable is FileNotFoundException or EndOfStreamException)
+        catch (Exception unusable) when (unusable is FileNotFoundException or EndOfStreamException or InvalidDataException)
         {
             return null;
         }
@@ -101,7 +102,7 @@ internal sealed record TrailBlock(long Offset, int Length, long First, long Last
         Enumerable.Range(0, Probes).Select(probe => BitOf(term, probe, Filter)).All(bit => (Filter[bit >> 3] & (1 << (bit & 7))) != 0);
 
     /// <exception cref="InvalidDataException">The block is damaged.</exception>
-    public MemoryStream Read(FileStream file)
+    public MemoryStream Read(Stream file)
     {
         var (compressed, lines) = (new byte[Length], new MemoryStream(PlainBytes + (PlainBytes / 8)));
         file.Position = Offset;

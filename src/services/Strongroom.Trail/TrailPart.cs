@@ -25,6 +25,9 @@ public sealed record TrailPart(string Folder, DateOnly Day, int Number, PartForm
 {
     private static readonly string[] Endings = [".jsonl", ".jsonl.gz", ".changes.gz", ".marks"];
 
+    /// <summary>The repository that has its files. Null if they are in a local folder.</summary>
+    public ITrailArchive? Archive { get; init; }
+
     public string Name => string.Create(CultureInfo.InvariantCulture, $"{Day:yyyy-MM-dd}.{Number:0000}");
 
     public string File => Path.Combine(Folder, Name + Endings[(int)Form]);
@@ -77,12 +80,12 @@ public sealed record TrailPart(string Folder, DateOnly Day, int Number, PartForm
     {
         if (Form is PartForm.Gone or PartForm.Plain)
         {
-            Stream plain = Form == PartForm.Gone ? new MemoryStream() : OpenFile();
+            Stream plain = Form == PartForm.Gone ? new MemoryStream() : OpenStored(File);
             plain.Position = offset;
             return plain;
         }
 
-        var lines = new GZipStream(OpenFile(), CompressionMode.Decompress);
+        var lines = new GZipStream(OpenStored(File), CompressionMode.Decompress);
         var skipped = new byte[64 * 1024];
         for (int read; offset > 0 && (read = lines.Read(skipped, 0, (int)Math.Min(offset, skipped.Length))) > 0; offset -= read) { }
 
@@ -98,5 +101,12 @@ public sealed record TrailPart(string Folder, DateOnly Day, int Number, PartForm
             return true;
         });
 
-    internal FileStream OpenFile() => new(File, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+    internal FileStream OpenFile() => OpenLocal(File);
+
+    /// <summary>Opens <see cref="File"/>, <see cref="Index"/> or <see cref="Marks"/> without decompressing it.</summary>
+    internal Stream OpenStored(string path) => Archive is null ? OpenLocal(path) : Archive.Open(Path.GetFileName(path));
+
+    internal bool Has(string path) => Archive is null ? System.IO.File.Exists(path) : Archive.Names.Contains(Path.GetFileName(path));
+
+    private static FileStream OpenLocal(string path) => new(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
 }

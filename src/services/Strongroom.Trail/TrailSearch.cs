@@ -11,51 +11,59 @@ public sealed class TrailSearch(Func<string, bool> matches)
     /// <summary>An event must have one of the <see cref="TrailTerms"/> of each group.</summary>
     public ulong[][] Terms { get; init; } = [];
 
+    /// <summary>Whether only accepted changes matter. A local part without its uses then answers, and nothing is downloaded for it.</summary>
+    public bool NeedsOnlyChanges { get; init; }
+
     public DateTimeOffset Since { get; init; } = DateTimeOffset.MinValue;
 
     public DateTimeOffset Until { get; init; } = DateTimeOffset.MaxValue;
 
-    /// <summary>Returns the newest events that match, oldest first.</summary>
-    /// <exception cref="InvalidDataException">A file is damaged.</exception>
-    public List<string> ReadNewest(string folder, int count, CancellationToken cancel)
+    /// <summary>Returns the oldest event that a log still has, or null.</summary>
+    public static string? ReadOldest(TrailSource log) => log.Parts.Select(part => part.Read(OldestIn)).FirstOrDefault(line => line is not null);
+
+    /// <summary>Returns the newest events that match, oldest first. Afterwards, <see cref="TrailSource.FindGaps"/> says what the answer lacks.</summary>
+    public List<string> ReadNewest(TrailSource log, int count, CancellationToken cancel)
     {
         List<string> newest = [];
-        foreach (var part in TrailPart.In(folder).Reverse().Where(CanMatch).TakeWhile(_ => newest.Count < count))
+        foreach (var part in PartsOf(log).Reverse().TakeWhile(_ => newest.Count < count))
         {
-            newest.AddRange(part.Use(present => NewestIn(present, count - newest.Count, cancel)));
+            newest.AddRange(part.Read(form => NewestIn(part, form, count - newest.Count, cancel), NeedsOnlyChanges));
         }
 
         newest.Reverse();
         return newest;
     }
 
-    /// <summary>Returns the oldest event that a log still has, or null.</summary>
-    public static string? ReadOldest(string folder) =>
-        TrailPart
-            .In(folder)
-            .Select(part =>
-            {
-                using var content = part.Use(present => present.Open());
-                return TrailLines.Of(content).Where(line => TrailLines.IsEvent(line.Span)).Select(line => TrailLines.Text(line.Span)).FirstOrDefault();
-            })
-            .FirstOrDefault(line => line is not null);
+    /// <summary>Returns all events that match, oldest first. Afterwards, <see cref="TrailSource.FindGaps"/> says what the answer lacks.</summary>
+    public IEnumerable<string> Read(TrailSource log) =>
+        PartsOf(log).SelectMany(part => Enumerable.Reverse(part.Read(form => NewestIn(part, form, int.MaxValue, CancellationToken.None), NeedsOnlyChanges)));
 
-    /// <summary>Returns all events that match, oldest first.</summary>
-    public IEnumerable<string> Read(string folder) => TrailPart.In(folder).Where(CanMatch).SelectMany(part => ReadNewestFirst(part).AsEnumerable().Reverse());
+    /// <summary>Reads only what a folder has, without a report of gaps.</summary>
+    public List<string> ReadNewest(string folder, int count, CancellationToken cancel) => ReadNewest(new TrailSource(folder), count, cancel);
 
-    private List<string> ReadNewestFirst(TrailPart part) => part.Use(present => NewestIn(present, int.MaxValue, CancellationToken.None));
+    /// <summary>Reads only what a folder has, without a report of gaps.</summary>
+    public IEnumerable<string> Read(string folder) => Read(new TrailSource(folder));
 
     // A part's day is never before that of its events, except around midnight. It can be much later, if the clock was set back.
-    private bool CanMatch(TrailPart part) => part.Day.DayNumber + 1 >= DateOnly.FromDateTime(Since.UtcDateTime).DayNumber;
+    internal static bool CanHaveCalls(TrailPart part, DateTimeOffset since) => part.Day.DayNumber + 1 >= DateOnly.FromDateTime(since.UtcDateTime).DayNumber;
 
-    private List<string> NewestIn(TrailPart part, int count, CancellationToken cancel)
+    private static string? OldestIn(TrailPart part)
     {
+        using var content = part.Open();
+        return TrailLines.Of(content).Where(line => TrailLines.IsEvent(line.Span)).Select(line => TrailLines.Text(line.Span)).FirstOrDefault();
+    }
+
+    private IEnumerable<PartCopies> PartsOf(TrailSource log) => log.Parts.Where(part => CanHaveCalls(part.Local, Since));
+
+    private List<string> NewestIn(PartCopies copies, TrailPart part, int count, CancellationToken cancel)
+    {
+        cancel.ThrowIfCancellationRequested();
         if (part.Form == PartForm.Gone)
         {
             return [];
         }
 
-        using var file = part.OpenFile();
+        using var file = part.OpenStored(part.File);
         if (part.Form == PartForm.Plain)
         {
             return [.. Matching(TrailLines.FromEnd(file), cancel).Take(count)];
@@ -63,10 +71,17 @@ public sealed class TrailSearch(Func<string, bool> matches)
 
         if (TrailBlock.ReadIndex(part, file.Length) is not { } blocks)
         {
+            // Without an index, only the marks show that the file was cut.
+            if (copies.Last is not null && !TrailVerifier.IsWhole(part, copies.Marked))
+            {
+                throw new InvalidDataException("It does not have the lines that its marks describe.");
+            }
+
             using var content = part.Open();
             return [.. Matching(TrailLines.Of(content), cancel).TakeLast(count).Reverse()];
         }
 
+        copies.LastSecond = blocks.LastOrDefault()?.Last ?? long.MinValue;
         var (since, until) = (Since.ToUnixTimeSeconds(), Until.ToUnixTimeSeconds());
         return
         [
@@ -84,7 +99,13 @@ public sealed class TrailSearch(Func<string, bool> matches)
         foreach (var line in lines)
         {
             cancel.ThrowIfCancellationRequested();
-            if (TrailLines.IsEvent(line.Span) && HasTerms(line.Span, terms) && TrailLines.Text(line.Span) is var text && matches(text))
+            if (!TrailLines.IsEvent(line.Span) || !HasTerms(line.Span, terms))
+            {
+                continue;
+            }
+
+            var text = TrailLines.Text(line.Span);
+            if (matches(text))
             {
                 yield return text;
             }

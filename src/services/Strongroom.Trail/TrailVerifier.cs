@@ -18,31 +18,37 @@ public sealed class TrailVerifier
 
     private TrailVerifier(string folder, TrailTrust trust) => (_trust, _marks) = (trust, new(folder, trust));
 
-    public static TrailVerdict Run(string folder, TrailTrust trust)
+    public static TrailVerdict Run(string folder, TrailTrust trust) => Run(new TrailSource(folder), trust);
+
+    /// <summary>Verifies the fullest form of each part. While the repository is away, it begins after the last part that the local folder lacks.</summary>
+    public static TrailVerdict Run(TrailSource log, TrailTrust trust)
     {
+        var folder = log.Folder;
         var verifier = new TrailVerifier(folder, trust);
-        var parts = TrailPart.In(folder);
-        var first = Array.FindIndex(parts, part => part.Day >= trust.FirstDay);
+        var start = FindStart(log, trust);
+        var parts = log.Parts[(start ?? 0)..];
+        verifier._verdict = new() { HasStart = start is null };
+        var first = Array.FindIndex(parts, part => part.Local.Day >= trust.FirstDay);
         var (fault, at) = (default(string), first < 0 ? Math.Max(0, parts.Length - 1) : first);
         try
         {
-            while (at > 0 && !trust.BeginsBy(parts[at]) && !verifier.TryContinue(parts[at - 1], parts[at]))
+            while (at > 0 && !trust.BeginsBy(parts[at].Local) && !verifier.TryContinue(parts[at - 1].Marked, parts[at].Marked))
             {
                 at--;
             }
 
             for (; at < parts.Length; at++)
             {
-                verifier.Take(parts[at], isFirst: at == 0, isLast: at == parts.Length - 1);
+                verifier.Take(parts[at], isFirst: at == 0 && start is null, isLast: at == parts.Length - 1);
             }
 
             verifier._marks.End();
         }
         catch (Exception broken) when (broken is InvalidDataException or IOException or UnauthorizedAccessException)
         {
-            fault = broken.Message.Contains(folder, StringComparison.Ordinal)
+            fault = broken.Message.Contains(folder, StringComparison.Ordinal) || broken.Message.Contains(parts[at].Local.Name, StringComparison.Ordinal)
                 ? broken.Message
-                : $"{parts[at].File} can't be read: {broken.Message.TrimEnd('.')}";
+                : $"{ChooseForm(parts[at]).File} can't be read: {broken.Message.TrimEnd('.')}";
         }
 
         return verifier._verdict with
@@ -56,11 +62,14 @@ public sealed class TrailVerifier
     }
 
     /// <summary>Whether a form of a part has the lines that its marks describe. It checks no signature.</summary>
-    public static bool IsWhole(TrailPart part)
+    public static bool IsWhole(TrailPart part) => IsWhole(part, part);
+
+    /// <summary>Whether a form of a part has the lines that the marks of another copy describe.</summary>
+    public static bool IsWhole(TrailPart part, TrailPart marked)
     {
         try
         {
-            var marks = MarkFile.Read(part);
+            var marks = MarkFile.Read(marked);
             using var content = part.Open();
             new TrailVerifier(part.Folder, new([])).ReadLines(part, content, marks, isFirst: false);
             return true;
@@ -71,9 +80,39 @@ public sealed class TrailVerifier
         }
     }
 
+    // Returns the part after the last hole that is not a break: the repository may have the missing parts, or their retention has ended.
+    private static int? FindStart(TrailSource log, TrailTrust trust)
+    {
+        for (var at = log.Parts.Length - 1; at >= 0; at--)
+        {
+            var part = log.Parts[at];
+            if (log.Outage is not null && (log.HasHoleBefore(at) || (at > 0 && ChooseForm(log.Parts[at - 1]).Form == PartForm.Gone && !IsExpired(log.Parts[at - 1]))))
+            {
+                return at;
+            }
+
+            if (part.Local.Day <= DateOnly.FromDateTime(trust.ExpiredBefore.UtcDateTime) && log.HasHoleBefore(at) && IsExpired(part))
+            {
+                return at;
+            }
+        }
+
+        return null;
+
+        bool IsExpired(PartCopies copies) => copies.LastSigned?.Signature!.Head.Time < trust.ExpiredBefore;
+    }
+
+    // A cut in the file that is being written is a break, even if the repository has the marked lines.
+    private static TrailPart ChooseForm(PartCopies copies)
+    {
+        var fullest = copies.ListForms().First().Part;
+        var written = copies.Local with { Form = PartForm.Plain };
+        return fullest.Form == PartForm.Plain && copies.Marked.Archive is null && written.Has(written.File) ? written : fullest;
+    }
+
     private static IEnumerable<ReadOnlyMemory<byte>> LinesOf(TrailPart part, Stream content)
     {
-        using var file = part.Form is PartForm.Compressed or PartForm.Changes ? part.OpenFile() : null;
+        using var file = part.Form is PartForm.Compressed or PartForm.Changes ? part.OpenStored(part.File) : null;
         var blocks = file is null ? null : TrailBlock.ReadIndex(part, file.Length);
         foreach (var line in blocks?.SelectMany(block => TrailLines.Of(Checked(block, block.Read(file!)))) ?? TrailLines.Of(content))
         {
@@ -95,7 +134,7 @@ public sealed class TrailVerifier
     // Takes only the end of a part before the period, so that parts that are missing after it are noticed.
     private bool TryContinue(TrailPart before, TrailPart next)
     {
-        if (!File.Exists(next.Marks) || MarkFile.Read(before) is not [.., { Signature: not null } last] marks)
+        if (!next.Has(next.Marks) || MarkFile.Read(before) is not [.., { Signature: not null } last] marks)
         {
             return false;
         }
@@ -105,8 +144,10 @@ public sealed class TrailVerifier
         return _isChained = true;
     }
 
-    private void Take(TrailPart listed, bool isFirst, bool isLast)
+    private void Take(PartCopies copies, bool isFirst, bool isLast)
     {
+        var listed = copies.Marked;
+
         // The marks are read first, because their lines were written before them.
         var marks = MarkFile.Read(listed);
         var waits = _calls > _signed;
@@ -117,7 +158,7 @@ public sealed class TrailVerifier
             throw new InvalidDataException($"{listed.Marks}: the part before it has calls without a mark");
         }
 
-        var (part, content) = listed.Use(present => (present, present.Open()));
+        var (part, content) = ChooseForm(copies).Use(present => (present, present.Open()));
         using (content)
         {
             var isExpired = signed?.Time < _trust.ExpiredBefore;
@@ -132,7 +173,7 @@ public sealed class TrailVerifier
                 );
             }
 
-            if (part.Form > PartForm.Compressed && (isLast || signed is null))
+            if (part.Form > PartForm.Compressed && ((isLast && !isExpired) || signed is null))
             {
                 throw new InvalidDataException($"{part.File}: its signature or the part after it is missing");
             }

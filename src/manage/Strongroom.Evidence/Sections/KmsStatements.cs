@@ -54,14 +54,17 @@ internal static class KmsStatements
     )
     {
         var since = history.Period.Since ?? DateTimeOffset.MinValue;
-        gaps.AddRange((logs?.Gaps ?? []).Where(gap => gap.Overlaps(since, history.Period.Until)).Select(gap => gap.Text));
-        return Calls(kms, [.. (logs?.Folders ?? []).Select(folder => (folder, logs!.Verify(folder, since, now)))], history, gaps, exports);
+        var statements = Calls(kms, [.. (logs?.Logs ?? []).Select(log => (log, logs!.Verify(log, since, now)))], history, gaps, exports);
+        var uncovered = GapsOf(logs, history).ToArray();
+        history.Uncovered.AddRange(uncovered);
+        gaps.AddRange(uncovered.Select(gap => gap.Text));
+        return statements;
     }
 
     /// <param name="logs">This machine's log is first.</param>
     internal static IEnumerable<EvidenceStatement> Calls(
         KmsRecord? kms,
-        (string Folder, TrailVerdict Verdict)[] logs,
+        (TrailSource Source, TrailVerdict Verdict)[] logs,
         LogHistory history,
         List<string> gaps,
         KmipExports? exports = null
@@ -90,14 +93,14 @@ internal static class KmsStatements
             Since = history.Period.Since ?? DateTimeOffset.MinValue,
         };
         var calls = logs.Where(log => log.Verdict.Break is null)
-            .SelectMany(log => search.Read(log.Folder))
+            .SelectMany(log => search.Read(log.Source))
             .Distinct() // The branches of a log begin with the same lines.
             .Select(Parse)
             .OfType<JsonObject>()
             .Where(call => TimeOf(call) is { } at && history.Period.Contains(at))
             .OrderBy(TimeOf);
         var known = gaps.Count;
-        List<EvidenceStatement> statements = [.. logs.Select((log, at) => Describe(log.Folder, log.Verdict, at == 0 ? kms.Server : null, history, gaps))];
+        List<EvidenceStatement> statements = [.. logs.Select((log, at) => Describe(log.Source, log.Verdict, at == 0 ? kms.Server : null, gaps))];
         foreach (var call in calls)
         {
             if ((string?)call["eventName"] == KmipExports.EventName)
@@ -121,25 +124,27 @@ internal static class KmsStatements
         return Array.Find(arns, arn => arn.Contains(":kmip:", StringComparison.Ordinal)) ?? arns.FirstOrDefault();
     }
 
-    private static EvidenceStatement Describe(string folder, TrailVerdict verdict, string? ownServer, LogHistory history, List<string> gaps)
+    /// <summary>Returns the reader's gaps in the period. Call it after the calls were read.</summary>
+    private static IEnumerable<LogGap> GapsOf(DeploymentLogs? logs, LogHistory history)
+    {
+        if (logs is null)
+        {
+            return [];
+        }
+
+        // The trail does not show whether a former machine was lost. An HSM that has logged its own erasure was removed in order.
+        var erased = history.Ever(Topic.Hsms).Where(entry => entry.Event is { Operation: AuditOperation.EraseHsm, Result: 0 } && entry.Event.Detail.StartsWith(entry.Log.Hsm, StringComparison.Ordinal));
+        return logs.GapsIn(history.Period.Since ?? DateTimeOffset.MinValue, history.Period.Until)
+            .Where(gap => gap.Cause != GapCause.UnknownEnd || !erased.Any(entry => logs.EndsAtAnchorOf(gap.Log, entry.Log.Hsm)));
+    }
+
+    private static EvidenceStatement Describe(TrailSource log, TrailVerdict verdict, string? ownServer, List<string> gaps)
     {
         var server = ownServer ?? verdict.Newest?.Mark.Server;
-        var oldest = verdict.Break is null
-            ? TrailSearch.ReadOldest(folder) is { } line
-                ? TimeOf(Parse(line))
-                : null
-            : null;
+        var oldest = verdict.Break is null ? TimeOf(Parse(TrailSearch.ReadOldest(log) ?? "")) : null;
         if (verdict.Break is { } broken)
         {
             gaps.Add($"The log of calls is not intact: {broken}. Its calls are left out. Choose a later --since.");
-        }
-        else if (verdict.UsesDeletedUntil is { } thinned && !(thinned < history.Period.Since) && HasKmipClients(folder))
-        {
-            gaps.Add($"The log of calls no longer says which KMIP objects were fetched until {Period.Text(thinned)}. Choose a later --since.");
-        }
-        else if (!verdict.HasStart && !(oldest <= history.Period.Since))
-        {
-            gaps.Add($"The KMS's calls{(oldest is { } first ? $" before {Period.Text(first)}" : "")} were deleted. Choose a later --since.");
         }
 
         return new(
@@ -162,21 +167,11 @@ internal static class KmsStatements
         };
     }
 
-    private static bool HasKmipClients(string folder) =>
-        new TrailSearch(_ => true)
-        {
-            Terms =
-            [
-                [.. ((string[])["CreateKmipClient", "RenewKmipClient", KmipExports.EventName]).Select(TrailTerms.Of)],
-            ],
-        }.ReadNewest(folder, 1, CancellationToken.None)
-            is not [];
-
     // A log from before the signatures may have been emptied or cut. But the HSMs know when the KMS has generated keys.
-    private static string? FindMissingKey(KmsRecord kms, (string Folder, TrailVerdict Verdict)[] logs, LogHistory history)
+    private static string? FindMissingKey(KmsRecord kms, (TrailSource Source, TrailVerdict Verdict)[] logs, LogHistory history)
     {
         var times = logs.Select(log =>
-                (Oldest: TrailSearch.ReadOldest(log.Folder), Newest: TrailSearch.All.ReadNewest(log.Folder, 1, CancellationToken.None).FirstOrDefault())
+                (Oldest: TrailSearch.ReadOldest(log.Source), Newest: TrailSearch.All.ReadNewest(log.Source, 1, CancellationToken.None).FirstOrDefault())
             )
             .Select(ends => (Oldest: TimeOf(Parse(ends.Oldest ?? "")), Newest: TimeOf(Parse(ends.Newest ?? ""))))
             .ToArray();
@@ -185,18 +180,18 @@ internal static class KmsStatements
             .Where(entry => entry.Event.Operation == AuditOperation.MakeKeyToken && (!kms.IsShared || entry.Subject.User == kms.Server))
             .Where(entry => !times.Any(log => log.Oldest - MaxDelay <= entry.Event.Time && entry.Event.Time <= log.Newest + MaxDelay))
             .Select(entry => (entry.Event.Time, Request: RequestOf(entry.Event.Detail)))
-            .Where(call => call.Request.Length > 0 && !logs.Any(log => Has(log.Folder, call.Request)))
+            .Where(call => call.Request.Length > 0 && !logs.Any(log => Has(log.Source, call.Request)))
             .Select(call => $"The KMS generated a key at {Period.Text(call.Time)}, but its log of calls does not cover that time. Choose a later --since.")
             .FirstOrDefault();
 
-        static bool Has(string folder, string request) =>
+        static bool Has(TrailSource log, string request) =>
             new TrailSearch(line => line.Contains(request, StringComparison.Ordinal))
             {
                 Terms =
                 [
                     [TrailTerms.Of(request)],
                 ],
-            }.ReadNewest(folder, 1, CancellationToken.None)
+            }.ReadNewest(log, 1, CancellationToken.None)
                 is not [];
     }
 

@@ -1,3 +1,4 @@
+using Strongroom.Audit;
 using Strongroom.Deployment.Disk.Processes;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Servers.Trail;
@@ -44,11 +45,15 @@ internal static class TrailCommand
         var aliases = new KeyAliases(parsed.Layout());
         var filter = await CallFilterOptions.ReadAsync(parsed, aliases, cancel);
         var logs = await DeploymentLogs.FetchAsync(parsed.Layout(), TimeSpan.FromSeconds(3), cancel);
-        var newest = Read(() => logs.ReadNewest(filter.ToSearch(), filter.Takes, parsed.GetValue(Lines), cancel));
-        var gaps = logs.Gaps.Where(gap => gap.Overlaps(filter.Since, filter.Until)).Select(gap => gap.Text);
-        foreach (var gap in gaps.Append(logs.FindDeleted(filter.Since, TimeProvider.System.GetUtcNow())).OfType<string>())
+        var newest = logs.ReadNewest(filter.ToSearch(), filter.Takes, parsed.GetValue(Lines), cancel);
+
+        // A full list says nothing about the time before its oldest call.
+        var since = newest.Count > 0 && newest.Count == parsed.GetValue(Lines) ? DeploymentLogs.TimeOf(newest[0]) : filter.Since;
+        var gaps = logs.GapsIn(since, filter.Until);
+        var status = gaps.Any(gap => gap.Cause == GapCause.Damaged) ? 1 : 0;
+        foreach (var gap in gaps)
         {
-            Screen.Warning(gap);
+            Screen.Warning(parsed.GetValue(CommandLineOptions.JsonLines) ? gap.ToJsonLine() : gap.Text);
         }
 
         if (newest.Count == parsed.GetValue(Lines) && parsed.GetResult(Lines) is not { Implicit: false })
@@ -68,14 +73,14 @@ internal static class TrailCommand
                 Screen.Line(line);
             }
 
-            return 0;
+            return status;
         }
 
         LoggedCall[] calls = [.. newest.Select(LoggedCall.Parse)];
         var needsAliases = calls.Any(call => call.Keys.Count > 0 && call.NamedAlias is null);
         var (headings, rows) = CallTable.Of(calls, needsAliases ? await aliases.ReadAsync(cancel) : [], Screen.Width);
         Screen.Table(headings, rows);
-        return 0;
+        return status;
     }
 
     public static void RequireDeployment(Layout layout)
@@ -83,18 +88,6 @@ internal static class TrailCommand
         if (!DeploymentFile.Exists(layout))
         {
             throw new RefusalException($"{layout.Root} has no deployment.", OwnCommand.In(layout, "quickstart"));
-        }
-    }
-
-    private static List<string> Read(Func<List<string>> read)
-    {
-        try
-        {
-            return read();
-        }
-        catch (InvalidDataException damaged)
-        {
-            throw new RefusalException("A file of the log of calls is damaged.", "`strongroom trail verify` shows where.", damaged);
         }
     }
 

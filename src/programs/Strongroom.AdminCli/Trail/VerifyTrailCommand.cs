@@ -60,15 +60,16 @@ internal static class VerifyTrailCommand
                     ? Path.GetFullPath(given)
                     : throw new RefusalException("--path must name a folder with a log of calls.");
             var trust = ReadTrust(parsed) with { Since = since, ExpiredBefore = now - (retention ?? TimeSpan.FromDays(TrailKeeping.DefaultDays)) };
-            return Report(parsed, [(folder, TrailVerifier.Run(folder, trust))], [], trust.Anchor is null ? "no --head was given" : null);
+            var copy = new TrailSource(folder);
+            return Report(parsed, [(folder, TrailVerifier.Run(copy, trust))], [.. copy.FindGaps(since, DateTimeOffset.MaxValue, trust.ExpiredBefore)], trust.Anchor is null ? "no --head was given" : null);
         }
 
         TrailCommand.RequireDeployment(parsed.Layout());
         var logs = await DeploymentLogs.FetchAsync(parsed.Layout(), TimeSpan.FromSeconds(30), cancel);
         return Report(
             parsed,
-            [.. logs.Folders.Select(folder => (folder, logs.Verify(folder, since, now, retention)))],
-            [.. logs.Gaps.Where(gap => gap.Until >= since)],
+            [.. logs.Logs.Select(log => (log.Folder, logs.Verify(log, since, now, retention)))],
+            logs.GapsIn(since, DateTimeOffset.MaxValue, retention),
             logs.Unanchored
         );
     }
@@ -98,10 +99,12 @@ internal static class VerifyTrailCommand
         }
     }
 
-    private static int Report(ParseResult parsed, (string Folder, TrailVerdict Verdict)[] logs, DeploymentLogs.Gap[] gaps, string? unanchored)
+    private static int Report(ParseResult parsed, (string Folder, TrailVerdict Verdict)[] logs, LogGap[] gaps, string? unanchored)
     {
         var broken = logs.Select(log => log.Verdict).FirstOrDefault(verdict => verdict.Break is not null);
-        var missing = Array.Find(gaps, gap => !gap.IsUnavoidable)?.Text;
+        
+        // The signatures decide whether a deletion was allowed. These gaps are calls that the verification could not see.
+        var missing = Array.Find(gaps, gap => gap.Cause is GapCause.Unreachable or GapCause.Lost)?.Text;
         if (parsed.GetValue(CommandLineOptions.Json))
         {
             Results.Print(
@@ -113,6 +116,7 @@ internal static class VerifyTrailCommand
                     ["unsigned_calls"] = logs.Sum(log => log.Verdict.Unsigned),
                     ["anchored"] = unanchored is null,
                     ["gaps"] = new JsonArray([.. gaps.Select(gap => (JsonNode)gap.Text)]),
+                    ["uncovered"] = new JsonArray([.. gaps.Select(gap => (JsonNode)gap.ToJson())]),
                     ["heads"] = new JsonArray([
                         .. logs.Select(log => log.Verdict.Newest?.Signature!.Head.ToJson()).OfType<string>().Select(head => JsonNode.Parse(head)),
                     ]),

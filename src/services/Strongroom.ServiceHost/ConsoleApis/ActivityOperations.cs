@@ -32,11 +32,14 @@ internal sealed class ActivityOperations(Layout layout, ConsoleFiles files, Time
             Until = Moment("Until") ?? DateTimeOffset.MaxValue,
         };
         var logs = await DeploymentLogs.FetchAsync(layout, Patience, cancel);
+        var events = logs.ReadNewest(search.ToSearch(), search.Takes, limit, cancel);
+        var gaps = logs.GapsIn(search.Since, search.Until);
         return new JsonObject
         {
-            ["Events"] = Members.Array(logs.ReadNewest(search.ToSearch(), search.Takes, limit, cancel).Select(line => JsonNode.Parse(line)!)),
+            ["Events"] = Members.Array(events.Select(line => JsonNode.Parse(line)!)),
             ["Verification"] = _verification.Last,
-            ["Gaps"] = Members.Array(logs.Gaps.Where(gap => gap.Overlaps(search.Since, search.Until)).Select(gap => (JsonNode)gap.Text)),
+            ["Gaps"] = Members.Array(gaps.Select(gap => (JsonNode)gap.Text)),
+            ["Uncovered"] = Members.Array(gaps.Select(gap => (JsonNode)gap.ToJson())),
             ["HasOtherMachines"] = logs.HasOtherMachines,
         };
 

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Strongroom.Audit;
 using Strongroom.Aws;
 using Strongroom.Deployment.Servers.Trail;
 using Strongroom.Files;
@@ -32,14 +33,15 @@ internal sealed class TrailVerification(string file)
     {
         lock (_running)
         {
-            TrailVerdict[] verdicts = [.. logs.Folders.Select(folder => logs.Verify(folder, DateTimeOffset.MinValue, now))];
-            var faults = verdicts.Select(verdict => verdict.Break).Concat(logs.Gaps.Where(gap => !gap.IsOfLostMachine).Select(gap => gap.Text.TrimEnd('.')));
+            TrailVerdict[] verdicts = [.. logs.Logs.Select(log => logs.Verify(log, DateTimeOffset.MinValue, now))];
+            var gaps = logs.GapsIn(DateTimeOffset.MinValue, DateTimeOffset.MaxValue);
+            var faults = verdicts.Select(verdict => verdict.Break).Concat(gaps.Where(gap => gap.Cause == GapCause.Unreachable).Select(gap => gap.Text.TrimEnd('.')));
             var result = new JsonObject
             {
                 ["Time"] = Members.Seconds(now),
                 ["Events"] = verdicts.Sum(verdict => verdict.Calls),
                 ["Break"] = faults.FirstOrDefault(fault => fault is not null),
-                ["LacksOldest"] = logs.Gaps.Count > 0 || verdicts.Any(verdict => !verdict.HasStart || verdict.UsesDeletedUntil is not null),
+                ["LacksOldest"] = gaps.Length > 0,
             };
             PrivateFile.Write(file, result.ToJsonString());
             return result;

@@ -18,7 +18,13 @@ internal sealed class LogCopy(string folder)
         foreach (var folder in Directory.Exists(copies) ? Directory.GetDirectories(copies) : [])
         {
             using var turn = FileLock.Take(folder + ".lock");
-            new TrailKeeping(folder, isExpired, _ => { }).Expire();
+            TrailPart[] expired = [.. TrailPart.In(folder).TakeWhile(part => isExpired(MarkFile.TryReadLast(part)?.Signature?.Head.Time ?? part.EndOfDay))];
+
+            // The newest marks stay. Their signed time shows that the log was not cut off early.
+            foreach (var file in expired.SelectMany(FilesOf).Where(file => file != expired[^1].Marks))
+            {
+                File.Delete(file);
+            }
         }
     }
 
@@ -28,6 +34,24 @@ internal sealed class LogCopy(string folder)
 
     /// <summary>Returns the name of the newest part whose retention has ended. Empty if there is none.</summary>
     public string FindLastExpired() => TrailPart.In(folder).TakeWhile(part => part.Form == PartForm.Gone).LastOrDefault()?.Name ?? "";
+
+    /// <summary>Returns the names of the parts that have their uses of keys here.</summary>
+    public IEnumerable<string> ListUnthinnedParts() => TrailPart.In(folder).Where(part => part.Form <= PartForm.Compressed).Select(part => part.Name);
+
+    /// <summary>Deletes the oldest parts of a log of calls while the copy is too large. A part goes only after it was read back from the repository.</summary>
+    public void Trim(ITrailArchive archive, long maxBytes)
+    {
+        var parts = TrailPart.In(folder);
+        var size = parts.Sum(SizeOf);
+        foreach (var part in parts.SkipLast(1).TakeWhile(_ => size > maxBytes).Where(part => IsIn(archive, part)))
+        {
+            using var turn = TakeTurn();
+            size -= SizeOf(part);
+            Array.ForEach(FilesOf(part), File.Delete);
+        }
+
+        static long SizeOf(TrailPart part) => FilesOf(part).Select(path => new FileInfo(path)).Where(file => file.Exists).Sum(file => file.Length);
+    }
 
     /// <summary>Adds a file that never changes. Readers see all of it, or nothing.</summary>
     public async Task AddAsync(string name, IEnumerable<LogPiece> pieces, Func<LogPiece, Task<byte[]>> download, CancellationToken cancel)
@@ -64,16 +88,30 @@ internal sealed class LogCopy(string folder)
         DiskSync.File(file.SafeFileHandle, path);
     }
 
-    /// <summary>Deletes each file that a later form replaces. If the later form does not match the marks, deletes that form instead.</summary>
+    /// <summary>Deletes each file that its compressed form replaces. If that form does not match the marks, deletes that form instead.</summary>
     public void DeleteEarlierForms()
     {
-        foreach (var file in Directory.GetFiles(folder).Order(StringComparer.Ordinal).Where(File.Exists))
+        foreach (var file in Directory.GetFiles(folder).Where(file => File.Exists($"{file}.gz")))
         {
-            if (LogPiece.LaterForms(Path.GetFileName(file)).Select(name => Path.Combine(folder, name)).LastOrDefault(File.Exists) is { } later)
-            {
-                File.Delete(TrailPart.Parse(later) is { } part && !TrailVerifier.IsWhole(part) ? later : file);
-            }
+            File.Delete(TrailPart.Parse($"{file}.gz") is { } part && !TrailVerifier.IsWhole(part) ? part.File : file);
         }
+    }
+
+    private static string[] FilesOf(TrailPart part) => [.. Enum.GetValues<PartForm>().Select(form => part with { Form = form }).SelectMany(form => new[] { form.Index, form.File })];
+
+    private static bool IsIn(ITrailArchive archive, TrailPart part)
+    {
+        var stored = part with { Folder = archive.Location, Archive = archive, Form = PartForm.Compressed };
+        if (!IsFinished(stored.File) && part.Form == PartForm.Changes)
+        {
+            stored = stored with { Form = PartForm.Changes };
+        }
+
+        return IsFinished(stored.File) && IsFinished(stored.Marks)
+            && MarkFile.TryReadLast(stored)?.Mark == MarkFile.TryReadLast(part)?.Mark
+            && TrailVerifier.IsWhole(stored);
+
+        bool IsFinished(string path) => archive.FindFinalLength(Path.GetFileName(path)) is not null;
     }
 
     private string PathOf(string name) => Path.Combine(folder, name);

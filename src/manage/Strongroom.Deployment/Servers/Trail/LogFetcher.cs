@@ -2,11 +2,18 @@ using Strongroom.Deployment.Disk.Servers;
 
 namespace Strongroom.Deployment.Servers.Trail;
 
-/// <summary>Keeps copies of other machines' logs, from the store for backups. It downloads only what is new.</summary>
+/// <summary>Copies a log from the store for backups to this machine. It downloads only what is new.</summary>
 internal sealed class LogFetcher(LogStore store, string copies)
 {
+    /// <summary>
+    /// Whether to copy only the parts that still grow, and to complete them later. A growing part has thousands of pieces, so reading it from the store
+    /// each time would be slow.
+    /// </summary>
+    public bool IsCache { get; init; }
+
+    /// <returns>The listing that the copy now agrees with.</returns>
     /// <exception cref="IOException">The store or this machine's disk has failed. The copy is then older, but whole.</exception>
-    public async Task FetchAsync(string source, CancellationToken cancel)
+    public async Task<ArchivedLog> FetchAsync(string source, CancellationToken cancel)
     {
         var copy = LogCopy.Create(copies, source);
         using var turn = await Task.Run(copy.TakeTurn, cancel);
@@ -14,9 +21,10 @@ internal sealed class LogFetcher(LogStore store, string copies)
         {
             try
             {
-                await CopyAsync(source, copy, cancel);
+                var stored = await ArchivedLog.ListAsync(store, source, cancel);
+                await CopyAsync(source, stored, copy, cancel);
                 copy.DeleteEarlierForms();
-                return;
+                return stored;
             }
             catch (FileNotFoundException) when (attempts > 1)
             {
@@ -27,43 +35,56 @@ internal sealed class LogFetcher(LogStore store, string copies)
 
     private static bool IsMarks(string name) => name.EndsWith(".marks", StringComparison.Ordinal);
 
-    // Returns the pieces of a file that never changes, if all of them have arrived.
-    private static LogPiece[]? Whole(IEnumerable<LogPiece> pieces) =>
-        pieces
-            .OrderByDescending(piece => piece.Total)
-            .GroupBy(piece => piece.Total, (_, same) => LogPiece.From(0, same).ToArray())
-            .FirstOrDefault(chain => chain is [.., var last] && last.Offset + last.Length == last.Total);
-
-    private async Task CopyAsync(string source, LogCopy copy, CancellationToken cancel)
+    private string[] ChooseFiles(ArchivedLog stored, LogCopy copy)
     {
-        var (pieces, growing) = await store.ListFilesAsync(source, cancel);
-        var whole = pieces.GroupBy(piece => piece.File, (_, same) => Whole(same)).OfType<LogPiece[]>().ToDictionary(chain => chain[0].File);
         var expired = copy.FindLastExpired();
-        bool IsNeeded(string name) =>
-            string.CompareOrdinal(LogPiece.StemOf(name), expired) > 0 && !LogPiece.LaterForms(name).Any(later => whole.ContainsKey(later) || copy.Has(later));
+        var cached = stored.Growing.Select(LogPiece.StemOf).Concat(copy.ListUnthinnedParts()).ToHashSet();
+        return [.. stored.Finished.Keys.Concat(stored.Growing).Where(IsNeeded)];
+
+        bool IsNeeded(string name)
+        {
+            if (LogPiece.IsCertificate(name) || (IsMarks(name) && copy.Has(name)))
+            {
+                return true;
+            }
+
+            var part = LogPiece.StemOf(name);
+            if (string.CompareOrdinal(part, expired) <= 0 || (IsCache && !cached.Contains(part)))
+            {
+                return false;
+            }
+
+            var fuller = name.Contains(".changes.", StringComparison.Ordinal) ? $"{part}.jsonl.gz" : $"{name}.gz";
+            return !stored.Finished.ContainsKey(fuller) && !copy.Has(fuller);
+        }
+    }
+
+    private async Task CopyAsync(string source, ArchivedLog stored, LogCopy copy, CancellationToken cancel)
+    {
+        var needed = ChooseFiles(stored, copy);
 
         // Marks are listed first and written last, so that a reader never finds a mark without its lines.
         Dictionary<string, List<LogPiece>> open = [];
-        foreach (var name in growing.Except(whole.Keys).Where(IsNeeded).OrderByDescending(IsMarks))
+        foreach (var name in needed.Intersect(stored.Growing).OrderByDescending(IsMarks))
         {
             open[name] = await store.ListPiecesAsync(source, name, cancel);
         }
 
-        var arrived = (await store.ListFilesAsync(source, cancel)).Pieces.Except(pieces).Select(piece => LogPiece.StemOf(piece.File));
+        var arrived = (await ArchivedLog.ListAsync(store, source, cancel)).Finished.Keys.Except(stored.Finished.Keys).Select(LogPiece.StemOf);
         if (arrived.Intersect(open.Keys.Select(LogPiece.StemOf)).FirstOrDefault() is { } finished)
         {
             throw new FileNotFoundException($"{source}/{finished} was replaced in the store while it was listed. Try again.");
         }
 
-        foreach (var name in whole.Keys.Where(IsNeeded).Concat(open.Keys).OrderBy(IsMarks).ThenBy(name => name, StringComparer.Ordinal).ToArray())
+        foreach (var name in needed.OrderBy(IsMarks).ThenBy(name => name, StringComparer.Ordinal))
         {
             if (open.TryGetValue(name, out var added) || (IsMarks(name) && copy.Has(name)))
             {
-                await copy.AppendAsync(name, added ?? [.. whole[name]], DownloadAsync, cancel);
+                await copy.AppendAsync(name, added ?? [.. stored.Finished[name]], DownloadAsync, cancel);
             }
             else if (!copy.Has(name))
             {
-                await copy.AddAsync(name, whole[name], DownloadAsync, cancel);
+                await copy.AddAsync(name, stored.Finished[name], DownloadAsync, cancel);
             }
         }
 

@@ -2,6 +2,7 @@ using Strongroom.Audit;
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Hsms;
 using Strongroom.Trail;
 using Strongroom.Wire;
 
@@ -35,6 +36,27 @@ internal sealed class TrailAnchoring(Layout layout)
     {
         var others = KnownCluster.ElsewhereOf(layout, Hsms).Select(place => place.Hsm).ToArray();
         return anchors is null || anchors.Any(anchor => others.Contains(anchor.Hsm)) ? [] : others;
+    }
+
+    /// <summary>Returns the HSMs on other machines that don't serve, or don't say so in time. Their machines can't sign or send new calls.</summary>
+    public async Task<string[]> FindDownAsync(TimeSpan patience, CancellationToken cancel)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        limit.CancelAfter(patience);
+        var places = KnownCluster.ElsewhereOf(layout, Hsms);
+        var serves = await Task.WhenAll(places.Select(async place =>
+        {
+            try
+            {
+                var remote = new RemoteHsms(await new ClusterControl(layout).ClientOptionsAsync(Cluster!, limit.Token));
+                return await remote.AnswersAsync(place, limit.Token);
+            }
+            catch (Exception silent) when (silent is RefusalException or IOException or HsmRefusedException or HsmUnreachableException or OperationCanceledException && !cancel.IsCancellationRequested)
+            {
+                return false;
+            }
+        }));
+        return [.. places.Where((_, at) => !serves[at]).Select(place => place.Hsm)];
     }
 
     /// <returns>Null if no HSM can sign now.</returns>

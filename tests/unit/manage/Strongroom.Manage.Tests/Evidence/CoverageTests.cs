@@ -77,7 +77,7 @@ public sealed class CoverageTests : IDisposable
     [Theory]
     [InlineData("1 Start", "kms-a", false, "5 12", null)]
     [InlineData("1 Start", "kms-a", true, "5 12", null)]
-    [InlineData("1 Start", "kms-a", true, "12", "before 2026-01-13 00:00:00 UTC were deleted")]
+    [InlineData("1 Start", "kms-a", true, "12", "until 2026-01-13 00:00:00Z are missing: they were deleted")]
     [InlineData("1 Start", "kms-a", false, "", null)]
     [InlineData($"11 MakeKeyToken key, request {Request}", "kms-a", false, "5 12", null)]
     [InlineData($"11 MakeKeyToken key, request {Request}", "kms-a", false, "", "does not cover that time")]
@@ -91,6 +91,7 @@ public sealed class CoverageTests : IDisposable
         var gaps = new List<string>();
 
         KmsStatements.Calls(server is null ? null : new KmsRecord(1, "cluster", server) { IsShared = true }, Logs(), History(present), gaps);
+        gaps.AddRange(new TrailSource(_calls.Path).FindGaps(Day(10), Day(20), Day(0)).Select(one => one.Text));
 
         AssertGap(gap, gaps);
     }
@@ -187,7 +188,7 @@ public sealed class CoverageTests : IDisposable
         );
 
     // A log whose earlier files were deleted continues from a value that is not zero.
-    private (string, TrailVerdict)[] Logs() => [(_calls.Path, TrailVerifier.Run(_calls.Path, new([])))];
+    private (TrailSource, TrailVerdict)[] Logs() => [(new(_calls.Path), TrailVerifier.Run(_calls.Path, new([])))];
 
     private void WriteCalls(bool isCut, IEnumerable<(double Day, string Name)> calls)
     {

@@ -1,3 +1,4 @@
+using Strongroom.Audit;
 using Strongroom.Deployment.Servers.Trail;
 
 namespace Strongroom.AdminCli.Tests.Trail;
@@ -69,7 +70,7 @@ public sealed class ActivitySearchTests : IDisposable
     [InlineData(21, 30, false)]
     public void Gap_concerns_only_periods_that_overlap_it(int since, int until, bool overlaps)
     {
-        Assert.Equal(overlaps, new DeploymentLogs.Gap("", At(20)) { Since = At(10) }.Overlaps(At(since), At(until)));
+        Assert.Equal(overlaps, LogGap.Of("", GapCause.Lost, "Calls", At(10), At(20), "").Overlaps(At(since), At(until)));
 
         static DateTimeOffset At(int hours) => DateTimeOffset.UnixEpoch.AddHours(hours);
     }

@@ -36,7 +36,7 @@ public sealed class LogExchangeTests : IDisposable
     }
 
     [Fact]
-    public async Task Copy_follows_the_log_through_all_forms_and_the_store_keeps_only_the_newest()
+    public async Task Copy_follows_the_log_and_keeps_the_fullest_form()
     {
         for (var round = 0; round < 3; round++)
         {
@@ -49,14 +49,19 @@ public sealed class LogExchangeTests : IDisposable
             await CallAsync();
             _log.BeginPart();
             await CallAsync();
-            new TrailKeeping(_log.Folder, _ => false, _ => { }).Run(maxBytes, CancellationToken.None);
+            var keeping = new TrailKeeping(_log.Folder, _ => false, _ => { });
+            keeping.Run(long.MaxValue, CancellationToken.None);
             await ExchangeAsync();
-            Assert.Equal(TrailSearch.All.Read(_log.Folder), TrailSearch.All.Read(Copy));
-            Assert.Equal(NamesIn(_log.Folder), NamesIn(Copy));
+            var (calls, names) = (TrailSearch.All.Read(_log.Folder).ToArray(), NamesIn(_log.Folder).ToArray());
+            keeping.Run(maxBytes, CancellationToken.None);
+            await ExchangeAsync();
+
+            Assert.Equal(calls, TrailSearch.All.Read(Copy));
+            Assert.Equal(names, NamesIn(Copy));
             Assert.Equal(2, Directory.GetDirectories(Stored).Length);
         }
 
-        Assert.DoesNotContain(Directory.GetFiles(Stored), file => file.Contains(".jsonl.gz", StringComparison.Ordinal));
+        Assert.DoesNotContain(Directory.GetFiles(Stored), file => file.Contains(".changes.gz", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -149,5 +154,5 @@ public sealed class LogExchangeTests : IDisposable
         await FetchAsync();
     }
 
-    private Task FetchAsync() => new LogFetcher(_store, _folder["copies"]).FetchAsync(Source, CancellationToken.None);
+    private async Task FetchAsync() => await new LogFetcher(_store, _folder["copies"]).FetchAsync(Source, CancellationToken.None);
 }

@@ -1,0 +1,75 @@
+using Strongroom.Trail;
+
+namespace Strongroom.Deployment.Servers.Trail;
+
+/// <summary>One listing of a log's files in the repository. Its streams read them from there, and block meanwhile. Not thread-safe.</summary>
+internal sealed class ArchivedLog : ITrailArchive
+{
+    private readonly LogStore _store;
+    private readonly string _source;
+    private readonly CancellationToken _cancel;
+
+    // After an outage has begun, each further file would wait for its own timeout.
+    private IOException? _outage;
+
+    private ArchivedLog(LogStore store, string source, List<LogPiece> pieces, string[] growing, CancellationToken cancel)
+    {
+        (_store, _source, _cancel) = (store, source, cancel);
+        Finished = pieces.GroupBy(piece => piece.File, (_, same) => LogPiece.Whole(same)).OfType<LogPiece[]>().ToDictionary(chain => chain[0].File);
+        Growing = [.. growing.Where(name => !Finished.ContainsKey(name) && !Finished.ContainsKey($"{name}.gz"))];
+        Names = Finished.Keys.Concat(growing).ToHashSet();
+    }
+
+    /// <summary>The pieces of each file that never changes, if all of them have arrived.</summary>
+    public Dictionary<string, LogPiece[]> Finished { get; }
+
+    /// <summary>The files that can grow, and that no finished file replaces.</summary>
+    public string[] Growing { get; }
+
+    public IReadOnlySet<string> Names { get; }
+
+    public string Location => $"{_store.Record.Store.TrimEnd('/')}/logs/{_store.Cluster}/{_source}";
+
+    /// <param name="cancel">Also ends the reads of its files.</param>
+    public static async Task<ArchivedLog> ListAsync(LogStore store, string source, CancellationToken cancel)
+    {
+        var (pieces, growing) = await store.ListFilesAsync(source, cancel);
+        return new(store, source, pieces, growing, cancel);
+    }
+
+    public long? FindFinalLength(string name) => Finished.GetValueOrDefault(name)?[0].Total;
+
+    public Stream Open(string name)
+    {
+        var pieces = Finished.GetValueOrDefault(name);
+        if (pieces is null && Names.Contains(name))
+        {
+            pieces = [.. LogPiece.From(0, Ask(() => _store.ListPiecesAsync(_source, name, _cancel)))];
+        }
+
+        if (pieces is null or [])
+        {
+            throw new FileNotFoundException($"{Location}/{name} was not found.");
+        }
+
+        return new PieceStream(pieces, piece => Ask(() => _store.TryGetAsync(_source, piece, _cancel)) ?? throw new InvalidDataException($"{Location}/{piece.Name} is damaged, or was written with another region key"));
+    }
+
+    private T Ask<T>(Func<Task<T>> ask)
+    {
+        if (_outage is not null)
+        {
+            throw new IOException(_outage.Message, _outage);
+        }
+
+        try
+        {
+            return Task.Run(ask, _cancel).GetAwaiter().GetResult();
+        }
+        catch (IOException failed) when (failed is not (FileNotFoundException or DirectoryNotFoundException))
+        {
+            _outage = failed;
+            throw;
+        }
+    }
+}

@@ -1,0 +1,115 @@
+using Strongroom.Audit;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Trail;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Servers.Trail;
+
+/// <summary>Compares the end of each log of calls with the cluster's anchor, and names the calls that can be missing after it.</summary>
+/// <param name="anchors">Null if no HSM can tell.</param>
+/// <param name="down">The HSMs on other machines that don't serve.</param>
+internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors, string[] down)
+{
+    private const string NoRepository = "machines exchange their logs through the store for backups, and there is none. Choose one with `strongroom backup region store`";
+
+    // A machine sends a mark just after it was signed. So a sudden loss can take this many marks with it.
+    private const ulong MaxUnsentMarks = 2;
+
+    public TrailListing Listing => listing;
+
+    public WireTrailAnchor[]? Anchors => anchors;
+
+    /// <summary>Why no other machine's new calls can be read, or null.</summary>
+    public string? Failure => listing.HasRepository ? listing.Outage : NoRepository;
+
+    /// <summary>Whether signed calls of a present machine are still on their way to the repository.</summary>
+    public bool IsWorthWaiting => (anchors ?? []).Any(anchor => anchor.Log != listing.Own && anchor.IsMember && !down.Contains(anchor.Hsm) && FailureOf(anchor.Log) is null && IsBehind(anchor));
+
+    public WireTrailAnchor? AnchorOf(string id) => anchors?.Where(one => one.Log == id).Cast<WireTrailAnchor?>().FirstOrDefault();
+
+    /// <param name="expiredBefore">The retention of earlier calls has ended.</param>
+    public IEnumerable<LogGap> FindGaps(DateTimeOffset expiredBefore) =>
+        listing.Logs.Select(listing.IdOf).Union((anchors ?? []).Select(anchor => anchor.Log)).Select(id => FindGap(id, expiredBefore)).OfType<LogGap>();
+
+    // This machine writes a signature down only after the cluster has stored it.
+    public bool IsBehind(WireTrailAnchor anchor) => (NewestOf(anchor.Log)?.Signature!.Head.Sequence ?? 0) + (anchor.Log == listing.Own ? 1UL : 0) < anchor.Sequence;
+
+    private static string CallsTo(string machine) => $"The calls to the servers of the machine {Printable.Text(machine)}";
+
+    private LogGap? FindGap(string id, DateTimeOffset expiredBefore)
+    {
+        var anchor = AnchorOf(id);
+        if (anchor is { } known && IsBehind(known))
+        {
+            return GapBefore(known, expiredBefore);
+        }
+
+        if (id == listing.Own || NewestOf(id) is not { Signature.Head.Time: var end, Mark.Machine: var machine })
+        {
+            return null;
+        }
+
+        var since = end - TrailSource.MaxSigningDelay;
+        if (listing.Outage is null && listing.FindFailure(id) is { } failure)
+        {
+            return LogGap.Of(id, GapCause.Unreachable, CallsTo(machine), since, null, failure);
+        }
+
+        if (anchor is { IsMember: true, Hsm: var hsm } && down.Contains(hsm))
+        {
+            return LogGap.Of(id, GapCause.UnknownEnd, CallsTo(machine), since, null, $"its trail ends at {end:u}, and its HSM does not serve. Run `strongroom status`");
+        }
+
+        // A cluster that was restored has no anchor of a log that began after its backup.
+        if (anchors is null || anchor is { IsMember: true } || end < expiredBefore)
+        {
+            return null;
+        }
+
+        var text = $"The trail of the machine {Printable.Text(machine)} ends at {end:u}, and the machine has left the cluster. If it was lost, its last calls are missing.";
+        return new(id, GapCause.UnknownEnd, text) { Since = since, Until = FindLatestCall(id, end) };
+    }
+
+    private LogGap GapBefore(WireTrailAnchor anchor, DateTimeOffset expiredBefore)
+    {
+        var head = NewestOf(anchor.Log)?.Signature!.Head;
+        var signed = DateTimeOffset.FromUnixTimeSeconds((long)anchor.Time + 1);
+        var until = anchor.IsMember ? signed : FindLatestCall(anchor.Log, signed);
+        var failure = FailureOf(anchor.Log);
+        if (until < expiredBefore)
+        {
+            return Gap(GapCause.Expired, "their retention has ended");
+        }
+
+        if (anchor.Log == listing.Own)
+        {
+            return Gap(GapCause.Deleted, "this machine's log was shortened. Run `strongroom trail verify`");
+        }
+
+        if (failure is null && !anchor.IsMember && head?.Sequence + MaxUnsentMarks >= anchor.Sequence)
+        {
+            return Gap(GapCause.UnknownEnd, "the machine has left the cluster before it sent them to the store for backups");
+        }
+
+        var canArrive = anchor.IsMember || listing.FindFailure(anchor.Log) is not null;
+        return Gap(canArrive ? GapCause.Unreachable : GapCause.Lost, failure ?? "the store for backups does not have them");
+
+        LogGap Gap(GapCause cause, string reason) => LogGap.Of(anchor.Log, cause, CallsTo(anchor.Machine), head?.Time - TrailSource.MaxSigningDelay, until == DateTimeOffset.MaxValue || (anchor.IsMember && down.Contains(anchor.Hsm)) ? null : until, reason);
+    }
+
+    // A cluster that has outlived a machine knows its last signature. A restored one does not, and the repository may have been away for days. The
+    // machine can then have served until the next log began.
+    private DateTimeOffset FindLatestCall(string id, DateTimeOffset signed)
+    {
+        var others = Array.FindAll(listing.Logs, log => listing.IdOf(log) != id);
+        var next = others.Select(log => log.Start).Where(start => start > signed).Min() ?? DateTimeOffset.MaxValue;
+        var hasSurvivor = others.Any(log => log.Start <= signed && (IsPresent(listing.IdOf(log)) || log.Newest?.Signature!.Head.Time > next));
+        return hasSurvivor ? signed + TrailSource.MaxSigningDelay : next;
+    }
+
+    private bool IsPresent(string id) => id == listing.Own || AnchorOf(id) is { IsMember: true };
+
+    private string? FailureOf(string id) => listing.FindFailure(id) ?? Failure;
+
+    private SignedMark? NewestOf(string id) => listing.BranchesOf(id).Select(branch => branch.Newest).MaxBy(mark => mark?.Signature!.Head.Sequence);
+}

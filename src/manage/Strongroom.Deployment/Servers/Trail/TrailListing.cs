@@ -1,0 +1,115 @@
+using Strongroom.Audit;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Trail;
+
+namespace Strongroom.Deployment.Servers.Trail;
+
+/// <summary>The logs of calls that this machine and the repository have at one time.</summary>
+internal sealed class TrailListing
+{
+    private readonly Dictionary<string, ArchivedLog> _archives = [];
+    private readonly Dictionary<string, string> _stale = [];
+    private readonly TrailFolders _folders;
+    private string? _written;
+
+    private TrailListing(TrailFolders folders, string? own) => (_folders, Own) = (folders, own);
+
+    /// <summary>The id of this machine's log. Null before its first mark.</summary>
+    public string? Own { get; }
+
+    public bool HasRepository { get; private set; } = true;
+
+    /// <summary>Why the repository could not be listed, or null.</summary>
+    public string? Outage { get; private set; }
+
+    /// <summary>This machine's log is first.</summary>
+    public TrailSource[] Logs { get; private set; } = [];
+
+    /// <summary>Lists the repository, and updates the cache of the other machines' newest parts.</summary>
+    /// <param name="open">Returns the repository, or null if there is none.</param>
+    public static async Task<TrailListing> FetchAsync(TrailFolders folders, Func<LogStore?> open, string? own, CancellationToken cancel)
+    {
+        var listing = new TrailListing(folders, own);
+        try
+        {
+            await listing.ListAsync(open(), cancel);
+        }
+        catch (Exception failed) when (failed is IOException or UnauthorizedAccessException or RefusalException)
+        {
+            listing.Outage = failed.Message.TrimEnd('.');
+        }
+
+        listing.Logs = listing.Combine();
+        return listing;
+    }
+
+    /// <summary>Returns the id of one of the <see cref="Logs"/>.</summary>
+    public string IdOf(TrailSource log) => BranchOf(log.Folder).Log;
+
+    /// <summary>Returns the branches of a log, oldest first.</summary>
+    public TrailSource[] BranchesOf(string id) => [.. Logs.Where(log => IdOf(log) == id).OrderBy(log => BranchOf(log.Folder).Number)];
+
+    /// <summary>Returns why a log's newest calls could not be fetched, or null.</summary>
+    public string? FindFailure(string id) => _stale.GetValueOrDefault(id) ?? Outage;
+
+    /// <summary>Shrinks the cache of each other log.</summary>
+    public void Trim(long maxBytes)
+    {
+        foreach (var (source, archive) in _archives.Where(one => one.Key != _written))
+        {
+            LogCopy.Create(_folders.Copies, source).Trim(archive, maxBytes);
+        }
+    }
+
+    private async Task ListAsync(LogStore? store, CancellationToken cancel)
+    {
+        if (store is null)
+        {
+            HasRepository = false;
+            return;
+        }
+
+        var sources = await store.ListSourcesAsync(cancel);
+        if (sources is [])
+        {
+            await store.ReadClockAsync(cancel); // Fails if the folder is only an empty mount point.
+        }
+
+        _written = Own is null ? null : LogBranch.Newest(Own, sources).Source;
+        foreach (var source in sources.Where(source => TrailLink.IsLogId(LogBranch.Parse(source).Log)))
+        {
+            var cached = source == _written ? null : await TryCacheAsync(store, source, cancel);
+            _archives[source] = cached ?? await ArchivedLog.ListAsync(store, source, cancel);
+        }
+    }
+
+    // A full disk or one damaged piece must not hide the finished parts and the other logs.
+    private async Task<ArchivedLog?> TryCacheAsync(LogStore store, string source, CancellationToken cancel)
+    {
+        try
+        {
+            return await new LogFetcher(store, _folders.Copies) { IsCache = true }.FetchAsync(source, cancel);
+        }
+        catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
+        {
+            _stale[LogBranch.Parse(source).Log] = failed.Message.TrimEnd('.');
+            return null;
+        }
+    }
+
+    private TrailSource[] Combine()
+    {
+        var stored = _archives.Keys.Where(source => source != _written).Select(source => Path.Combine(_folders.Copies, source));
+        var folders = _folders.ListLogs().Union(stored).ToArray();
+        List<TrailSource> logs = [];
+        foreach (var folder in folders.OrderBy(folder => BranchOf(folder).Number))
+        {
+            var archive = _archives.GetValueOrDefault(folder == _folders.Own ? _written ?? "" : Path.GetFileName(folder));
+            logs.Add(new(folder, archive) { Outage = archive is null ? Outage : null, EarlierBranches = [.. logs.Where(log => IdOf(log) == BranchOf(folder).Log)] });
+        }
+
+        return [.. logs.OrderBy(log => Array.IndexOf(folders, log.Folder))];
+    }
+
+    private LogBranch BranchOf(string folder) => folder == _folders.Own ? new(Own ?? "", int.MaxValue) : LogBranch.Parse(Path.GetFileName(folder));
+}

@@ -1,0 +1,149 @@
+using System.Diagnostics;
+using Strongroom.Audit;
+
+namespace Strongroom.Trail;
+
+/// <summary>All copies of one part, in a local folder and in the repository. It remembers what a reader could not get. Not thread-safe.</summary>
+/// <param name="local">Names the part in the local folder, which need not have it.</param>
+internal sealed class PartCopies(TrailPart local, ITrailArchive? archive)
+{
+    private readonly TrailPart? _stored = archive is null ? null : local with { Folder = archive.Location, Archive = archive };
+    private SignedMark? _first, _last, _lastSigned;
+
+    public TrailPart Local => local;
+
+    /// <summary>The parts with this name in the log's earlier branches.</summary>
+    public PartCopies[] Earlier { get; init; } = [];
+
+    /// <summary>The copy that has the most marks.</summary>
+    public TrailPart Marked
+    {
+        get
+        {
+            if (_stored is null || !_stored.Has(_stored.Marks))
+            {
+                return local;
+            }
+
+            var file = new FileInfo(local.Marks);
+            return !file.Exists || file.Length < _stored.Archive!.FindFinalLength(file.Name) ? _stored : local;
+        }
+    }
+
+    public SignedMark? First => _first ??= ReadMark(MarkFile.ReadFirst);
+
+    public SignedMark? Last => _last ??= ReadMark(MarkFile.ReadLast);
+
+    public SignedMark? LastSigned => _lastSigned ??= ReadMark(MarkFile.ReadLastSigned);
+
+    /// <summary>Why a reader got less than the listed files promise; null if none did.</summary>
+    public Exception? Failure { get; private set; }
+
+    /// <summary>The time of its newest event in seconds since 1970, if a search has read its index.</summary>
+    public long? LastSecond { get; set; }
+
+    /// <summary>Returns the forms that exist, fullest first. Each comes with the reason why it lacks calls, or null.</summary>
+    /// <remarks>A file is looked up only when its turn comes. So a reader follows a part that gets its next form meanwhile.</remarks>
+    public IEnumerable<(TrailPart Part, GapCause? Lack)> ListForms()
+    {
+        List<TrailPart> shortened = [];
+        foreach (var part in Existing(local, PartForm.Plain, PartForm.Compressed).Concat(Existing(_stored, PartForm.Compressed, PartForm.Plain)))
+        {
+            if (IsShortened(part))
+            {
+                shortened.Add(part);
+                continue;
+            }
+
+            yield return (part, null);
+        }
+
+        var same = Earlier.Where(other => Last is not null && other.Last?.Mark == Last.Mark);
+        foreach (var form in same.SelectMany(other => other.ListForms()).Where(form => form.Lack is null))
+        {
+            yield return form;
+        }
+
+        foreach (var part in Existing(local, PartForm.Changes).Concat(Existing(_stored, PartForm.Changes)))
+        {
+            yield return (part, GapCause.UsesDeleted);
+        }
+
+        foreach (var part in shortened)
+        {
+            yield return (part, GapCause.Deleted);
+        }
+
+        yield return (local with { Form = PartForm.Gone }, GapCause.Deleted);
+    }
+
+    /// <summary>Runs a function on the fullest form that it can read. The last resort is <see cref="PartForm.Gone"/>, which has no lines.</summary>
+    public T Read<T>(Func<TrailPart, T> read, bool needsOnlyChanges = false)
+    {
+        var thinned = Existing(needsOnlyChanges ? local : null, PartForm.Changes).Select(form => (form, (GapCause?)null));
+        Exception? failure = null;
+        foreach (var (part, lack) in thinned.Concat(ListForms()))
+        {
+            try
+            {
+                var result = read(part);
+                Failure ??= lack is null ? null : failure;
+                return result;
+            }
+            catch (FileNotFoundException) when (part.Archive is null && !part.Has(part.File))
+            {
+                // The part has got its next form.
+            }
+            catch (InvalidDataException damaged)
+            {
+                failure ??= new InvalidDataException($"{part.File} is damaged", damaged);
+            }
+            catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
+            {
+                failure ??= unreadable;
+            }
+        }
+
+        throw new UnreachableException("A part without lines can always be read.");
+    }
+
+    private static IEnumerable<TrailPart> Existing(TrailPart? place, params PartForm[] forms) =>
+        place is null ? [] : forms.Select(form => place with { Form = form }).Where(part => part.Has(part.File));
+
+    private bool IsShortened(TrailPart part)
+    {
+        // The mark is read first, because its lines were written before it.
+        if (part.Form != PartForm.Plain || Last is not { Mark.Bytes: var marked })
+        {
+            return false;
+        }
+
+        try
+        {
+            using var lines = part.Open();
+            return lines.Length < marked;
+        }
+        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
+        {
+            return false; // The reader meets the same failure, and reports it.
+        }
+    }
+
+    private SignedMark? ReadMark(Func<TrailPart, SignedMark?> read)
+    {
+        try
+        {
+            var marked = Marked;
+            return marked.Has(marked.Marks) ? read(marked) : null;
+        }
+        catch (InvalidDataException)
+        {
+            return null; // The verification names the line.
+        }
+        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
+        {
+            Failure ??= unreadable;
+            return null;
+        }
+    }
+}

@@ -1,0 +1,108 @@
+using System.Globalization;
+using Strongroom.Audit;
+
+namespace Strongroom.Trail;
+
+/// <summary>Finds the periods in which a log of calls lacks events. Neighbouring parts with the same cause form one gap.</summary>
+internal sealed class TrailGaps(TrailSource log, DateTimeOffset expiredBefore)
+{
+    private readonly PartCopies[] _parts = log.Parts;
+
+    public List<LogGap> Find(DateTimeOffset since)
+    {
+        var start = _parts.TakeWhile(part => !TrailSearch.CanHaveCalls(part.Local, since)).Count();
+        List<LogGap> gaps = [.. Enumerable.Range(start, _parts.Length - start).Select(FindHoleBefore).OfType<LogGap>()];
+        for (var first = start; first < _parts.Length; first++)
+        {
+            if (LackOf(_parts[first]) is not { } cause)
+            {
+                continue;
+            }
+
+            var last = first + _parts.Skip(first + 1).TakeWhile(part => LackOf(part) == cause).Count();
+
+            // Nothing says when a log began whose oldest parts are gone.
+            DateTimeOffset? from = first == 0 && cause == GapCause.Deleted ? null : StartOf(_parts[first]);
+            gaps.Add(GapOf(cause, from, EndOf(_parts[last]), _parts[first].Failure));
+            first = last;
+        }
+
+        return gaps;
+    }
+
+    private static GapCause? LackOf(PartCopies part) =>
+        part.Failure switch
+        {
+            null => part.ListForms().First().Lack,
+            InvalidDataException => GapCause.Damaged,
+            _ => GapCause.Unreachable,
+        };
+
+    // A signature can be hours late, while the HSMs are sealed. A part's day can be late, if the clock was set back.
+    private static DateTimeOffset StartOf(PartCopies part)
+    {
+        var midnight = new DateTimeOffset(part.Local.Day, TimeOnly.MinValue, TimeSpan.Zero);
+        var signed = part.First?.Signature?.Head.Time - TrailSource.MaxSigningDelay;
+        return signed < midnight ? signed.Value : midnight;
+    }
+
+    // Calls are still added to the newest part.
+    private DateTimeOffset EndOf(PartCopies part)
+    {
+        var signed = part.Last?.Signature?.Head.Time ?? part.Local.EndOfDay;
+        return part == _parts[^1] && signed >= expiredBefore && signed < part.Local.EndOfDay ? part.Local.EndOfDay : signed;
+    }
+
+    private LogGap? FindHoleBefore(int at)
+    {
+        var next = _parts[at];
+        if (at == 0 && LackOf(next) == GapCause.Deleted)
+        {
+            return null; // The gap of this part has no beginning.
+        }
+
+        if (log.HasHoleBefore(at))
+        {
+            // The verification checks only the last signature of a part, so no other time may show that calls have expired.
+            var first = next.First?.Signature?.Head.Time;
+            return GapOf(GapCause.Deleted, at == 0 ? null : StartOf(_parts[at - 1]), first >= expiredBefore ? first.Value : EndOf(next));
+        }
+
+        return at == 0 && next.Read(FindLateStart) is { } oldest ? GapOf(GapCause.Deleted, null, oldest) : null;
+    }
+
+    // A log that lost its oldest parts before its first signature shows that only in its first line. Returns the time of its oldest event then.
+    private static DateTimeOffset? FindLateStart(TrailPart part)
+    {
+        if (part.Archive is not null || part.Form > PartForm.Compressed)
+        {
+            return null;
+        }
+
+        using var content = part.Open();
+        var lines = TrailLines.Of(content).Take(2).Select(line => line.ToArray()).ToArray();
+        if (lines is [] || !TrailLines.ValueOf(lines[0]).ContainsAnyExcept((byte)'0'))
+        {
+            return null;
+        }
+
+        return DateTimeOffset.TryParse(TrailLines.Text(TrailTerms.Collect(lines[^1], [])), CultureInfo.InvariantCulture, out var time) ? time : part.EndOfDay;
+    }
+
+    private LogGap GapOf(GapCause found, DateTimeOffset? since, DateTimeOffset until, Exception? failure = null)
+    {
+        var (cause, reason) = found switch
+        {
+            GapCause.Damaged => (found, $"{failure!.Message}. Run `strongroom trail verify`"),
+            GapCause.Unreachable => (found, failure!.Message),
+            GapCause.Deleted when until < expiredBefore => (GapCause.Expired, "they were deleted when their retention had ended"),
+            _ when log.Outage is { } outage => (GapCause.Unreachable, $"they are not on this machine, and the store for backups can't be read: {outage}"),
+            GapCause.UsesDeleted => (found, "they were deleted to make room, and no store for backups has them"),
+            _ => (found, "they were deleted before their retention had ended. Run `strongroom trail verify`"),
+        };
+        var mark = log.Newest?.Mark;
+        var events = found == GapCause.UsesDeleted ? "Uses of keys and refused calls" : "Calls";
+        var place = mark is null ? $"in {log.Folder}" : $"on the machine {mark.Machine}";
+        return LogGap.Of(mark?.Log ?? "", cause, $"{events} {place}", since, until, reason);
+    }
+}

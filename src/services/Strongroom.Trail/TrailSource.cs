@@ -1,0 +1,87 @@
+using Strongroom.Audit;
+
+namespace Strongroom.Trail;
+
+/// <summary>One log of calls as readers see it: its local folder together with its files in the repository. It serves one answer. Not thread-safe.</summary>
+public sealed class TrailSource(string folder, ITrailArchive? archive = null)
+{
+    private PartCopies[]? _parts;
+
+    /// <summary>A call waits up to this long for its signature.</summary>
+    public static TimeSpan MaxSigningDelay { get; } = TimeSpan.FromSeconds(15);
+
+    public string Folder => folder;
+
+    /// <summary>Why the repository could not be listed. Null if it was, or if there is none.</summary>
+    public string? Outage { get; init; }
+
+    /// <summary>The copies that this log had before its disk went back, oldest first. They share its oldest parts.</summary>
+    public TrailSource[] EarlierBranches { get; init; } = [];
+
+    /// <summary>The time of the oldest signature that the log still has, or null.</summary>
+    public DateTimeOffset? Start => Parts.Select(part => part.First?.Signature?.Head.Time).FirstOrDefault(time => time is not null);
+
+    /// <summary>The newest signed mark, or null.</summary>
+    public SignedMark? Newest => Enumerable.Reverse(Parts).Select(part => part.LastSigned).FirstOrDefault(mark => mark is not null);
+
+    /// <summary>The last signed values of the <see cref="EarlierBranches"/>.</summary>
+    public AuditDigest[] EarlierEnds => [.. EarlierBranches.Select(branch => branch.Newest).OfType<SignedMark>().Select(end => end.Signature!.Head.Chain)];
+
+    /// <summary>Oldest first.</summary>
+    internal PartCopies[] Parts => _parts ??= ListParts();
+
+    /// <summary>Returns the gaps before the log's end that concern a period. Call it after a search, so that it includes the files that were unreadable.</summary>
+    /// <param name="expiredBefore">The retention of earlier calls has ended.</param>
+    public IEnumerable<LogGap> FindGaps(DateTimeOffset since, DateTimeOffset until, DateTimeOffset expiredBefore) =>
+        new TrailGaps(this, expiredBefore).Find(since).Where(gap => gap.Overlaps(since, until));
+
+    /// <summary>Whether parts are missing, with all their files, just before one of the <see cref="Parts"/>.</summary>
+    internal bool HasHoleBefore(int at)
+    {
+        var next = Parts[at];
+        if (at == 0)
+        {
+            return next.First?.Signature?.Head.Sequence > 1;
+        }
+
+        var before = Parts[at - 1];
+        var days = next.Local.Day.DayNumber - before.Local.Day.DayNumber;
+        var skipsNumbers = next.Local.Number != (days == 0 ? before.Local.Number + 1 : 1);
+        if (!skipsNumbers && (days == 0 || (days == 1 && !MayEndEarly(before))))
+        {
+            return false;
+        }
+
+        if (before.Last?.Signature is not { } end || next.First?.Signature is not { } start)
+        {
+            return skipsNumbers;
+        }
+
+        return start.Head.Sequence > end.Head.Sequence + 1 && !EarlierEnds.Contains(start.Previous);
+    }
+
+    // Names don't show whether a day had more parts. Marks do, but those of a busy day have megabytes. So they are downloaded only if a search has
+    // come this far, and has seen that the calls end before midnight.
+    private bool MayEndEarly(PartCopies part) =>
+        archive is null || part.Marked.Archive is null || part.LastSecond < (part.Local.EndOfDay - MaxSigningDelay).ToUnixTimeSeconds();
+
+    private PartCopies[] ListParts()
+    {
+        var local = TrailPart.In(folder);
+        var stored = archive?.Names.Select(name => TrailPart.Parse(Path.Combine(folder, name))).OfType<TrailPart>() ?? [];
+        var earlier = EarlierBranches.SelectMany(branch => branch.Parts).ToLookup(part => part.Local.Name);
+        var parts = local.Concat(stored).DistinctBy(OrderOf).OrderBy(OrderOf).Select(part => new PartCopies(part, archive) { Earlier = [.. earlier[part.Name]] }).ToList();
+
+        // The repository announces a new part before it has any of its lines.
+        if (parts is [.., { Local.Form: PartForm.Plain or PartForm.Gone } newest] && !local.Contains(newest.Local) && newest is { Last: null, Failure: null })
+        {
+            parts.Remove(newest);
+        }
+
+        // A new branch begins with the parts that the disk still had.
+        var inherited = EarlierBranches.LastOrDefault()?.Parts.TakeWhile(part => parts is [var first, ..] && OrderOf(part.Local).CompareTo(OrderOf(first.Local)) < 0);
+        return [.. inherited ?? [], .. parts];
+
+        static (DateOnly, int) OrderOf(TrailPart part) => (part.Day, part.Number);
+    }
+}

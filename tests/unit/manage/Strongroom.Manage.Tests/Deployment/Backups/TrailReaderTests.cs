@@ -1,0 +1,220 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using Strongroom.Audit;
+using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Servers.Trail;
+using Strongroom.Trail;
+using Strongroom.Wire;
+
+namespace Strongroom.Manage.Tests.Deployment.Backups;
+
+/// <summary>Each call is found, or is in a named gap. The log has two parts a day, each with a use and a change.</summary>
+public sealed class TrailReaderTests : IDisposable
+{
+    private const int Calls = 16;
+
+    private readonly TemporaryDirectory _folder = new();
+    private readonly TestClock _time = new(new DateTimeOffset(2026, 3, 1, 6, 0, 0, TimeSpan.Zero));
+    private readonly ECDsa _key = ECDsa.Create(ECCurve.NamedCurves.nistP384);
+    private readonly X509Certificate2 _hsm;
+    private readonly LogStore _store;
+    private readonly List<DateTimeOffset> _written = [];
+    private AuditHead? _head;
+
+    public TrailReaderTests()
+    {
+        _hsm = new CertificateRequest("CN=hsm-a", _key, HashAlgorithmName.SHA384).CreateSelfSigned(_time.Start, _time.Start.AddDays(1));
+        _store = new(new RegionRecord(1, _folder["store"]) { IsMarked = true }, new byte[32], "cluster");
+        FolderRegionStore.Mark(_folder["store"]);
+        File.WriteAllText(Path.Combine(Directory.CreateDirectory(Own).FullName, "hsm-a.crt"), _hsm.ExportCertificatePem());
+    }
+
+    private string Own => _folder["a/trail"];
+
+    private string Id => _head!.Hsm;
+
+    private string Stored => _folder[$"store/logs/cluster/{Id}"];
+
+    private string Cache => _folder[$"b/other-logs/{Id}"];
+
+    public void Dispose()
+    {
+        _hsm.Dispose();
+        _key.Dispose();
+        _folder.Dispose();
+    }
+
+    // The machine a has written the log, and b has only the repository.
+    [Theory]
+    [InlineData("a", "", "", null, true)]
+    [InlineData("b", "", "", null, true)]
+    [InlineData("a", "thin", "", null, true)]
+    [InlineData("a", "delete *-02.*", "", null, true)]
+    [InlineData("a", "", "unmount", null, true)]
+    [InlineData("a", "thin", "damage *index*", null, true)]
+    [InlineData("a", "damage *-02.0001.jsonl.gz", "", null, false)]
+    [InlineData("a", "cut *-02.0001.jsonl.gz", "", null, false)]
+    [InlineData("a", "cut *.jsonl", "", null, false)]
+    [InlineData("a", "thin", "delete *.gz*", GapCause.UsesDeleted, true)]
+    [InlineData("a", "thin", "unmount", GapCause.Unreachable, true)]
+    [InlineData("a", "delete *-02.*", "unmount", GapCause.Unreachable, true)]
+    [InlineData("a", "thin", "damage *-02.0001.jsonl.gz*", GapCause.Damaged, false)]
+    [InlineData("a", "cut *-02.0001.jsonl.gz", "delete *.gz*", GapCause.Damaged, false)]
+    [InlineData("a", "cut *.jsonl", "delete *.jsonl.folder", GapCause.Deleted, false)]
+    [InlineData("b", "", "delete *-02.0001.jsonl.gz*", GapCause.Deleted, false)]
+    [InlineData("b", "", "delete *-02.0001.*", GapCause.Deleted, false)]
+    [InlineData("b", "", "delete *-02.0002.*", GapCause.Deleted, false)]
+    [InlineData("b", "", "delete *-02.*", GapCause.Deleted, false)]
+    [InlineData("b", "", "delete *-01.*", GapCause.Deleted, false)]
+    public async Task Each_call_is_found_or_is_in_a_gap(string machine, string local, string stored, GapCause? cause, bool isIntact)
+    {
+        await WriteAsync();
+        Harm(Own, local);
+        Harm(Stored, stored);
+
+        var log = (await ListAsync(machine)).BranchesOf(Id)[^1];
+        var found = TrailSearch.All.Read(log).Select(DeploymentLogs.TimeOf).ToArray();
+        var gaps = GapsOf(log);
+
+        Assert.Equal(cause, gaps.SingleOrDefault()?.Cause);
+        Assert.Equal(cause is null, found.Length == Calls);
+        Assert.All(_written.Except(found), time => Assert.True(gaps[0].Overlaps(time, time.AddTicks(1))));
+        Assert.Empty(log.FindGaps(_time.Now.AddDays(1), DateTimeOffset.MaxValue, default));
+        Assert.Equal(isIntact, TrailVerifier.Run(log, new([_hsm])).Break is null);
+    }
+
+    [Fact]
+    public async Task Expired_calls_are_a_gap_and_not_a_break()
+    {
+        await WriteAsync();
+        Harm(Stored, "delete *-01.0001.*");
+        Harm(Stored, "delete *-01.0002.jsonl*");
+        var (log, expired) = ((await ListAsync("b")).Logs[1], _time.Start.AddHours(20));
+
+        Assert.Matches("""^\{"gap":\{"log":"trail-\w+","cause":"expired","since":null,"until":"2026-03-01T18:00:""", Assert.Single(GapsOf(log, expired)).ToJsonLine());
+        Assert.Null(TrailVerifier.Run(log, new([_hsm]) { ExpiredBefore = expired }).Break);
+    }
+
+    [Fact]
+    public async Task Search_caches_only_the_growing_part()
+    {
+        await WriteAsync();
+
+        Assert.Equal(Calls, TrailSearch.All.Read((await ListAsync("b")).Logs[1]).Count());
+        Assert.Equal("2026-03-04.0002", Assert.Single(TrailPart.In(Cache)).Name);
+    }
+
+    [Fact]
+    public async Task Cache_frees_only_parts_that_the_repository_returns_whole()
+    {
+        await WriteAsync();
+        await new LogFetcher(_store, _folder["b/other-logs"]).FetchAsync(Id, CancellationToken.None);
+        Harm(Stored, "damage *-02.0001.jsonl.gz*");
+        Harm(Stored, "delete *-03.0001.marks*");
+
+        (await ListAsync("b")).Trim(maxBytes: 1);
+
+        var log = (await ListAsync("b")).Logs[1];
+        Assert.Equal(["2026-03-02.0001", "2026-03-03.0001", "2026-03-04.0002"], TrailPart.In(Cache).Select(part => part.Name));
+        Assert.Equal(Calls, TrailVerifier.Run(log, new([_hsm])).Calls);
+        Assert.Empty(GapsOf(log));
+    }
+
+    [Fact]
+    public async Task New_branch_reads_its_thinned_parts_from_the_earlier_one()
+    {
+        await WriteAsync();
+        Harm(Own, "thin");
+        await _store.AddFolderAsync([$"{Id}.2"], isListed: false, CancellationToken.None);
+
+        var log = (await ListAsync("a")).Logs[0];
+
+        Assert.Equal(Calls, TrailSearch.All.Read(log).Count());
+        Assert.Empty(GapsOf(log));
+    }
+
+    [Theory]
+    [InlineData("serves", 0, null)]
+    [InlineData("serves", 1, GapCause.Unreachable)]
+    [InlineData("is down", 0, GapCause.UnknownEnd)]
+    [InlineData("is down", 1, GapCause.Unreachable)]
+    [InlineData("has left", 0, GapCause.UnknownEnd)]
+    [InlineData("has left", 2, GapCause.UnknownEnd)]
+    [InlineData("has left", 3, GapCause.Lost)]
+    [InlineData("is not in the backup", 0, GapCause.UnknownEnd)]
+    public async Task End_of_another_log_is_named_unless_its_machine_serves(string machine, int unsent, GapCause? cause)
+    {
+        await WriteAsync();
+        var anchor = new WireTrailAnchor(Id, "a", "hsm-a", machine != "has left", _head!.Sequence + (ulong)unsent, (ulong)_head.Time.ToUnixTimeSeconds(), _head.Chain.ToArray());
+        var ends = new TrailEnds(await ListAsync("b"), machine == "is not in the backup" ? [] : [anchor], machine == "is down" ? ["hsm-a"] : []);
+
+        var gap = ends.FindGaps(default).SingleOrDefault();
+
+        Assert.Equal(cause, gap?.Cause);
+        
+        // No log has begun since, so nothing shows how long the machine went on.
+        Assert.Equal(machine != "serves", gap?.Until == DateTimeOffset.MaxValue);
+    }
+
+    private static LogGap[] GapsOf(TrailSource log, DateTimeOffset expired = default) => [.. log.FindGaps(DateTimeOffset.MinValue, DateTimeOffset.MaxValue, expired)];
+
+    private Task<TrailListing> ListAsync(string machine) => TrailListing.FetchAsync(new(new Layout(_folder[machine])), () => _store, machine == "a" ? Id : null, CancellationToken.None);
+
+    private void Harm(string folder, string harm)
+    {
+        switch (harm.Split(' '))
+        {
+            case ["thin"]:
+                new TrailKeeping(folder, _ => false, _ => { }).Run(maxBytes: 1, CancellationToken.None);
+                break;
+            case ["unmount"]:
+                Directory.Move(_folder["store"], _folder["away"]);
+                Directory.CreateDirectory(_folder["store"]);
+                break;
+            case ["delete", var files]:
+                Array.ForEach(Directory.GetFiles(folder, files), File.Delete);
+                break;
+            case ["damage", var files]:
+                Array.ForEach(Directory.GetFiles(folder, files), file => File.WriteAllBytes(file, new byte[new FileInfo(file).Length]));
+                break;
+            case ["cut", var files]:
+                Array.ForEach(Directory.GetFiles(folder, files), file => File.WriteAllBytes(file, File.ReadAllBytes(file)[..^40]));
+                break;
+        }
+    }
+
+    private async Task WriteAsync()
+    {
+        using var log = new TrailLog(Own, long.MaxValue, _time);
+        var marker = new TrailMarker(log, (mark, _) => Task.FromResult<MarkSignature?>(Sign(mark)), _time) { Writer = () => ("a", "kms-a") };
+        for (var number = 0; number < Calls; number++)
+        {
+            if (number % 4 == 2)
+            {
+                log.BeginPart();
+            }
+
+            var line = Encoding.UTF8.GetBytes($$"""{"eventTime":"{{_time.Now:O}}","readOnly":{{(number % 2 == 0 ? "true" : "false")}}}""");
+            log.Append(line, [line.Length]);
+            await marker.RunAsync(isLast: true, CancellationToken.None);
+            _written.Add(_time.Now);
+            _time.Advance(number % 2 == 0 ? TimeSpan.FromSeconds(1) : TimeSpan.FromHours(12));
+        }
+
+        new TrailKeeping(Own, _ => false, _ => { }).Run(long.MaxValue, CancellationToken.None);
+        await new LogShipper(_store, Id).RunAsync(LocalLogs.ListCallFiles(Own), _ => false, CancellationToken.None);
+    }
+
+    private MarkSignature Sign(TrailMark mark)
+    {
+        var previous = _head?.Chain ?? default;
+        var (sequence, chain) = ((_head?.Sequence ?? 0) + 1, TrailLink.Next(previous, mark.Hash()));
+        var signature = _key.SignData(AuditHead.SignedBytes("cluster", mark.Log, 0, sequence, chain, _time.Now), HashAlgorithmName.SHA384, DSASignatureFormat.Rfc3279DerSequence);
+        _head = new("cluster", mark.Log, 0, sequence, chain, _time.Now, signature);
+        return new(previous, "hsm-a", _head);
+    }
+}
