@@ -18,52 +18,6 @@ public sealed class AuditSource(HsmClient client) : IAuditFeed
     /// <summary>Returns the segments of the log, its newest signed head, and the HSM's certificates.</summary>
     public Task<ListAuditReply> ListAsync(CancellationToken cancel) => client.ListAuditAsync(cancel);
 
-    /// <summary>Returns all entries from a number and a time on, in order.</summary>
-    /// <param name="first">The number of the first entry to return.</param>
-    /// <param name="since">The time of the first entry to return. Null: no limit.</param>
-    public async IAsyncEnumerable<AuditEntry> EntriesAsync(
-        ulong first,
-        DateTimeOffset? since,
-        [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancel
-    )
-    {
-        var listed = await ListAsync(cancel);
-        foreach (var segment in Wanted(listed.Segments, first, since))
-        {
-            await foreach (var entry in EntriesAsync(segment, cancel))
-            {
-                if (entry.Event.Sequence >= first && (since is null || entry.Event.Time >= since))
-                {
-                    yield return entry;
-                }
-            }
-        }
-    }
-
-    /// <summary>Returns the newest entries that match, in order.</summary>
-    /// <param name="first">The number of the first entry to search.</param>
-    public async IAsyncEnumerable<AuditEntry> NewestAsync(
-        int count,
-        ulong first,
-        EntryFilter filter,
-        [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancel
-    )
-    {
-        var listed = await ListAsync(cancel);
-        var wanted = Wanted(listed.Segments, first, filter.From).ToList();
-        foreach (
-            var entry in await NewestEntries.FindAsync(
-                wanted,
-                segment => EntriesAsync(segment, cancel),
-                entry => entry.Event.Sequence >= first && filter.Takes(entry),
-                count
-            )
-        )
-        {
-            yield return entry;
-        }
-    }
-
     /// <summary>Copies a segment, as far as it is written, into a file that has no name.</summary>
     /// <returns>The file, positioned at its start.</returns>
     public async Task<FileStream> FetchAsync(WireAuditSegment segment, CancellationToken cancel)
@@ -157,32 +111,6 @@ public sealed class AuditSource(HsmClient client) : IAuditFeed
     {
         var next = (await ListAsync(cancel)).Segments.FirstOrDefault(s => s.Number > segment);
         return next.Number == 0 ? null : (uint)next.Number;
-    }
-
-    /// <summary>Returns the entries of a segment.</summary>
-    public static IEnumerable<AuditEntry> Entries(FileStream file)
-    {
-        using var reader = SegmentReader.Of(file);
-        var segment = new SegmentEntries();
-        while (reader.Next() == SegmentStep.Record)
-        {
-            if (segment.Take(RecordReader.Read(reader.Record)) is { } entry)
-            {
-                yield return entry;
-            }
-        }
-    }
-
-    private async IAsyncEnumerable<AuditEntry> EntriesAsync(
-        WireAuditSegment segment,
-        [System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancel
-    )
-    {
-        using var file = await FetchAsync(segment, cancel);
-        foreach (var entry in Entries(file))
-        {
-            yield return entry;
-        }
     }
 
     private async Task CopyAsync(WireAuditSegment segment, bool compressed, FileStream to, CancellationToken cancel)

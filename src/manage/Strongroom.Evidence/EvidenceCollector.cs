@@ -1,6 +1,5 @@
 using Strongroom.Aws.Clients;
 using Strongroom.Client;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Servers;
@@ -52,22 +51,17 @@ public sealed class EvidenceCollector(Layout layout, string cluster, TimeProvide
         var gaps = new List<string>();
         var state = await PresentState.ReadAsync(admin, cluster, Kms, gaps, time, cancel);
         var calls = new KmsFiles(layout).Read()?.Cluster == cluster ? await FetchCallsAsync(cancel) : null;
-        stored =
-        [
-            .. stored,
-            .. await FetchAuditLogsAsync(
-                [.. state.Hsms.Where(hsm => hsm.Info is not null).Select(hsm => hsm.Place.Hsm), .. stored.Select(log => log.Hsm.Value)],
-                cancel
-            ),
-        ];
-        var logs = await LogCopies.GatherAsync(admin, state.Hsms, stored, folder.Draft, gaps, cancel);
+        var period = Period.Parse(Since, Until, state.Time);
+        var backfill = new LogBackfill(await ArchivedAuditLogs.ListAsync(layout, cluster, cancel), period.Since);
+        var logs = await LogCopies.GatherAsync(admin, state.Hsms, stored, backfill, folder.Draft, gaps, cancel);
         var seal = EvidenceSeal.Find(admin, logs);
         if (seal is null)
         {
             gaps.Add("No audit log proves the login of this command, so the folder is not signed.");
         }
 
-        var report = ReportBuilder.Build(layout, state, new LogHistory(logs, Period.Parse(Since, Until, state.Time)), calls, Rules, findings, gaps);
+        var history = new LogHistory(logs, period) { UnreadCopies = backfill.Failures.FirstOrDefault() };
+        var report = ReportBuilder.Build(layout, state, history, calls, Rules, findings, gaps);
         Write(folder, report, admin, seal);
         return (report, folder.Path);
     }
@@ -77,19 +71,6 @@ public sealed class EvidenceCollector(Layout layout, string cluster, TimeProvide
     {
         await Task.Delay(TimeSpan.FromSeconds(new KmsFiles(layout).Read()!.IsShared ? 2 : 0), cancel);
         return await DeploymentLogs.FetchAsync(layout, TimeSpan.FromSeconds(45), cancel);
-    }
-
-    // If the store can't be read, the report names each log that it lacks.
-    private async Task<StoredLog[]> FetchAuditLogsAsync(string[] present, CancellationToken cancel)
-    {
-        try
-        {
-            return StoredLog.In(await DeploymentLogs.FetchAuditLogsAsync(layout, cluster, present, cancel), cluster, isRestoreTest: false);
-        }
-        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException or RefusalException)
-        {
-            return [];
-        }
     }
 
     private void Write(EvidenceFolder folder, EvidenceReport report, HsmClient admin, EvidenceSeal? seal)

@@ -14,6 +14,9 @@ public sealed record EvidenceReport(
     IReadOnlyList<EvidenceSection> Sections
 )
 {
+    /// <summary>Those of the <see cref="Gaps"/> that are periods of a log.</summary>
+    public IReadOnlyList<LogGap> Uncovered { get; init; } = [];
+
     /// <summary>Returns each log entry that a statement names, once, in the order of the logs.</summary>
     public IEnumerable<AuditEntry> Entries() =>
         Sections

@@ -75,6 +75,7 @@ var root = new RootCommand("Strongroom: a CloudHSM and a KMS that you run yourse
     IamCommand.Create(),
     KmsCommand.Create(),
     TrailCommand.Create(),
+    AuditCommand.Create(),
     XksCommand.Create(),
     VaultCommand.Create(),
     KmipCommand.Create(),

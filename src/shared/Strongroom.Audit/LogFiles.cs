@@ -44,21 +44,19 @@ public static class LogFiles
         {
             var name = Path.GetFileName(path);
             var compressed = name.EndsWith(".log.gz", StringComparison.Ordinal);
-            if (
-                (compressed || name.EndsWith(".log", StringComparison.Ordinal))
-                && uint.TryParse(
-                    name.AsSpan("segment-".Length, name.IndexOf('.', StringComparison.Ordinal) - "segment-".Length),
-                    NumberStyles.None,
-                    CultureInfo.InvariantCulture,
-                    out var number
-                )
-                && (!compressed || !found.ContainsKey(number))
-            )
+            if (NumberOf(name) is { } number && (!compressed || !found.ContainsKey(number)))
             {
                 found[number] = new SegmentFile(number, path, compressed);
             }
         }
 
         return [.. found.Values];
+    }
+
+    /// <summary>Returns the number in the name of a segment's file. Null for any other name.</summary>
+    public static uint? NumberOf(string name)
+    {
+        var isSegment = name.StartsWith("segment-", StringComparison.Ordinal) && (name.EndsWith(".log", StringComparison.Ordinal) || name.EndsWith(".log.gz", StringComparison.Ordinal));
+        return isSegment && uint.TryParse(name.Split('.')[0].AsSpan("segment-".Length), NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
     }
 }

@@ -11,15 +11,18 @@ public sealed class AuditRequests
 {
     private static readonly TimeSpan MaxSearch = TimeSpan.FromSeconds(2);
 
+    private readonly string _cluster;
     private readonly ClusterMode _mode;
+    private readonly ClusterView _state;
     private readonly TokenObjects _objects;
     private readonly AuditLog? _log;
     private readonly Journal _journal;
     private readonly Logins _logins;
 
-    internal AuditRequests(ClusterMode mode, ClusterView state, AuditLog? log, Journal journal, Logins logins)
+    internal AuditRequests(string cluster, ClusterMode mode, ClusterView state, AuditLog? log, Journal journal, Logins logins)
     {
         _mode = mode;
+        (_cluster, _state) = (cluster, state);
         _objects = state.Objects;
         _log = log;
         _journal = journal;
@@ -61,6 +64,19 @@ public sealed class AuditRequests
             }
         );
         return permitted.IsOk ? await _log!.ListAsync(after, cancel) : permitted.Cause;
+    }
+
+    /// <summary>Lists the HSMs whose logs the cluster can no longer read, each with the time by which it had left. For admins.</summary>
+    public Outcome<(string Hsm, DateTimeOffset Left)[]> ListFormerHsms(CallingInstance caller)
+    {
+        Outcome permitted = MayRead(caller);
+        if (!permitted.IsOk)
+        {
+            _journal.Management(caller, new AuditEvent { Operation = AuditOperation.AuditRead, Subject = caller.Subject, Result = permitted.Rv });
+            return permitted.Cause;
+        }
+
+        return FormerHsms.Of(_state, _cluster);
     }
 
     /// <summary>Reads a part of an audit log segment. For admins.</summary>

@@ -3,7 +3,7 @@ using Strongroom.Hsm.Audit;
 
 namespace Strongroom.HsmHost.Protocol;
 
-/// <summary>Functions with which admins read the audit log. Reading files takes time, so both run outside the reading loop.</summary>
+/// <summary>Functions with which admins read the audit log. Reading files takes time, so they run outside the reading loop.</summary>
 internal static class AuditReading
 {
     public static async ValueTask<Outcome<ListAuditReply>> ListAsync(Exchange exchange, ListAuditRequest request, CancellationToken cancel)
@@ -27,6 +27,20 @@ internal static class AuditReading
             ? exchange.Module.Audit.Read(exchange.Caller, (uint)request.Segment, request.Compressed, (long)request.Offset)
             : Refusals.AuditSegmentGone;
         return ValueTask.FromResult(read.IsOk ? new ReadAuditReply(read.Value.Data, read.Value.IsFinished) : (Outcome<ReadAuditReply>)read.Cause);
+    }
+
+    public static ValueTask<Outcome<ListFormerHsmsReply>> ListFormerAsync(Exchange exchange, ListFormerHsmsRequest request, CancellationToken cancel)
+    {
+        const int PageSize = 256;
+        var former = exchange.Module.Audit.ListFormerHsms(exchange.Caller);
+        if (!former.IsOk)
+        {
+            return ValueTask.FromResult<Outcome<ListFormerHsmsReply>>(former.Cause);
+        }
+
+        var page = former.Value.Where(one => string.CompareOrdinal(one.Hsm, request.After) > 0).Take(PageSize);
+        return ValueTask.FromResult<Outcome<ListFormerHsmsReply>>(
+            new ListFormerHsmsReply([.. page.Select(one => new WireFormerHsm(one.Hsm, (ulong)Math.Max(0, AuditTime.ToMicroseconds(one.Left))))]));
     }
 
     private static WireAuditSegment Describe(AuditSegment segment) =>

@@ -157,6 +157,7 @@ internal static class Functions
         Deferred<ReceiveKeyTokensRequest, ReceiveKeyTokensReply>(KeyPartners.ReceiveAsync),
         Deferred<ListAuditRequest, ListAuditReply>(AuditReading.ListAsync),
         Deferred<ReadAuditRequest, ReadAuditReply>(AuditReading.ReadAsync),
+        Deferred<ListFormerHsmsRequest, ListFormerHsmsReply>(AuditReading.ListFormerAsync),
     ];
 
     private static readonly ServedFunction?[] ByNumber = Index();

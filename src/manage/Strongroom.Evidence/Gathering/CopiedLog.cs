@@ -15,14 +15,16 @@ internal sealed record CopiedLog(string Hsm, string Folder, bool IsRestoreTest, 
     /// <summary>Whether this command has read the log from the running HSM. Other copies end at some earlier time.</summary>
     public bool IsCurrent { get; init; }
 
+    /// <param name="beginsInArchive">Segments expire in the repository without a record in the log. So such a copy may begin anywhere.</param>
     /// <exception cref="RefusalException">The HSM's certificates can't be read.</exception>
-    public static CopiedLog Verify(string hsm, string folder, bool isRestoreTest, IReadOnlyList<AuditHead> anchors)
+    public static CopiedLog Verify(string hsm, string folder, bool isRestoreTest, IReadOnlyList<AuditHead> anchors, bool beginsInArchive = false)
     {
         try
         {
             using var certificate = X509Certificate2.CreateFromPem(SavedText.ReadPemFile(Path.Combine(folder, LogFiles.Certificates)));
             var key = Convert.ToHexStringLower(SHA256.HashData(certificate.PublicKey.ExportSubjectPublicKeyInfo()));
-            return new CopiedLog(hsm, folder, isRestoreTest, LogVerifier.Verify(folder, [certificate], anchors), key);
+            var report = beginsInArchive ? LogVerifier.VerifyFromAnySegment(folder, [certificate], anchors) : LogVerifier.Verify(folder, [certificate], anchors);
+            return new CopiedLog(hsm, folder, isRestoreTest, report, key);
         }
         catch (CryptographicException error)
         {

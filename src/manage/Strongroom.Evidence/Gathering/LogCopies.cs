@@ -12,6 +12,7 @@ internal static class LogCopies
         HsmClient admin,
         IReadOnlyList<ObservedHsm> hsms,
         IReadOnlyList<StoredLog> stored,
+        LogBackfill backfill,
         string evidence,
         List<string> gaps,
         CancellationToken cancel
@@ -39,7 +40,7 @@ internal static class LogCopies
             }
         }
 
-        var current = ends.Select(end => end.Hsm).ToHashSet();
+        var current = ends.ToDictionary(end => end.Hsm, end => (uint?)LogFiles.Segments(FolderOf(end.Hsm, false))[0].Number);
 
         // The newest copy of a segment is the most complete one. So the HSMs' own segments come first, and then the newest export.
         foreach (var log in stored.OrderByDescending(log => log.End?.Sequence ?? ulong.MaxValue))
@@ -48,17 +49,23 @@ internal static class LogCopies
             ends.Add((log.Hsm, log.IsRestoreTest, log.End));
         }
 
-        return
-        [
-            .. ends.GroupBy(end => (end.Hsm, end.IsRestoreTest), end => end.End)
-                .Select(log =>
-                    CopiedLog.Verify(log.Key.Hsm.Value, FolderOf(log.Key.Hsm, log.Key.IsRestoreTest), log.Key.IsRestoreTest, [.. log.OfType<AuditHead>()]) with
-                    {
-                        IsCurrent = current.Contains(log.Key.Hsm),
-                    }
-                )
-                .OrderBy(log => log.Hsm, StringComparer.Ordinal),
-        ];
+        ends.AddRange(backfill.Hsms.Select(hsm => (HsmId.Parse(hsm), false, (AuditHead?)null)));
+        List<CopiedLog> logs = [];
+        foreach (var log in ends.GroupBy(end => (end.Hsm, end.IsRestoreTest), end => end.End).OrderBy(log => log.Key.Hsm.Value, StringComparer.Ordinal))
+        {
+            var (hsm, isRestoreTest) = log.Key;
+            var folder = FolderOf(hsm, isRestoreTest);
+            var beginsInArchive = !isRestoreTest && await backfill.FillAsync(hsm.Value, folder, current.GetValueOrDefault(hsm), cancel);
+            if (LogFiles.Segments(folder).Count == 0)
+            {
+                Directory.Delete(folder, recursive: true);
+                continue;
+            }
+
+            logs.Add(CopiedLog.Verify(hsm.Value, folder, isRestoreTest, [.. log.OfType<AuditHead>()], beginsInArchive) with { IsCurrent = current.ContainsKey(hsm) });
+        }
+
+        return logs;
 
         string FolderOf(HsmId hsm, bool isRestoreTest) =>
             Directory.CreateDirectory(Path.Combine(evidence, isRestoreTest ? "restore-tests" : "logs", hsm.Value)).FullName;

@@ -1,3 +1,4 @@
+using Strongroom.Audit.Reading;
 using Strongroom.Audit.Records;
 
 namespace Strongroom.Evidence.Gathering;
@@ -34,17 +35,14 @@ internal sealed class LogHistory
     /// <summary>The newest signed entry of each HSM.</summary>
     public Dictionary<string, AuditEntry> LastEntries { get; } = [];
 
-    /// <summary>
-    /// The entries in which an HSM reports on the state of its log, also outside the period. Each has the time of the last entry before the
-    /// HSM's start, or null if there is none.
-    /// </summary>
-    public List<(AuditEntry Entry, DateTimeOffset? EarlierRunEnded)> LogReports { get; } = [];
+    /// <summary>The outline of each log, except those of restore tests.</summary>
+    public Dictionary<string, LogOutline> Outlines { get; } = [];
 
-    /// <summary>
-    /// The alarms after which an HSM went on without logging, and never reported how many events are missing. Each has the time of the HSM's next
-    /// start, or null if there is none.
-    /// </summary>
-    public List<(AuditEntry Alarm, DateTimeOffset? Until)> UncountedLosses { get; } = [];
+    /// <summary>Why copies of logs could not be read. Null if all could.</summary>
+    public string? UnreadCopies { get; init; }
+
+    /// <summary>The sections add the periods that the audit logs or the trails do not cover.</summary>
+    public List<LogGap> Uncovered { get; } = [];
 
     /// <summary>The names of the KMS servers that have used the cluster in the period.</summary>
     public HashSet<string> KmsServers { get; } = [];
@@ -92,14 +90,15 @@ internal sealed class LogHistory
     private static bool IsKeyUse(EventRecord e) =>
         e is { Result: 0, Operation: AuditOperation.Encrypt or AuditOperation.Sign or AuditOperation.OpenData or AuditOperation.UseKeyToken };
 
-    private static bool BeginsLoss(EventRecord e) =>
-        e.Operation == AuditOperation.AuditAlarm && e.Detail.EndsWith("without being logged", StringComparison.Ordinal);
-
     private void Read(CopiedLog log)
     {
         AuditEntry? previous = null;
-        AuditEntry? full = null;
-        DateTimeOffset? earlierRunEnded = null;
+        var outline = new LogOutline();
+        if (!log.IsRestoreTest)
+        {
+            Outlines[log.Hsm] = outline;
+        }
+
         foreach (var entry in log.SignedEntries())
         {
             var isInPeriod = Period.Contains(entry.Event.Time);
@@ -112,27 +111,13 @@ internal sealed class LogHistory
                 ClockSteps.Add((previous, entry));
             }
 
-            earlierRunEnded = entry.Log.Reboot != previous?.Log.Reboot ? previous?.Event.Time : earlierRunEnded;
-            if (!log.IsRestoreTest && entry.Event.Operation is AuditOperation.AuditRecovery or AuditOperation.AuditRefusals)
-            {
-                LogReports.Add((entry, earlierRunEnded));
-            }
+            outline.Take(entry);
 
             if (!log.IsRestoreTest && isInPeriod && entry.Subject.Role == KmsServerRole)
             {
                 KmsServers.Add(entry.Subject.User);
             }
 
-            if (full is not null && entry.Log.Reboot != full.Log.Reboot)
-            {
-                UncountedLosses.Add((full, entry.Event.Time));
-                full = null;
-            }
-
-            full =
-                entry.Event.Operation == AuditOperation.AuditRefusals ? null
-                : !log.IsRestoreTest && BeginsLoss(entry.Event) ? entry
-                : full;
             previous = entry;
             if (!log.IsRestoreTest && ShownEvents.All.TryGetValue(entry.Event.Operation, out var shown))
             {
@@ -146,11 +131,6 @@ internal sealed class LogHistory
             {
                 TestedKeys.TryAdd((log.Hsm, entry.Subject.Role == KmsServerRole), entry);
             }
-        }
-
-        if (full is not null)
-        {
-            UncountedLosses.Add((full, null));
         }
 
         if (previous is not null)

@@ -39,7 +39,7 @@ internal sealed record StoredLog(HsmId Hsm, string Folder, AuditHead? End, bool 
         In(Directory.Exists(kept) ? Directory.GetDirectories(kept) : [], cluster, isRestoreTest);
 
     /// <summary>Returns the logs of this cluster among these folders.</summary>
-    public static StoredLog[] In(string[] folders, string cluster, bool isRestoreTest) =>
+    private static StoredLog[] In(string[] folders, string cluster, bool isRestoreTest) =>
         [.. folders.Select(folder => Read(folder, isRestoreTest)).Where(found => found?.Cluster == cluster).Select(found => found!.Value.Log)];
 
     // Returns null if the folder has no segments.

@@ -20,6 +20,13 @@ internal static class EvidenceJson
         json.WriteString("collected", Period.Iso(report.Collected));
         json.WriteBoolean("complete", report.Gaps.Count == 0);
         WriteTexts(json, "gaps", report.Gaps);
+        json.WriteStartArray("uncovered");
+        foreach (var gap in report.Uncovered)
+        {
+            gap.ToJson().WriteTo(json);
+        }
+
+        json.WriteEndArray();
         json.WriteStartObject("sections");
         foreach (var section in report.Sections)
         {

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Strongroom.Audit.Exports;
+using Strongroom.Audit.Reading;
 using Strongroom.Deployment.Clusters.KeyRules;
 using Strongroom.Pkcs11;
 
@@ -33,7 +34,7 @@ internal static class EventStatement
                 || ShownEvents.All[e.Operation].Topic == Topic.KeyExport
                 || e.Operation is AuditOperation.AuditRefusals or AuditOperation.AcceptStore or AuditOperation.ApproveRepair
                 || (e.Operation == AuditOperation.Unseal && e.Detail.StartsWith("recovery shares", StringComparison.Ordinal))
-                || LogCoverage.ReportsLoss(entry),
+                || LogOutline.ReportsLoss(entry),
         };
     }
 

@@ -13,7 +13,9 @@ internal static class LogStatements
     /// </summary>
     public static IEnumerable<EvidenceStatement> Verification(LogHistory history, List<string> gaps)
     {
-        gaps.AddRange(new LogCoverage(history).Gaps());
+        var uncovered = new LogCoverage(history).Gaps();
+        history.Uncovered.AddRange(uncovered);
+        gaps.AddRange(uncovered.Select(gap => gap.Text));
         return
         [
             .. history.Logs.Select(log => Of(log, history.FirstEntries.GetValueOrDefault(log.Hsm))),

@@ -46,7 +46,7 @@ internal static class ReportBuilder
             new("time", "Clocks", [.. LogStatements.Clocks(state, history, KernelClock.IsSynchronised())]),
             new("health", "Present faults and warnings", HealthStatements.Of(findings)),
         ];
-        return new EvidenceReport(state.Cluster, history.Period, state.Time, gaps, sections);
+        return new EvidenceReport(state.Cluster, history.Period, state.Time, gaps, sections) { Uncovered = history.Uncovered };
 
         EvidenceStatement[] Events(Topic topic) => [.. history.InPeriod(topic).Select(EventStatement.Of)];
     }

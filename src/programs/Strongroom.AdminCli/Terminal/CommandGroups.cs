@@ -24,7 +24,7 @@ internal static class CommandGroups
         ("Run", "dev up stop ready logs console config connect usage"),
         ("Clusters", "machine cluster user hsm store fips ceremony certificate apply"),
         ("APIs", "endpoint iam kms xks vault kmip volume migrate"),
-        ("Audit", "trail evidence"),
+        ("Audit", "trail audit evidence"),
     ];
 
     /// <summary>Replaces the list of commands in the usual help.</summary>

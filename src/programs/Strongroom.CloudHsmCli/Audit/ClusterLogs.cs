@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
-using System.Runtime.CompilerServices;
 using Strongroom.Audit;
+using Strongroom.Audit.Reading;
 using Strongroom.AuditClient;
 using Strongroom.CloudHsmCli.Clusters;
 using Strongroom.CloudHsmCli.Configuration;
@@ -21,6 +21,7 @@ internal sealed class ClusterLogs : IAsyncDisposable
     private readonly List<HsmClient> _clients = [];
     private readonly List<HsmLog> _logs = [];
     private readonly ConcurrentDictionary<string, string> _missing = new(StringComparer.Ordinal);
+    private List<HsmHistory> _histories = [];
 
     private ClusterLogs(Call call, ClusterLink link) => (_call, _link) = (call, link);
 
@@ -68,9 +69,20 @@ internal sealed class ClusterLogs : IAsyncDisposable
         _call.IsIncomplete = true;
     }
 
-    /// <summary>Adds the missing HSMs to an answer, if there are any.</summary>
-    public JsonObject Complete(JsonObject answer)
+    /// <summary>Adds the gaps and the missing HSMs to an answer, if there are any.</summary>
+    public JsonObject Complete(JsonObject answer, params IReadOnlyList<LogGap> gaps)
     {
+        foreach (var silent in _histories.Where(history => history.Silence is not null))
+        {
+            Miss(silent.Hsm, silent.Silence!);
+        }
+
+        if (gaps.Count > 0)
+        {
+            var isTable = _call.Get(CommonOptions.Output) == CommonOptions.Table;
+            answer["uncovered"] = new JsonArray([.. gaps.Select(gap => isTable ? new JsonObject { ["gap"] = gap.Text } : gap.ToJson())]);
+        }
+
         if (!_missing.IsEmpty)
         {
             answer["missing_hsms"] = new JsonArray([
@@ -81,18 +93,17 @@ internal sealed class ClusterLogs : IAsyncDisposable
         return answer;
     }
 
-    /// <summary>Reads entries of a log. If the HSM stops answering, the entries end and the HSM is recorded as missing.</summary>
-    public async IAsyncEnumerable<AuditEntry> ReadAsync(
-        HsmLog log,
-        Func<AuditSource, IAsyncEnumerable<AuditEntry>> read,
-        [EnumeratorCancellation] CancellationToken cancel
-    )
+    /// <summary>Asks the HSMs for their segments. Without --hsm, the reader also knows the former HSMs.</summary>
+    public async Task<AuditReader> OpenReaderAsync()
     {
-        await using var entries = read(log.Source).GetAsyncEnumerator(cancel);
-        while (await MoveNextAsync(log, entries))
+        var former = await HsmHistory.ListFormerAsync(_link.Client, _call.Cancel);
+        _histories = _call.Get(Hsm) is null ? former : [];
+        foreach (var log in _logs)
         {
-            yield return entries.Current;
+            _histories.Add(CauseOf(log) is { } cause ? new(log.Hsm) { Silence = cause } : await HsmHistory.AskAsync(log.Hsm, log.Source, _call.Cancel));
         }
+
+        return new(_histories, AuditArchive.OfClient());
     }
 
     /// <summary>Finds HSMs that have joined the cluster in the meantime, and adds their logs.</summary>
@@ -133,16 +144,4 @@ internal sealed class ClusterLogs : IAsyncDisposable
         return log;
     }
 
-    private async Task<bool> MoveNextAsync(HsmLog log, IAsyncEnumerator<AuditEntry> entries)
-    {
-        try
-        {
-            return await entries.MoveNextAsync();
-        }
-        catch (HsmUnreachableException e) when (_logs.Count > 1)
-        {
-            Miss(log.Hsm, e.Message);
-            return false;
-        }
-    }
 }

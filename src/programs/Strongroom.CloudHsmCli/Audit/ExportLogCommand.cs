@@ -1,4 +1,5 @@
 using Strongroom.Audit;
+using Strongroom.Audit.Reading;
 using Strongroom.AuditClient;
 using Strongroom.Files;
 
@@ -80,7 +81,25 @@ internal static class ExportLogCommand
             }
         }
 
-        return logs.Complete(answer);
+        return logs.Complete(answer, await FindGapsAsync(call, logs, directory));
+    }
+
+    // The folder can have more than the HSMs, from earlier exports. So it is the folder that is searched.
+    private static async Task<IReadOnlyList<LogGap>> FindGapsAsync(Call call, ClusterLogs logs, string directory)
+    {
+        var archive = new AuditArchive { Unreachable = "To copy logs from the backup repository too, run `strongroom evidence` on a machine of the cluster." };
+        foreach (var log in ExportedLog.Find(directory, hsm: null, certificateFile: null))
+        {
+            archive.Segments.AddRange(LogFiles.Segments(log.Directory).Select(file => SegmentCopy.Of(log.Hsm ?? "", file)));
+        }
+
+        var hsms = call.Get(ClusterLogs.Hsm) is null ? await HsmHistory.ListFormerAsync((await call.LoggedInAsync()).Client, call.Cancel) : [];
+        hsms.AddRange(logs.All.Select(log => logs.CauseOf(log) is { } cause
+            ? new HsmHistory(log.Hsm) { Silence = cause }
+            : new HsmHistory(log.Hsm) { Segments = archive.Segments.FindAll(copy => copy.Hsm == log.Hsm) }));
+        await using var reader = new AuditReader(hsms, archive);
+        await reader.ReadAsync(new(), firstOf: null, call.Cancel).LongCountAsync(call.Cancel);
+        return reader.Gaps;
     }
 
     // Exports the log of one HSM into its own folder.

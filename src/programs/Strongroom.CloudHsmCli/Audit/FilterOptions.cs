@@ -1,8 +1,6 @@
-using System.Globalization;
 using Strongroom.Audit;
-using Strongroom.Audit.Exports;
+using Strongroom.AuditClient;
 using Strongroom.CloudHsmCli.Keys;
-using Strongroom.Files;
 
 namespace Strongroom.CloudHsmCli.Audit;
 
@@ -45,21 +43,22 @@ internal static class FilterOptions
         return call.Get(Key) is { } key ? filter with { Keys = await KeysAsync(call, key) } : filter;
     }
 
-    private static EntryFilter Read(Call call) =>
-        new(
-            call.Get(User)?.ToLowerInvariant(),
-            null,
-            call.Get(Operation) is { } operation ? OperationOf(operation) : null,
-            call.Get(Result) is { } result ? ResultOf(result) : null,
-            call.Get(Failures),
-            call.Get(Since) is { } since ? Time("--since", since) : null,
-            call.Get(Until) is { } until ? Time("--until", until) : null
-        );
+    private static EntryFilter Read(Call call)
+    {
+        try
+        {
+            return FilterText.Parse(call.Get(User), call.Get(Operation), call.Get(Result), call.Get(Since), call.Get(Until)) with { Failures = call.Get(Failures) };
+        }
+        catch (FormatException invalid)
+        {
+            throw new CommandRefusedException(invalid.Message, invalid);
+        }
+    }
 
     // A number is a handle, for scripts written for the first release. Any other text is a label.
     private static async Task<IReadOnlySet<ulong>> KeysAsync(Call call, string key)
     {
-        if (TryNumber(key, out var handle))
+        if (FilterText.TryNumber(key, out var handle))
         {
             return new HashSet<ulong> { handle };
         }
@@ -76,32 +75,4 @@ internal static class FilterOptions
         };
     }
 
-    // The prefix is optional, so that "ok" means the same as in `strongroom trail list`.
-    private static uint ResultOf(string name) => StandardNames.ResultOf(name) ?? StandardNames.ResultOf("CKR_" + name) ?? (uint)Number("--result", name);
-
-    private static AuditOperation OperationOf(string name) =>
-        Enum.TryParse<AuditOperation>(name.Replace("-", "", StringComparison.Ordinal), ignoreCase: true, out var operation)
-        && Enum.IsDefined(operation)
-        && operation != AuditOperation.None
-            ? operation
-            : throw new CommandRefusedException(
-                $"--operation: there is no operation {name}. Known operations: {string.Join(", ", Enum.GetNames<AuditOperation>().Skip(1))}"
-            );
-
-    private static ulong Number(string option, string text) =>
-        TryNumber(text, out var number) ? number : throw new CommandRefusedException($"{option}: {text} is neither a number nor a known name");
-
-    private static bool TryNumber(string text, out ulong number)
-    {
-        var isHex = text.StartsWith("0x", StringComparison.OrdinalIgnoreCase);
-        return ulong.TryParse(
-            isHex ? text.AsSpan(2) : text,
-            isHex ? NumberStyles.AllowHexSpecifier : NumberStyles.None,
-            CultureInfo.InvariantCulture,
-            out number
-        );
-    }
-
-    private static DateTimeOffset Time(string option, string text) =>
-        TypedTime.Parse(text, DateTimeOffset.UtcNow) ?? throw new CommandRefusedException($"{option}: {text} is not a time; write {TypedTime.Forms}");
 }

@@ -28,6 +28,7 @@ internal static class FollowEventsCommand
         var (filter, write) = (await FilterOptions.ReadAsync(call), EventFormat.Writer(call.Need(Format)));
         var started = DateTimeOffset.UtcNow;
         await using var logs = await ClusterLogs.OpenAsync(call);
+        await WarnOfGapsAsync(logs, filter, call.Cancel);
         List<FollowedLog> followed =
         [
             .. logs.All.Select(log => logs.CauseOf(log) is { } cause ? new FollowedLog(log, filter.From ?? started, cause) : new FollowedLog(log, filter.From)),
@@ -109,6 +110,21 @@ internal static class FollowEventsCommand
         else if (log.Trouble is null && before is not null)
         {
             Console.Error.WriteLine($"{log.Hsm} answers again");
+        }
+    }
+
+    // A gap without an end is an HSM that does not answer. Its events follow when it is back.
+    private static async Task WarnOfGapsAsync(ClusterLogs logs, EntryFilter filter, CancellationToken cancel)
+    {
+        if (filter.From is null)
+        {
+            return;
+        }
+
+        await using var reader = await logs.OpenReaderAsync();
+        foreach (var gap in (await reader.FindAbsentAsync(filter, cancel)).Where(gap => gap.Until < DateTimeOffset.MaxValue))
+        {
+            await Console.Error.WriteLineAsync(gap.Text);
         }
     }
 }

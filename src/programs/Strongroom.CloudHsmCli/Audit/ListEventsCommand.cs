@@ -40,37 +40,10 @@ internal static class ListEventsCommand
         var filter = await FilterOptions.ReadAsync(call);
         await using var logs = await ClusterLogs.OpenAsync(call);
         var position = new ListPosition(call.Get(StartingToken), [.. logs.All.Select(log => log.Hsm)]);
-        var matching = logs
-            .Reachable.Select(log =>
-                logs.ReadAsync(
-                    log,
-                    source =>
-                        last
-                            ? source.NewestAsync(count, position.Of(log.Hsm), filter, call.Cancel)
-                            : source.EntriesAsync(position.Of(log.Hsm), filter.From, call.Cancel).Where(filter.Takes),
-                    call.Cancel
-                )
-            )
-            .ToList();
-        var page = new Queue<AuditEntry>();
-        string? next = null;
-        await foreach (var entry in EventOrder.MergeAsync(matching, call.Cancel))
-        {
-            if (page.Count == count && !last)
-            {
-                position.StopAt(entry);
-                next = position.ToString();
-                break;
-            }
-
-            position.Pass(entry);
-            page.Enqueue(entry);
-            if (page.Count > count)
-            {
-                page.Dequeue();
-            }
-        }
-
+        await using var reader = await logs.OpenReaderAsync();
+        var (page, next) = last
+            ? (await reader.ReadNewestAsync(filter, _ => true, count, position.Of, call.Cancel), null)
+            : await ReadPageAsync(reader.ReadAsync(filter, position.Of, call.Cancel), count, position);
         var answer = new JsonObject
         {
             ["events"] =
@@ -84,6 +57,26 @@ internal static class ListEventsCommand
             answer["next_token"] = next;
         }
 
-        return logs.Complete(answer);
+        // Every old cluster lacks the beginning of its logs. So a gap changes the exit status only if the user has asked for a period.
+        call.IsIncomplete |= filter.From is not null && reader.Gaps.Count > 0;
+        return logs.Complete(answer, reader.Gaps);
+    }
+
+    private static async Task<(List<AuditEntry> Page, string? NextToken)> ReadPageAsync(IAsyncEnumerable<AuditEntry> entries, int count, ListPosition position)
+    {
+        List<AuditEntry> page = [];
+        await foreach (var entry in entries)
+        {
+            if (page.Count == count)
+            {
+                position.StopAt(entry);
+                return (page, position.ToString());
+            }
+
+            position.Pass(entry);
+            page.Add(entry);
+        }
+
+        return (page, null);
     }
 }

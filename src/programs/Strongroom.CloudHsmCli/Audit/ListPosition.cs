@@ -44,7 +44,7 @@ internal sealed class ListPosition
         }
     }
 
-    public ulong Of(string hsm) => _next[hsm];
+    public ulong Of(string hsm) => _next.GetValueOrDefault(hsm);
 
     /// <summary>Makes this event the next one of its log to be listed.</summary>
     public void StopAt(AuditEntry entry) => _next[entry.Log.Hsm] = entry.Event.Sequence;

@@ -1,10 +1,9 @@
 using System.Globalization;
-using System.Net;
 using Strongroom.Audit;
 using Strongroom.Audit.Exports;
 using Strongroom.AuditClient;
 using Strongroom.Client;
-using Strongroom.Files;
+using Strongroom.Deployment.Servers.Trail;
 using Strongroom.WebConsole.Clusters;
 using Strongroom.Wire;
 
@@ -68,13 +67,7 @@ internal sealed class Timeline(Visit visit, string key, string show)
         await TryAsync("", async () => events.AddRange(await CallsAsync(wanted)));
         foreach (var (cluster, login) in withAuditLogs ? _clusters : [])
         {
-            await TryAsync(cluster, async () =>
-            {
-                foreach (var hsm in (await login.Client.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), visit.Cancel)).Hsms)
-                {
-                    await TryAsync(hsm.Hsm, async () => events.AddRange(await AuditAsync(login.Client, hsm, wanted)));
-                }
-            });
+            await TryAsync(cluster, async () => events.AddRange(await AuditAsync(login.Client, cluster, wanted)));
         }
 
         var ordered = events.OrderByDescending(one => one.Time).ToArray();
@@ -125,7 +118,7 @@ internal sealed class Timeline(Visit visit, string key, string show)
         return found.Items("Events").Select(TimelineEvent.OfCall);
     }
 
-    private async Task<IEnumerable<TimelineEvent>> AuditAsync(HsmClient cluster, WireHsmPlace hsm, int count)
+    private async Task<IEnumerable<TimelineEvent>> AuditAsync(HsmClient admin, string cluster, int count)
     {
         var (handle, action) = (ClusterKeysTab.HandleOf(key), visit["operation"]);
         AuditOperation[] operations = [.. Enum.GetValues<AuditOperation>().Where(one => one.ToString().Contains(action, StringComparison.OrdinalIgnoreCase))];
@@ -134,20 +127,17 @@ internal sealed class Timeline(Visit visit, string key, string show)
             return [];
         }
 
-        var address = (await Outgoing.ResolveAsync(hsm.Address, visit.Cancel))[0];
-        await using var client = cluster.At(new IPEndPoint(address, (int)hsm.Port), AnswerWithin);
-        var source = new AuditSource(client);
+        var archive = await ArchivedAuditLogs.ListAsync(visit.Site.Layout, cluster, visit.Cancel);
+        await using var reader = await AuditReader.OpenAsync(admin, archive, AnswerWithin, visit.Cancel);
         var filter = new EntryFilter(Key: handle, Failures: show == "refused", From: _from, Until: _until);
-        var segments = AuditSource.Wanted((await source.ListAsync(visit.Cancel)).Segments, 0, _from).ToList();
-        segments.RemoveAll(segment => AuditTime.FromMicroseconds((long)segment.Opened) > _until?.AddDays(1)); // An HSM's clock may have gone back.
-        var entries = await NewestEntries.FindAsync(segments, segment => ReadAsync(source, segment), Takes, count);
+        var entries = await reader.ReadNewestAsync(filter, Takes, count, firstOf: null, visit.Cancel);
+        Gaps.AddRange(reader.Gaps.Select(gap => new RefusedException(gap.Text)));
         return entries.Select(entry => TimelineEvent.OfAudit(JsonNode.Parse(JsonLines.ToText(entry))!));
 
         bool Takes(AuditEntry entry) =>
-            filter.Takes(entry)
-            && (
+            (
                 handle is not null
-                || Array.Exists([entry.Event.Target?.Name ?? "", entry.Log.Cluster, hsm.Hsm], target =>
+                || Array.Exists([entry.Event.Target?.Name ?? "", entry.Log.Cluster, entry.Log.Hsm], target =>
                     target.Contains(key, StringComparison.OrdinalIgnoreCase)
                 )
             )
@@ -157,12 +147,4 @@ internal sealed class Timeline(Visit visit, string key, string show)
             && (show != "changes" || !Uses.Contains(entry.Event.Operation));
     }
 
-    private async IAsyncEnumerable<AuditEntry> ReadAsync(AuditSource source, WireAuditSegment segment)
-    {
-        using var file = await source.FetchAsync(segment, visit.Cancel);
-        foreach (var entry in AuditSource.Entries(file))
-        {
-            yield return entry;
-        }
-    }
 }

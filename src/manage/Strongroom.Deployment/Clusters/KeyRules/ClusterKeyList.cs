@@ -70,6 +70,14 @@ public static class ClusterKeyList
         }
     }
 
+    /// <summary>Returns the handles of all users' keys with a label, also of public keys.</summary>
+    public static async Task<HashSet<ulong>> FindByLabelAsync(HsmClient admin, string label, CancellationToken cancel)
+    {
+        await using var session = await admin.OpenSessionAsync(readWrite: true, cancel);
+        WireQueryTerm[] query = [new((ulong)QueryOperator.Equal, Cka.Label, Encoding.UTF8.GetBytes(label))];
+        return [.. (await SearchAsync(session, query, [], cancel)).Select(key => key.Handle)];
+    }
+
     private static ulong Number(WireAttributeResult attribute) => BinaryPrimitives.ReadUInt64LittleEndian(attribute.Value.GetValueOrDefault().Span);
 
     private static async Task<List<WireFoundKey>> SearchAsync(HsmSession session, WireQueryTerm[] query, ulong[] types, CancellationToken cancel)

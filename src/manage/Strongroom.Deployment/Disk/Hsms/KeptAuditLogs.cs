@@ -1,3 +1,7 @@
+using Strongroom.Audit;
+using Strongroom.Audit.Reading;
+using Strongroom.Audit.Records;
+
 namespace Strongroom.Deployment.Disk.Hsms;
 
 /// <summary>The audit logs of HSMs that have left their cluster. They are part of the cluster's history, so only a person deletes them.</summary>
@@ -22,5 +26,31 @@ internal static class KeptAuditLogs
         DiskSync.DirectoryOf(folder.FullName);
         Directory.Move(log, kept);
         DiskSync.DirectoryOf(kept);
+    }
+
+    /// <summary>Returns the segments of a cluster's removed HSMs. Of several HSMs with the same id, it takes the last one.</summary>
+    public static List<SegmentCopy> ListSegments(Layout layout, string cluster)
+    {
+        var kept = Path.GetDirectoryName(layout.LostAudit(HsmId.New()))!;
+        List<SegmentCopy> copies = [];
+        HashSet<string> hsms = [];
+        foreach (var folder in (Directory.Exists(kept) ? Directory.GetDirectories(kept) : []).OrderDescending(StringComparer.Ordinal))
+        {
+            // An HSM creates the file of its next segment in advance.
+            var files = LogFiles.Segments(folder).Where(file => new FileInfo(file.Path).Length > 0).ToArray();
+            var opening = files.Select(ReadOpening).FirstOrDefault(one => one is not null);
+            if (opening?.Cluster == cluster && hsms.Add(opening.Hsm))
+            {
+                copies.AddRange(files.Select(file => SegmentCopy.Of(opening.Hsm, file)));
+            }
+        }
+
+        return copies;
+    }
+
+    private static OpeningRecord? ReadOpening(SegmentFile file)
+    {
+        using var reader = LogFiles.Open(file);
+        return SegmentScan.ReadOpening(reader);
     }
 }

@@ -37,6 +37,9 @@ public sealed class RemovalTests
         );
         Assert.Equal((ulong)Status.LastHsm, (await Assert.ThrowsAsync<HsmRefusedException>(() => control.EraseAsync(staying.Hsm, Cancel))).Rv);
         Assert.Single((await user.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), Cancel)).Hsms);
+        await user.LogoutAsync(Cancel);
+        await user.LoginAsync(UserType.So, "admin", "adminpassword"u8.ToArray(), Cancel);
+        Assert.Equal(leaving.Hsm, Assert.Single((await user.CallAsync<ListFormerHsmsRequest, ListFormerHsmsReply>(new(""), Cancel)).Hsms).Hsm);
     }
 
     [Fact]

@@ -61,7 +61,7 @@ internal static class FunctionRights
         Alone(Permission.DeleteTokens, "it only withdraws approvals", DeleteQuorumTokens),
         Alone(Permission.RegisterQuorumKey, "the user still counts as one approver", BeginQuorumRegistration, RegisterQuorumKey),
         Alone(Permission.CheckTpm, Reads, GetTpmCertificate, OpenTpmChallenge),
-        Alone(Permission.ReadAudit, Reads, ListAudit, ReadAudit),
+        Alone(Permission.ReadAudit, Reads, ListAudit, ReadAudit, ListFormerHsms),
         Alone(Permission.ListKmsServers, Reads, ListKmsServers, ListTokenEpochs, ListKeyPartners, GetKmsRotation),
         Alone(Permission.ListKmsServers, "the address is public, and partners are enrolled with approvals", MakeKeyAddress),
         Alone(Permission.ListTokens, Reads, ListQuorumTokens),

@@ -52,10 +52,10 @@ internal sealed class WrittenLog : IDisposable
         Append(RecordWriter.Event(_record, fields));
     }
 
-    public void NextSegment()
+    public void NextSegment(double day = 0)
     {
-        Append(RecordWriter.Closing(_record, new ClosingRecord(false, Day(0))));
-        Open();
+        Append(RecordWriter.Closing(_record, new ClosingRecord(false, Day(day))));
+        Open(day);
     }
 
     public void Restart()
@@ -94,11 +94,11 @@ internal sealed class WrittenLog : IDisposable
         _folder.Dispose();
     }
 
-    private void Open()
+    private void Open(double day = 0)
     {
         File.WriteAllBytes(_folder[LogFiles.NameOf(++_segment, compressed: false)], RecordLayout.Magic);
         var signer = AuditDigest.From(SHA256.HashData(_key.ExportSubjectPublicKeyInfo()));
-        Append(RecordWriter.Opening(_record, new OpeningRecord(1, _segment, _starts, _sequence + 1, Day(0), _chain, signer, Guid.Empty, Cluster, Hsm)));
+        Append(RecordWriter.Opening(_record, new OpeningRecord(1, _segment, _starts, _sequence + 1, Day(day), _chain, signer, Guid.Empty, Cluster, Hsm)));
         Append(RecordWriter.Subject(_record, 0, 1, new byte[32], "alice", "127.0.0.1"));
         Append(RecordWriter.Subject(_record, 1, 5, new byte[32], "kms-a", "127.0.0.1"));
     }

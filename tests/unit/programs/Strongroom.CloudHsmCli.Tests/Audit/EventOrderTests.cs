@@ -1,5 +1,5 @@
 using Strongroom.Audit;
-using Strongroom.CloudHsmCli.Audit;
+using Strongroom.AuditClient;
 
 namespace Strongroom.CloudHsmCli.Tests.Audit;
 

@@ -1,13 +1,13 @@
 using System.Runtime.CompilerServices;
 using Strongroom.Audit;
 
-namespace Strongroom.CloudHsmCli.Audit;
+namespace Strongroom.AuditClient;
 
 /// <summary>
 /// Merges the events of several HSMs into one sequence, in the order of their time. The events of one HSM stay in the order of its log,
 /// even if its clock was set back.
 /// </summary>
-internal static class EventOrder
+public static class EventOrder
 {
     public static async IAsyncEnumerable<AuditEntry> MergeAsync(
         IEnumerable<IAsyncEnumerable<AuditEntry>> logs,

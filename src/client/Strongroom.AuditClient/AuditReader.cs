@@ -1,0 +1,122 @@
+using System.Net;
+using System.Net.Sockets;
+using Strongroom.Audit;
+using Strongroom.Audit.Reading;
+using Strongroom.Client;
+using Strongroom.Files;
+using Strongroom.Wire;
+
+namespace Strongroom.AuditClient;
+
+/// <summary>
+/// The reader of a cluster's audit logs. It returns the events of present and former HSMs, and the periods that it can't cover. Read <see cref="Gaps"/>
+/// after the events, because reading finds some of them.
+/// </summary>
+public sealed class AuditReader(IReadOnlyList<HsmHistory> hsms, AuditArchive archive) : IAsyncDisposable
+{
+    private List<HsmClient> _clients = [];
+    private LogSearch[] _searches = [];
+    private EntryFilter _covered = new();
+
+    /// <summary>The gaps of the last search, oldest first.</summary>
+    public IReadOnlyList<LogGap> Gaps =>
+        [.. _searches.SelectMany(search => search.Gaps)
+            .Where(gap => gap.Overlaps(_covered.From ?? DateTimeOffset.MinValue, _covered.Until ?? DateTimeOffset.MaxValue))
+            .OrderBy(gap => gap.Until)];
+
+    /// <summary>Asks the cluster for its HSMs, and each HSM for its segments.</summary>
+    /// <exception cref="HsmRefusedException">The user may not read audit logs.</exception>
+    public static async Task<AuditReader> OpenAsync(HsmClient admin, AuditArchive archive, TimeSpan answerWithin, CancellationToken cancel)
+    {
+        var hsms = await HsmHistory.ListFormerAsync(admin, cancel);
+        var places = (await admin.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), cancel)).Hsms;
+        var reader = new AuditReader(hsms, archive);
+        try
+        {
+            foreach (var place in places)
+            {
+                hsms.Add(await reader.AskAsync(admin, place, answerWithin, cancel));
+            }
+        }
+        catch
+        {
+            await reader.DisposeAsync();
+            throw;
+        }
+
+        // A restored cluster does not know the HSMs that joined after its backup. They left with the restore, like the HSMs that it knows.
+        var latest = hsms.Max(hsm => hsm.Left);
+        var forgotten = archive.Segments.Select(copy => copy.Hsm).Except(hsms.Select(hsm => hsm.Hsm)).ToArray();
+        hsms.AddRange(forgotten.Select(hsm => new HsmHistory(hsm) { Left = latest }));
+        return reader;
+    }
+
+    /// <summary>Returns the matching events in the order of their time.</summary>
+    /// <param name="firstOf">Returns the number of the first wanted event of an HSM. Null: all events.</param>
+    public IAsyncEnumerable<AuditEntry> ReadAsync(EntryFilter filter, Func<string, ulong>? firstOf, CancellationToken cancel) =>
+        EventOrder.MergeAsync(Begin(filter, firstOf).Select(search => search.OldestAsync(cancel)), cancel);
+
+    /// <summary>Returns the newest matching events, oldest first. If there are enough, a gap before them does not count.</summary>
+    /// <param name="takes">A further condition.</param>
+    /// <param name="firstOf">As for <see cref="ReadAsync"/>.</param>
+    public async Task<List<AuditEntry>> ReadNewestAsync(EntryFilter filter, Func<AuditEntry, bool> takes, int count, Func<string, ulong>? firstOf, CancellationToken cancel)
+    {
+        List<IAsyncEnumerable<AuditEntry>> found = [];
+        foreach (var search in Begin(filter, firstOf))
+        {
+            found.Add((await search.NewestAsync(count, takes, cancel)).ToAsyncEnumerable());
+        }
+
+        var newest = await EventOrder.MergeAsync(found, cancel).TakeLast(count).ToListAsync(cancel);
+        if (newest.Count == count)
+        {
+            _covered = filter with { From = newest.Min(entry => entry.Event.Time) };
+        }
+
+        return newest;
+    }
+
+    /// <summary>Finds only the logs that are missing or have lost their beginning, without reading events.</summary>
+    public async Task<IReadOnlyList<LogGap>> FindAbsentAsync(EntryFilter filter, CancellationToken cancel)
+    {
+        foreach (var search in Begin(filter, firstOf: null))
+        {
+            await search.PlanAsync(cancel);
+        }
+
+        return Gaps;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var client in _clients)
+        {
+            await client.DisposeAsync();
+        }
+
+        _clients = [];
+    }
+
+    private LogSearch[] Begin(EntryFilter filter, Func<string, ulong>? firstOf)
+    {
+        _covered = filter;
+        return _searches = [.. hsms.Select(hsm => new LogSearch(hsm, ArchiveOf(hsm), filter, firstOf?.Invoke(hsm.Hsm) ?? 0))];
+    }
+
+    // A new HSM can be given the id of a removed one. The copies under that id then belong to the new HSM.
+    private AuditArchive ArchiveOf(HsmHistory hsm) => hsm.Left is not null && hsms.Any(other => other.Hsm == hsm.Hsm && other.Left is null) ? new() : archive;
+
+    private async Task<HsmHistory> AskAsync(HsmClient admin, WireHsmPlace place, TimeSpan answerWithin, CancellationToken cancel)
+    {
+        try
+        {
+            var address = (await Outgoing.ResolveAsync(place.Address, cancel))[0];
+            _clients.Add(admin.At(new IPEndPoint(address, (int)place.Port), answerWithin));
+            return await HsmHistory.AskAsync(place.Hsm, new AuditSource(_clients[^1]), cancel);
+        }
+        catch (SocketException unknown)
+        {
+            return new(place.Hsm) { Silence = unknown.Message };
+        }
+    }
+}

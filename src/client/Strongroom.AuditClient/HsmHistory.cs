@@ -1,0 +1,82 @@
+using Strongroom.Audit;
+using Strongroom.Audit.Reading;
+using Strongroom.Client;
+using Strongroom.Pkcs11;
+using Strongroom.Wire;
+
+namespace Strongroom.AuditClient;
+
+/// <summary>What the cluster knows about the log of a present or former HSM.</summary>
+public sealed record HsmHistory(string Hsm)
+{
+    /// <summary>The segments that the HSM has listed just now. Empty if it has left, or does not answer.</summary>
+    public IReadOnlyList<SegmentCopy> Segments { get; init; } = [];
+
+    /// <summary>Why a present HSM does not answer. Otherwise null.</summary>
+    public string? Silence { get; set; }
+
+    /// <summary>The time by which a former HSM had left. Null for a present HSM, and for one that the cluster has forgotten in a restore.</summary>
+    public DateTimeOffset? Left { get; init; }
+
+    /// <summary>Asks a present HSM. After its first failure to answer, it is not asked again, because each attempt can take a whole time limit.</summary>
+    public static async Task<HsmHistory> AskAsync(string hsm, AuditSource source, CancellationToken cancel)
+    {
+        List<SegmentCopy> segments = [];
+        var history = new HsmHistory(hsm) { Segments = segments };
+        try
+        {
+            segments.AddRange((await source.ListAsync(cancel)).Segments.Select(listed =>
+                new SegmentCopy(hsm, (uint)listed.Number, (to, _, stop) => history.CopyAsync(source, listed, to, stop))
+                {
+                    // An HSM lists a damaged segment with the number 0.
+                    Start = listed.FirstSequence == 0 ? null : (listed.FirstSequence, AuditTime.FromMicroseconds((long)listed.Opened)),
+                }));
+        }
+        catch (Exception failed) when (failed is HsmUnreachableException or HsmRefusedException or HsmNotTrustedException)
+        {
+            history.Silence = failed.Message;
+        }
+
+        return history;
+    }
+
+    /// <summary>Returns the former HSMs of a cluster. HSMs before 0.10.0 name none.</summary>
+    /// <exception cref="HsmRefusedException">The user may not read audit logs. That also applies to their copies.</exception>
+    public static async Task<List<HsmHistory>> ListFormerAsync(HsmClient admin, CancellationToken cancel)
+    {
+        List<HsmHistory> former = [];
+        try
+        {
+            ListFormerHsmsReply page;
+            do
+            {
+                page = await admin.CallAsync<ListFormerHsmsRequest, ListFormerHsmsReply>(new(former.LastOrDefault()?.Hsm ?? ""), cancel);
+                former.AddRange(page.Hsms.Select(one => new HsmHistory(one.Hsm) { Left = AuditTime.FromMicroseconds((long)one.Left) }));
+            } while (page.Hsms.Length > 0);
+        }
+        catch (HsmRefusedException older) when (older.Rv == Ckr.FunctionNotSupported)
+        {
+            await admin.ListAuditAsync(cancel); // checks the permission
+        }
+
+        return former;
+    }
+
+    private async Task CopyAsync(AuditSource source, WireAuditSegment segment, FileStream to, CancellationToken cancel)
+    {
+        if (Silence is not null)
+        {
+            throw new IOException(Silence);
+        }
+
+        try
+        {
+            await source.CopyAsync(segment, to, cancel);
+        }
+        catch (Exception failed) when (failed is HsmUnreachableException or HsmRefusedException)
+        {
+            Silence = (failed as HsmUnreachableException)?.Message;
+            throw new IOException(failed.Message, failed);
+        }
+    }
+}

@@ -1,0 +1,142 @@
+using System.Runtime.CompilerServices;
+using Strongroom.Audit;
+using Strongroom.Audit.Reading;
+using Strongroom.Audit.Records;
+
+namespace Strongroom.AuditClient;
+
+/// <summary>One search in the log of one HSM. It takes each event from the first copy that has it, and notes the events that no copy has.</summary>
+/// <param name="first">The number of the first event to return.</param>
+internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryFilter filter, ulong first)
+{
+    private readonly LogSegments _segments = new(history.Segments.Concat(archive.Segments.Where(copy => copy.Hsm == history.Hsm && (history.Segments.Count == 0 || copy.Number <= history.Segments[^1].Number))));
+    private readonly LogOutline _outline = new();
+    private readonly List<LogGap> _gaps = [];
+
+    /// <summary>Can include gaps outside the filter's period.</summary>
+    public IEnumerable<LogGap> Gaps => _gaps.Concat(_outline.Losses(history.Left));
+
+    private GapCause CauseOfAbsence => archive.Unreachable is null ? GapCause.Deleted : GapCause.Unreachable;
+
+    public async IAsyncEnumerable<AuditEntry> OldestAsync([EnumeratorCancellation] CancellationToken cancel)
+    {
+        foreach (var index in await PlanAsync(cancel))
+        {
+            await foreach (var entry in ReadAsync(index, cancel))
+            {
+                yield return entry;
+            }
+        }
+    }
+
+    public async Task<IReadOnlyList<AuditEntry>> NewestAsync(int count, Func<AuditEntry, bool> takes, CancellationToken cancel) =>
+        await NewestEntries.FindAsync(await PlanAsync(cancel), index => ReadAsync(index, cancel), takes, count);
+
+    /// <summary>Notes a missing log, or its missing beginning. Returns the indexes of the segments to read.</summary>
+    public async Task<int[]> PlanAsync(CancellationToken cancel)
+    {
+        if (_segments.Count == 0)
+        {
+            NoteEnd();
+            return [];
+        }
+
+        var wanted = await _segments.SelectAsync(first, filter.From, filter.Until, cancel);
+        if (wanted is [0, ..] && _segments[0][0].Number > 1)
+        {
+            var start = await _segments.StartAsync(0, cancel);
+            if (!(start?.Sequence <= first))
+            {
+                Note(CauseOfAbsence, null, start?.Time, "the HSM no longer has them");
+            }
+        }
+
+        return wanted;
+    }
+
+    private async IAsyncEnumerable<AuditEntry> ReadAsync(int index, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        EventRecord? last = null;
+        var (isWhole, isNewest) = (false, index == _segments.Count - 1);
+        _segments.Failure = null;
+        foreach (var copy in _segments[index].TakeWhile(_ => !isWhole))
+        {
+            using var reader = await _segments.OpenAsync(copy, long.MaxValue, cancel);
+            var scan = new SegmentScan();
+            foreach (var entry in scan.Read(reader).Where(entry => !(entry.Event.Sequence <= last?.Sequence)))
+            {
+                last = entry.Event;
+                _outline.Take(entry);
+                if (entry.Event.Sequence >= first && filter.Takes(entry))
+                {
+                    yield return entry;
+                }
+            }
+
+            var isOpenInHsm = history.Segments is [.., var open] && copy == open;
+            isWhole = scan.IsClosed || (isOpenInHsm && !scan.IsBroken && _segments.Failure is null);
+        }
+
+        if (!isNewest)
+        {
+            await NoteHoleAsync(index, last, isWhole, cancel);
+        }
+        else if (!isWhole && (history.Segments.Count > 0 || _segments.Failure is not null))
+        {
+            NoteUnread(index, last?.Time, history.Left, _segments.Failure);
+        }
+        else if (history.Segments.Count == 0)
+        {
+            NoteEnd();
+        }
+    }
+
+    private async Task NoteHoleAsync(int index, EventRecord? last, bool isWhole, CancellationToken cancel)
+    {
+        if (isWhole && _segments[index + 1][0].Number == _segments[index][0].Number + 1)
+        {
+            return;
+        }
+
+        // A crash leaves a segment without its end, but the next one continues the numbers of the events.
+        var failure = _segments.Failure;
+        var end = last is null ? await _segments.StartAsync(index, cancel) : (last.Sequence + 1, last.Time);
+        var next = await _segments.StartAsync(index + 1, cancel);
+        if (end?.Sequence >= next?.Sequence)
+        {
+            return;
+        }
+
+        if (isWhole)
+        {
+            Note(CauseOfAbsence, end?.Time, next?.Time, "the HSM no longer has them");
+            return;
+        }
+
+        NoteUnread(index, end?.Time, next?.Time, failure);
+    }
+
+    private void NoteUnread(int index, DateTimeOffset? since, DateTimeOffset? until, string? failure) =>
+        Note(failure is null ? GapCause.Damaged : GapCause.Unreachable, since, until, failure ?? $"segment {_segments[index][0].Number} is damaged or incomplete");
+
+    // For an HSM that has not listed its log.
+    private void NoteEnd()
+    {
+        var last = _outline.Last?.Event.Time;
+        if (history.Silence is { } silence)
+        {
+            Note(GapCause.Unreachable, last, null, $"the HSM does not answer: {silence}");
+        }
+        else if (_segments.Count == 0)
+        {
+            Note(CauseOfAbsence, null, history.Left, "the HSM has left the cluster, and no copy of its log was found");
+        }
+        else if (!_outline.EndsWithErasure && !(last >= history.Left))
+        {
+            Note(GapCause.UnknownEnd, last, history.Left, "the HSM has left the cluster, and the copy of its log does not end with its erasure");
+        }
+    }
+
+    private void Note(GapCause cause, DateTimeOffset? since, DateTimeOffset? until, string reason) =>
+        _gaps.Add(LogGap.Of(history.Hsm, cause, $"The events of {history.Hsm}", since, until, $"{reason.TrimEnd('.')}. {archive.Unreachable}".TrimEnd()));
+}

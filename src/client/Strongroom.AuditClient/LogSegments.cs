@@ -1,0 +1,99 @@
+using Strongroom.Audit.Reading;
+using Strongroom.Audit.Records;
+
+namespace Strongroom.AuditClient;
+
+/// <summary>The segments of one HSM's log, each with all its copies. It reads at most one segment at a time, through a temporary file.</summary>
+internal sealed class LogSegments(IEnumerable<SegmentCopy> copies)
+{
+    // Enough for the opening record, also in a compressed segment.
+    private const int StartBytes = 1 << 16;
+
+    // An HSM's clock may have gone back.
+    private static readonly TimeSpan ClockMargin = TimeSpan.FromDays(1);
+
+    private readonly SegmentCopy[][] _segments = [.. copies.OrderBy(copy => copy.Number).GroupBy(copy => copy.Number, (_, same) => same.ToArray())];
+    private readonly Dictionary<int, (ulong Sequence, DateTimeOffset Time)?> _starts = [];
+
+    public int Count => _segments.Length;
+
+    /// <summary>Why the last copy that failed could not be fetched.</summary>
+    public string? Failure { get; set; }
+
+    public SegmentCopy[] this[int index] => _segments[index];
+
+    /// <summary>Returns the indexes of the segments that can have events from a number on and in a period, or report the loss of such events.</summary>
+    public async Task<int[]> SelectAsync(ulong first, DateTimeOffset? since, DateTimeOffset? until, CancellationToken cancel)
+    {
+        bool IsEarly((ulong Sequence, DateTimeOffset Time)? start) => start?.Sequence <= first || start?.Time < since;
+        bool IsLate((ulong Sequence, DateTimeOffset Time)? start) => start?.Time - ClockMargin > until;
+
+        // An HSM lists the starts of its segments. Each other start costs a download, so these segments are bisected.
+        var unlisted = _segments.TakeWhile(segment => segment[0].Start is null).Count();
+        if (unlisted < Count && IsEarly(_segments[unlisted][0].Start))
+        {
+            return [.. Listed()];
+        }
+
+        var from = since is null && first == 0 ? 0 : await BisectAsync(unlisted, start => !IsEarly(start), cancel) - 1;
+        var to = until is null ? unlisted : await BisectAsync(unlisted, IsLate, cancel);
+        return [.. Enumerable.Range(0, unlisted).Where(index => index >= from && index <= to), .. Listed()];
+
+        IEnumerable<int> Listed() => Enumerable.Range(unlisted, Count - unlisted).Where(index => !IsEarly(ListedStart(index + 1)) && !IsLate(ListedStart(index - 1)));
+    }
+
+    /// <summary>Returns the number of a segment's first event, and when it was opened. Null if no copy can be read.</summary>
+    public async Task<(ulong Sequence, DateTimeOffset Time)?> StartAsync(int index, CancellationToken cancel)
+    {
+        if (_starts.TryGetValue(index, out var start))
+        {
+            return start;
+        }
+
+        start = ListedStart(index);
+        foreach (var copy in _segments[index].TakeWhile(_ => start is null))
+        {
+            using var reader = await OpenAsync(copy, StartBytes, cancel);
+            start = SegmentScan.ReadOpening(reader) is { } opening ? (opening.FirstSequence, opening.Time) : null;
+        }
+
+        return _starts[index] = start;
+    }
+
+    /// <summary>If fetching fails, this sets <see cref="Failure"/>, and the reader has the bytes that have arrived.</summary>
+    public async Task<SegmentReader> OpenAsync(SegmentCopy copy, long neededBytes, CancellationToken cancel)
+    {
+        var file = AuditSource.NamelessFile();
+        try
+        {
+            await copy.CopyAsync(file, neededBytes, cancel);
+        }
+        catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
+        {
+            Failure = failed.Message;
+        }
+        catch
+        {
+            await file.DisposeAsync();
+            throw;
+        }
+
+        file.Position = 0;
+        return SegmentReader.Of(file);
+    }
+
+    private (ulong Sequence, DateTimeOffset Time)? ListedStart(int index) => _segments.ElementAtOrDefault(index)?[0].Start;
+
+    // Returns the first index below `end` whose start passes the test, or `end`.
+    private async Task<int> BisectAsync(int end, Func<(ulong Sequence, DateTimeOffset Time)?, bool> passes, CancellationToken cancel)
+    {
+        var low = 0;
+        while (low < end)
+        {
+            var middle = (low + end) / 2;
+            (low, end) = passes(await StartAsync(middle, cancel)) ? (low, middle) : (middle + 1, end);
+        }
+
+        return low;
+    }
+}

@@ -1,0 +1,32 @@
+using Strongroom.Audit;
+using Strongroom.Hsm.Membership;
+
+namespace Strongroom.Hsm.Requests;
+
+/// <summary>Finds the HSMs that have written an audit log for the cluster, and are no longer its members.</summary>
+internal static class FormerHsms
+{
+    /// <summary>Returns them in the order of their ids, each with the time by which it had left.</summary>
+    public static (string Hsm, DateTimeOffset Left)[] Of(ClusterView state, string cluster)
+    {
+        MembershipView membership = state.Membership;
+        ILookup<string, DateTimeOffset> removals = membership.Removed.ToLookup(removed => removed.Hsm, removed => removed.At);
+
+        // A restore drops HSMs without a record of their removal, but the heads of their logs stay. Every present HSM was admitted after it.
+        DateTimeOffset restored = membership.Members.Values.Select(member => member.Admitted).DefaultIfEmpty().Min();
+        List<(string Hsm, DateTimeOffset Left)> former = [.. removals.Select(times => (times.Key, times.Max()))];
+        foreach (AuditHead head in state.AuditHeads.Values)
+        {
+            if (head.Cluster != cluster)
+            {
+                former.RemoveAll(one => one.Hsm == head.Hsm); // A clone inherits the records of its source.
+            }
+            else if (!membership.Members.ContainsKey(head.Hsm) && !removals.Contains(head.Hsm))
+            {
+                former.Add((head.Hsm, head.Time > restored ? head.Time : restored));
+            }
+        }
+
+        return [.. former.OrderBy(one => one.Hsm, StringComparer.Ordinal)];
+    }
+}

@@ -1,0 +1,90 @@
+using Strongroom.Audit;
+using Strongroom.Audit.Reading;
+using Strongroom.Deployment.Disk.Hsms;
+
+namespace Strongroom.Deployment.Servers.Trail;
+
+/// <summary>Lists the audit logs in the backup repository, and those that this machine has kept of removed HSMs. It downloads a segment only when that is read.</summary>
+public static class ArchivedAuditLogs
+{
+    /// <summary>If a place can't be read, the archive says so.</summary>
+    public static async Task<AuditArchive> ListAsync(Layout layout, string cluster, CancellationToken cancel)
+    {
+        var archive = new AuditArchive();
+        try
+        {
+            archive.Segments.AddRange(KeptAuditLogs.ListSegments(layout, cluster));
+        }
+        catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
+        {
+            archive.Unreachable = $"This machine's logs of removed HSMs can't be read: {failed.Message}";
+        }
+
+        try
+        {
+            if (LogStore.Of(layout, Array.Find(DeploymentFile.Read(layout).Clusters, known => known.Cluster == cluster)) is { } store)
+            {
+                await AddAsync(archive, store, cancel);
+            }
+        }
+        catch (Exception failed) when (failed is IOException or UnauthorizedAccessException or RefusalException)
+        {
+            archive.Unreachable = $"The backup repository can't be read: {failed.Message}";
+        }
+
+        return archive;
+    }
+
+    internal static async Task AddAsync(AuditArchive archive, LogStore store, CancellationToken cancel)
+    {
+        var branches = (await store.ListSourcesAsync(cancel)).Select(LogBranch.Parse).Where(branch => !TrailLink.IsLogId(branch.Log));
+        foreach (var log in branches.OrderByDescending(branch => branch.Number).GroupBy(branch => branch.Log))
+        {
+            // An earlier branch has other events under the same numbers. Only its segments before the later branch belong to the same log.
+            var end = uint.MaxValue;
+            foreach (var branch in log)
+            {
+                var (pieces, growing) = await store.ListFilesAsync(branch.Source, cancel);
+                var finished = pieces.ToLookup(piece => piece.File);
+                var copies = CopiesOf(store, branch, finished, growing).Where(copy => copy.Number < end).ToArray();
+                archive.Segments.AddRange(copies);
+                end = copies.Select(copy => copy.Number).Append(end).Min();
+                if (finished.Contains(LogFiles.Certificates))
+                {
+                    archive.Certificates.TryAdd(log.Key, (to, stop) => DownloadAsync(store, branch, finished[LogFiles.Certificates], to, long.MaxValue, stop));
+                }
+            }
+        }
+    }
+
+    private static IEnumerable<SegmentCopy> CopiesOf(LogStore store, LogBranch branch, ILookup<string, LogPiece> finished, string[] growing)
+    {
+        foreach (var file in finished)
+        {
+            if (LogFiles.NumberOf(file.Key) is { } number)
+            {
+                yield return new(branch.Log, number, (to, needed, stop) => DownloadAsync(store, branch, file, to, needed, stop));
+            }
+        }
+
+        foreach (var name in growing)
+        {
+            if (LogFiles.NumberOf(name) is { } number)
+            {
+                yield return new(branch.Log, number, async (to, needed, stop) =>
+                    await DownloadAsync(store, branch, await store.ListPiecesAsync(branch.Source, name, stop), to, needed, stop));
+            }
+        }
+    }
+
+    // A file can be stored in several lengths, and pieces can overlap.
+    private static async Task DownloadAsync(LogStore store, LogBranch branch, IEnumerable<LogPiece> pieces, Stream to, long neededBytes, CancellationToken cancel)
+    {
+        var fullest = pieces.GroupBy(piece => piece.Total).MaxBy(LogPiece.EndOf)?.ToArray() ?? [];
+        foreach (var piece in LogPiece.From(0, fullest).TakeWhile(piece => piece.Offset < neededBytes))
+        {
+            to.Position = piece.Offset;
+            await to.WriteAsync(await store.GetAsync(branch.Source, piece, cancel), cancel);
+        }
+    }
+}

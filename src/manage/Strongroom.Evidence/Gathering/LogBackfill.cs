@@ -1,0 +1,103 @@
+using Strongroom.Audit.Reading;
+using Strongroom.Audit.Records;
+
+namespace Strongroom.Evidence.Gathering;
+
+/// <summary>
+/// Extends the copy of a log backwards with segments from the archive. It stops at the first segment that does not lead to the next one, because a
+/// verifier accepts no entry after a hole.
+/// </summary>
+/// <param name="since">The start of the period. Null: the beginning of the logs.</param>
+internal sealed class LogBackfill(AuditArchive archive, DateTimeOffset? since)
+{
+    /// <summary>Events before the period show the ages of keys and the roles of users. They are added until a log has this size.</summary>
+    public long MaxBytes { get; init; } = 8L << 30;
+
+    public IEnumerable<string> Hsms => archive.Certificates.Keys;
+
+    /// <summary>Why copies could not be fetched.</summary>
+    public HashSet<string> Failures { get; } = archive.Unreachable is { } cause ? [cause] : [];
+
+    /// <param name="listedFrom">The oldest segment that the running HSM has sent. Null for any other log.</param>
+    /// <returns>Whether the folder now begins with a segment from the archive.</returns>
+    public async Task<bool> FillAsync(string hsm, string folder, uint? listedFrom, CancellationToken cancel)
+    {
+        var copies = archive.Segments.Where(copy => copy.Hsm == hsm && !(copy.Number >= listedFrom)).ToLookup(copy => copy.Number);
+        if (copies.Count == 0 || !await AddCertificatesAsync(hsm, folder, cancel))
+        {
+            return false;
+        }
+
+        var files = LogFiles.Segments(folder).Where(file => new FileInfo(file.Path).Length > 0).ToDictionary(file => file.Number);
+        var oldest = files.Keys.Append(uint.MaxValue).Min();
+        var bytes = files.Values.Sum(file => new FileInfo(file.Path).Length);
+        OpeningRecord? next = null;
+        for (var number = listedFrom ?? files.Keys.Concat(copies.Select(same => same.Key)).Max(); number > 0; number--)
+        {
+            if (number < oldest && next?.Time < since && bytes >= MaxBytes)
+            {
+                break;
+            }
+
+            var (opening, added) = await CompleteAsync(folder, files.GetValueOrDefault(number), copies[number], next, cancel);
+            if (opening is null && next is not null)
+            {
+                break;
+            }
+
+            (next, bytes) = (opening, bytes + added);
+        }
+
+        return next?.Segment < oldest;
+    }
+
+    // Puts the fullest copy of a segment into the folder. An export can have only the beginning of its last segment.
+    private async Task<(OpeningRecord? Opening, long AddedBytes)> CompleteAsync(string folder, SegmentFile? file, IEnumerable<SegmentCopy> copies, OpeningRecord? next, CancellationToken cancel)
+    {
+        var best = file is null ? new SegmentScan() : SegmentScan.Of(LogFiles.Open(file));
+        var (draft, added) = (Path.Combine(folder, "download"), 0L);
+        foreach (var copy in copies.TakeWhile(_ => !best.IsClosed))
+        {
+            await TryFetchAsync(draft, to => copy.CopyAsync(to, long.MaxValue, cancel));
+            var scan = SegmentScan.Of(SegmentReader.Open(draft));
+            if (scan.Records > best.Records && (next is null || scan.Chain == next.Before))
+            {
+                (best, added) = (scan, new FileInfo(draft).Length);
+                Replace(folder, copy.Number, draft);
+            }
+
+            File.Delete(draft);
+        }
+
+        return (best.Opening, added);
+    }
+
+    private static void Replace(string folder, uint number, string draft)
+    {
+        using var file = File.OpenRead(draft);
+        var isCompressed = file.ReadByte() != RecordLayout.Magic[0];
+        File.Delete(Path.Combine(folder, LogFiles.NameOf(number, !isCompressed)));
+        File.Move(draft, Path.Combine(folder, LogFiles.NameOf(number, isCompressed)), overwrite: true);
+    }
+
+    private async Task<bool> AddCertificatesAsync(string hsm, string folder, CancellationToken cancel)
+    {
+        var path = Path.Combine(folder, LogFiles.Certificates);
+        return File.Exists(path) || (archive.Certificates.TryGetValue(hsm, out var download) && await TryFetchAsync(path, to => download(to, cancel)));
+    }
+
+    private async Task<bool> TryFetchAsync(string path, Func<FileStream, Task> fetch)
+    {
+        await using var file = File.Create(path);
+        try
+        {
+            await fetch(file);
+            return true;
+        }
+        catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
+        {
+            Failures.Add($"A copy of an audit log can't be read: {failed.Message}");
+            return false;
+        }
+    }
+}

@@ -1,0 +1,109 @@
+using Strongroom.AdminCli.Clusters;
+using Strongroom.Audit;
+using Strongroom.Audit.Exports;
+using Strongroom.AuditClient;
+using Strongroom.Client;
+using Strongroom.Deployment.Clusters.KeyRules;
+using Strongroom.Deployment.Servers.Trail;
+
+namespace Strongroom.AdminCli.Trail;
+
+/// <summary><c>strongroom audit list</c> searches the audit logs, also in the places that a client can't read.</summary>
+internal static class AuditCommand
+{
+    // As in `cloudhsm-cli audit`.
+    private const int Incomplete = 2;
+
+    private const string Example = "strongroom audit list --operation sign --key web --since 365d";
+
+    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(12);
+
+    private static readonly Option<string?> User = new("--user") { Description = "the user who acted, or who was affected", HelpName = "NAME" };
+    private static readonly Option<string?> Key = new("--key") { Description = "label or reference (0x…) of a key", HelpName = "KEY" };
+    private static readonly Option<string?> Operation = new("--operation") { Description = "such as Sign, Login or GenerateKeyPair", HelpName = "NAME" };
+    private static readonly Option<string?> Result = new("--result") { Description = "ok, or a return code such as CKR_PIN_INCORRECT", HelpName = "CKR" };
+    private static readonly Option<bool> Failures = new("--failures") { Description = "only refused operations" };
+    private static readonly Option<string?> Since = new("--since") { Description = "events from this time on: 2026-11-24T09:00:00Z, or an age such as 7d", HelpName = "TIME" };
+    private static readonly Option<string?> Until = new("--until") { Description = "events before this time", HelpName = "TIME" };
+
+    public static Command Create() =>
+        ExampleHelp.Add(
+            new Command("audit", "Search the HSMs' audit logs.")
+            {
+                CommandLineOptions.Command(
+                    "list",
+                    "Print all matching events, oldest first, also from removed HSMs and the backup repository.",
+                    Example,
+                    ListAsync,
+                    [User, Key, Operation, Result, Failures, Since, Until, CommandLineOptions.JsonLines, .. Actor.Options]),
+            },
+            Example);
+
+    private static async Task<int> ListAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var (filter, isJson) = (ParseFilter(parsed), parsed.GetValue(CommandLineOptions.JsonLines));
+        var cluster = new ClusterControl(parsed.Layout()).Find(parsed.GetValue(ClusterCommand.Cluster)).Cluster;
+        await using var admin = await Actor.LoginAdminAsync(parsed, cancel);
+        if (parsed.GetValue(Key) is { } key)
+        {
+            filter = filter with { Keys = await FindKeysAsync(admin, cluster, key, cancel) };
+        }
+
+        await using var reader = await AuditReader.OpenAsync(admin, await ArchivedAuditLogs.ListAsync(parsed.Layout(), cluster, cancel), AnswerWithin, cancel);
+        await foreach (var entry in reader.ReadAsync(filter, firstOf: null, cancel))
+        {
+            Screen.Line(isJson ? JsonLines.ToText(entry) : Describe(entry));
+        }
+
+        foreach (var gap in reader.Gaps)
+        {
+            if (isJson)
+            {
+                await Console.Error.WriteLineAsync(gap.ToJsonLine());
+            }
+            else
+            {
+                Screen.Warning(gap.Text);
+            }
+        }
+
+        return reader.Gaps.Count == 0 ? 0 : Incomplete;
+    }
+
+    private static EntryFilter ParseFilter(ParseResult parsed)
+    {
+        try
+        {
+            var filter = FilterText.Parse(parsed.GetValue(User), parsed.GetValue(Operation), parsed.GetValue(Result), parsed.GetValue(Since), parsed.GetValue(Until));
+            return filter with { Failures = parsed.GetValue(Failures) };
+        }
+        catch (FormatException invalid)
+        {
+            throw new RefusalException($"{invalid.Message}.");
+        }
+    }
+
+    private static async Task<HashSet<ulong>> FindKeysAsync(HsmClient admin, string cluster, string key, CancellationToken cancel)
+    {
+        if (FilterText.TryNumber(key, out var handle))
+        {
+            return [handle];
+        }
+
+        var handles = await ClusterKeyList.FindByLabelAsync(admin, key, cancel);
+        return handles.Count > 0
+            ? handles
+            : throw new RefusalException(
+                $"--key: no key of {cluster} has the label {Printable.Text(key)}.",
+                "Give the key's reference. To find that of a deleted key, search with --operation DestroyObject.");
+    }
+
+    // A table would need all events in memory.
+    private static string Describe(AuditEntry entry)
+    {
+        var e = entry.Event;
+        var user = entry.Subject.User is "" ? "-" : entry.Subject.User;
+        var target = e.Key is { } key ? ClusterKeyList.Reference(key) : e.Target?.Name ?? "-";
+        return Printable.Text($"{e.Time:u}  {entry.Log.Hsm}  {user, -12}  {e.Operation, -16}  {target, -18}  {StandardNames.OfResult(e.Result)}  {e.Detail}".TrimEnd());
+    }
+}

@@ -1,0 +1,17 @@
+namespace Strongroom.Audit.Reading;
+
+/// <summary>The copies of a cluster's audit logs that a program can read without the HSMs.</summary>
+public sealed class AuditArchive
+{
+    /// <summary>Of several copies of a segment, the preferred one is first.</summary>
+    public List<SegmentCopy> Segments { get; } = [];
+
+    /// <summary>For each HSM in the backup repository, a function that downloads its certificates as PEM.</summary>
+    public Dictionary<string, Func<Stream, CancellationToken, Task>> Certificates { get; } = [];
+
+    /// <summary>A sentence on copies that may exist, but can't be read from here. Null if <see cref="Segments"/> has all.</summary>
+    public string? Unreachable { get; set; }
+
+    public static AuditArchive OfClient() =>
+        new() { Unreachable = "To search the backup repository and the logs of removed HSMs too, run `strongroom audit list` on a machine of the cluster." };
+}

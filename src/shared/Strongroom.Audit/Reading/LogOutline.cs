@@ -1,0 +1,125 @@
+using System.Globalization;
+
+namespace Strongroom.Audit.Reading;
+
+/// <summary>Keeps the few entries of one HSM's log that show where it lacks events, and how it ends. Searches and the evidence share these rules.</summary>
+public sealed class LogOutline
+{
+    // An erased HSM ends within seconds. If its log goes on for longer, the erasure has failed.
+    private static readonly TimeSpan MaxLifeAfterErasure = TimeSpan.FromMinutes(1);
+
+    private readonly SortedDictionary<ulong, AuditEntry> _kept = [];
+    private AuditEntry? _previous;
+
+    /// <summary>The entry with the highest number.</summary>
+    public AuditEntry? Last { get; private set; }
+
+    /// <summary>Only an erasure proves that no events follow. After a stop, the HSM may have run again.</summary>
+    public bool EndsWithErasure =>
+        _kept.Values.Any(entry =>
+            entry.Event is { Operation: AuditOperation.EraseHsm, Result: 0 }
+            && entry.Event.Detail.StartsWith(entry.Log.Hsm, StringComparison.Ordinal)
+            && Last!.Log.Reboot == entry.Log.Reboot
+            && Last.Event.Time - entry.Event.Time <= MaxLifeAfterErasure);
+
+    /// <summary>Whether an HSM reports in this entry that its log lacks events. These texts are part of the log's format.</summary>
+    public static bool ReportsLoss(AuditEntry entry) =>
+        entry.Event switch
+        {
+            { Operation: AuditOperation.AuditRecovery, Detail: var detail } => detail.StartsWith("the disk was rolled back", StringComparison.Ordinal)
+                || detail.Contains(" are lost", StringComparison.Ordinal)
+                || detail.Contains("does not match", StringComparison.Ordinal),
+            { Operation: AuditOperation.AuditRefusals, Detail: var detail } => !detail.Contains(", 0 not logged", StringComparison.Ordinal),
+            _ => false,
+        };
+
+    /// <summary>The entries of one segment must arrive in order. The segments can arrive in any order.</summary>
+    public void Take(AuditEntry entry)
+    {
+        var isInOtherSegment = entry.Log.Segment != _previous?.Log.Segment;
+        if (isInOtherSegment)
+        {
+            Keep(_previous);
+        }
+
+        if (isInOtherSegment || entry.Event.Operation is AuditOperation.AuditAlarm or AuditOperation.AuditRefusals or AuditOperation.AuditRecovery or AuditOperation.EraseHsm)
+        {
+            Keep(entry);
+        }
+
+        _previous = entry;
+        if (Last is null || entry.Event.Sequence > Last.Event.Sequence)
+        {
+            Last = entry;
+        }
+    }
+
+    /// <summary>Returns the periods for which the HSM has reported that it lost events, or did not log them.</summary>
+    /// <param name="left">When the HSM left its cluster. Null if it has not.</param>
+    public IEnumerable<LogGap> Losses(DateTimeOffset? left)
+    {
+        Keep(_previous);
+        AuditEntry? previous = null;
+        AuditEntry? alarm = null;
+        DateTimeOffset? earlierRunEnded = null;
+        foreach (var entry in _kept.Values)
+        {
+            if (entry.Log.Reboot != previous?.Log.Reboot)
+            {
+                // A restart loses the count of the operations that were not logged.
+                if (alarm is not null)
+                {
+                    yield return Unlogged(alarm, entry.Event.Time);
+                }
+
+                (alarm, earlierRunEnded) = (null, previous?.Event.Time);
+            }
+
+            var isCount = entry.Event.Operation == AuditOperation.AuditRefusals;
+            if (ReportsLoss(entry))
+            {
+                yield return Reported(entry, isCount ? FullSince(entry) : earlierRunEnded);
+            }
+
+            if (isCount)
+            {
+                alarm = null;
+            }
+            else if (entry.Event.Operation == AuditOperation.AuditAlarm && entry.Event.Detail.EndsWith("without being logged", StringComparison.Ordinal))
+            {
+                alarm = entry;
+            }
+
+            previous = entry;
+        }
+
+        if (alarm is not null)
+        {
+            yield return Unlogged(alarm, left ?? DateTimeOffset.MaxValue);
+        }
+    }
+
+    private static LogGap Reported(AuditEntry entry, DateTimeOffset? since)
+    {
+        var after = since is { } time ? $"between {Text(time)} and" : "before";
+        return new(entry.Log.Hsm, GapCause.Lost, $"The log of {entry.Log.Hsm} lacks events {after} {Text(entry.Event.Time)}: {entry.Event.Detail}.")
+        { Since = since ?? DateTimeOffset.MinValue, Until = entry.Event.Time };
+    }
+
+    private static LogGap Unlogged(AuditEntry alarm, DateTimeOffset until) =>
+        new(alarm.Log.Hsm, GapCause.Lost, $"The log of {alarm.Log.Hsm} was full at {Text(alarm.Event.Time)}, and operations continued without being logged.")
+        { Since = alarm.Event.Time, Until = until };
+
+    private static DateTimeOffset? FullSince(AuditEntry entry) =>
+        DateTimeOffset.TryParse(entry.Event.Detail.Split("since ")[^1], CultureInfo.InvariantCulture, out var since) ? since : null;
+
+    private static string Text(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss 'UTC'", CultureInfo.InvariantCulture);
+
+    private void Keep(AuditEntry? entry)
+    {
+        if (entry is not null)
+        {
+            _kept[entry.Event.Sequence] = entry;
+        }
+    }
+}
