@@ -41,7 +41,7 @@ public sealed class ReferenceTests
         (
             "programs",
             "AdminCli",
-            "Audit Trail KeyFiles Store Store.Etcd Wire Client Aws Kmip Kms Vault Xks Volumes Deployment Devices Migration Evidence WebConsole ServiceHost"
+            "Audit Trail KeyFiles Store Store.Etcd Wire Client AuditClient Aws Kmip Kms Vault Xks Volumes Deployment Devices Migration Evidence WebConsole ServiceHost"
         ),
     ];
 
