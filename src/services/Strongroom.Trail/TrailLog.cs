@@ -29,7 +29,7 @@ public sealed class TrailLog : IDisposable
     /// <exception cref="IOException">The folder can't be used.</exception>
     public TrailLog(string folder, long maxPart, TimeProvider time)
     {
-        (_folder, _maxPart, _time) = (folder, maxPart, time);
+        (_folder, _maxPart, _time, Limits) = (folder, maxPart, time, new(time));
         Directory.CreateDirectory(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         while (TrailPart.In(folder) is [.., var newest])
         {
@@ -47,6 +47,8 @@ public sealed class TrailLog : IDisposable
     }
 
     public string Folder => _folder;
+
+    internal EventLimits Limits { get; }
 
     /// <summary>Continues in a new part, because the present one was deleted or cut.</summary>
     public void BeginPart()
@@ -94,7 +96,18 @@ public sealed class TrailLog : IDisposable
         }
     }
 
-    /// <summary>Appends all of the events, or none of them.</summary>
+    /// <summary>Appends one event, within the <see cref="EventLimits"/>.</summary>
+    /// <exception cref="IOException">There is no space, or the file is gone. Then the call must fail.</exception>
+    public void Append(ReadOnlySpan<byte> json)
+    {
+        var limited = Limits.Apply(json);
+        if (!limited.IsEmpty)
+        {
+            Append(limited, [limited.Length]);
+        }
+    }
+
+    /// <summary>Appends all of the events, or none of them. No limit is applied.</summary>
     /// <param name="json">The events: JSON objects without anything between them.</param>
     /// <param name="lengths">The length of each object in bytes.</param>
     /// <exception cref="IOException">There is no space, or the file is gone. Then the calls must fail.</exception>

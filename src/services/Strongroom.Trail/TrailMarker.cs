@@ -34,6 +34,7 @@ public sealed class TrailMarker(TrailLog log, Func<TrailMark, CancellationToken,
             log.BeginPart();
         }
 
+        LogCounted(isLast);
         while (_part is not null || Resume())
         {
             // A part gets no more lines when the next one exists, so this is asked before it is read.
@@ -61,6 +62,18 @@ public sealed class TrailMarker(TrailLog log, Func<TrailMark, CancellationToken,
 
             Begin(next, read.Log);
             cancel.ThrowIfCancellationRequested();
+        }
+    }
+
+    private void LogCounted(bool isLast)
+    {
+        try
+        {
+            log.Limits.TakeCounted(isLast).ForEach(refusal => log.Append(refusal, [refusal.Length]));
+        }
+        catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
+        {
+            // These calls were refused anyway. The lines that the log has must still be signed.
         }
     }
 

@@ -5,9 +5,16 @@ public sealed class TrailPlace(TrailLog log, long bytes) : IDisposable
 {
     private long _bytes = bytes;
 
-    /// <summary>Appends the call's event.</summary>
+    /// <summary>Appends the call's event, within the <see cref="EventLimits"/>.</summary>
     /// <exception cref="IOException">The disk has failed meanwhile.</exception>
-    public void Append(ReadOnlySpan<byte> json) => log.Keep(this, json);
+    public void Append(ReadOnlySpan<byte> json)
+    {
+        var limited = log.Limits.Apply(json);
+        if (!limited.IsEmpty)
+        {
+            log.Keep(this, limited);
+        }
+    }
 
     public void Dispose() => log.GiveUp(this);
 

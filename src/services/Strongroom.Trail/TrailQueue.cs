@@ -11,12 +11,18 @@ public sealed class TrailQueue(TrailLog log)
     private Batch _waiting = new();
     private Batch? _spare;
 
-    /// <summary>Appends an event. The kernel has the event when the task completes.</summary>
+    /// <summary>Appends an event, within the <see cref="EventLimits"/>. The kernel has the event when the task completes.</summary>
     /// <param name="json">A JSON object in one line. It is copied.</param>
     /// <exception cref="IOException">There is no space, or the file is gone. Then the call must fail.</exception>
     /// <param name="areOthersBusy">Whether other calls run, which could share the write.</param>
     public Task AppendAsync(ReadOnlySpan<byte> json, bool areOthersBusy)
     {
+        json = log.Limits.Apply(json);
+        if (json.IsEmpty)
+        {
+            return Task.CompletedTask;
+        }
+
         if (!areOthersBusy)
         {
             log.Append(json, [json.Length]);

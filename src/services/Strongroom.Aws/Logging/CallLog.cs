@@ -18,16 +18,11 @@ public sealed class CallLog(Func<string> prepare, TimeProvider time) : IDisposab
 
     public const string Version = "1.11";
 
-    // Strangers must not fill the disk. After this many of their calls, one is logged each second.
-    private const int MaxStrangers = 100;
-
     private const int MaxText = 1024;
 
-    // Guards the fields below.
+    // Guards the field below.
     private readonly Lock _lock = new();
     private (TrailLog Log, TrailQueue Queue)? _open;
-    private long _strangersUntil = long.MinValue,
-        _unlogged;
 
     public TrailLog Open() => Opened().Log;
 
@@ -41,11 +36,7 @@ public sealed class CallLog(Func<string> prepare, TimeProvider time) : IDisposab
         return result;
     }
 
-    public void Append(JsonObject logged)
-    {
-        var bytes = JsonText.Bytes(logged);
-        Open().Append(bytes, [bytes.Length]);
-    }
+    public void Append(JsonObject logged) => Open().Append(JsonText.Bytes(logged));
 
     public static string TimeText(DateTimeOffset now) => now.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
 
@@ -67,23 +58,23 @@ public sealed class CallLog(Func<string> prepare, TimeProvider time) : IDisposab
         };
 
     /// <summary>Reserves room for the event of a call that is about to change something.</summary>
-    public void Reserve(ServedCall call) => call.Place = Open().Promise(Write(call, unlogged: 0).Length + MaxOutcomeLength);
+    public void Reserve(ServedCall call) => call.Place = Open().Promise(Write(call).Length + MaxOutcomeLength);
 
-    /// <summary>Logs a call once, unless its API has logged it. An unsigned call is logged if it begins a session. Its refusals are logged at a bounded rate.</summary>
+    /// <summary>Logs a call once, unless its API has logged it. An unsigned call is logged if it begins a session or is refused.</summary>
     public async Task WriteAsync(ServedCall call)
     {
         using var place = call.Place;
-        var (wasLogged, unlogged) = (call.IsLogged, 0L);
+        var wasLogged = call.IsLogged;
         (call.IsLogged, call.Place) = (true, null);
-        if (wasLogged || (call is { Caller: null, Principal: null } && (call.Error is null ? call.WebIdentity is null : !AdmitsStranger(out unlogged))))
+        if (wasLogged || call is { Caller: null, Principal: null, Error: null, WebIdentity: null })
         {
             return;
         }
 
         try
         {
-            place?.Append(Write(call, unlogged));
-            await (place is null ? Opened().Queue.AppendAsync(Write(call, unlogged), Stages.ShouldYield) : Task.CompletedTask);
+            place?.Append(Write(call));
+            await (place is null ? Opened().Queue.AppendAsync(Write(call), Stages.ShouldYield) : Task.CompletedTask);
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException && call.Error is not null)
         {
@@ -115,19 +106,7 @@ public sealed class CallLog(Func<string> prepare, TimeProvider time) : IDisposab
         }
     }
 
-    private bool AdmitsStranger(out long unlogged)
-    {
-        lock (_lock)
-        {
-            var now = time.GetTimestamp() / time.TimestampFrequency;
-            var isAdmitted = _strangersUntil < now + MaxStrangers;
-            (unlogged, _unlogged) = isAdmitted ? (_unlogged, 0) : (0L, _unlogged + 1);
-            _strangersUntil = isAdmitted ? Math.Max(_strangersUntil, now) + 1 : _strangersUntil;
-            return isAdmitted;
-        }
-    }
-
-    private byte[] Write(ServedCall call, long unlogged)
+    private byte[] Write(ServedCall call)
     {
         using var bytes = new MemoryStream(1024);
         using var json = new Utf8JsonWriter(bytes);
@@ -164,13 +143,6 @@ public sealed class CallLog(Func<string> prepare, TimeProvider time) : IDisposab
         (call.Parameters ?? []).WriteTo(json);
         json.WritePropertyName("responseElements");
         (call.Response ?? []).WriteTo(json);
-        if (unlogged > 0)
-        {
-            json.WriteStartObject("additionalEventData");
-            json.WriteNumber("refusalsNotLogged", unlogged);
-            json.WriteEndObject();
-        }
-
         json.WriteString("requestID", id);
         json.WriteString("eventID", id);
         json.WriteBoolean("readOnly", !call.IsChange);

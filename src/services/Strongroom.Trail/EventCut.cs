@@ -1,0 +1,65 @@
+using System.Text.Json.Nodes;
+
+namespace Strongroom.Trail;
+
+/// <summary>Shortens the texts and lists that a caller has chosen, the longest first. The caller, the keys and the result stay whole.</summary>
+internal static class EventCut
+{
+    // The ARN of an alias fits.
+    private const int MaxName = 400;
+    private const int MaxParameters = 32;
+
+    private static readonly string[] Chosen = ["awsRegion", "userAgent", "errorMessage", "requestParameters", "responseElements"];
+    private static readonly (int Text, int Items)[] Steps = [(1024, 64), (512, 32), (128, 32), (64, 8), (32, 0)];
+
+    public static void Apply(JsonObject logged, int maxBytes)
+    {
+        foreach (var step in Steps)
+        {
+            foreach (var name in Chosen.Where(logged.ContainsKey))
+            {
+                logged[name] = Cut(logged[name], step, depth: 0);
+            }
+
+            // The text has only ASCII characters.
+            if (logged.ToJsonString().Length <= maxBytes)
+            {
+                return;
+            }
+        }
+    }
+
+    private static JsonNode? Cut(JsonNode? value, (int Text, int Items) max, int depth)
+    {
+        switch (value)
+        {
+            case JsonObject members:
+                var kept = new JsonObject();
+                foreach (var (name, member) in members.Take(depth == 0 ? MaxParameters : max.Items))
+                {
+                    kept[Shorten(name, max.Text)] = Cut(member, max, depth + 1);
+                }
+
+                return kept;
+            case JsonArray items:
+                return new JsonArray([.. items.Take(max.Items).Select(item => Cut(item, max, depth + 1))]);
+            case JsonValue one when one.TryGetValue(out string? text):
+                return depth == 1 && IsName(text) ? text : Shorten(text, max.Text);
+            default:
+                return value?.DeepClone();
+        }
+    }
+
+    // Searches find a call by such parameters.
+    private static bool IsName(string text) => text.Length <= MaxName && text.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is ':' or '/' or '_' or '-');
+
+    private static string Shorten(string text, int max)
+    {
+        if (text.Length <= max)
+        {
+            return text;
+        }
+
+        return text[..(char.IsLowSurrogate(text[max]) ? max - 1 : max)] + "…";
+    }
+}

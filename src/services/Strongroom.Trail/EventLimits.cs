@@ -1,0 +1,160 @@
+using System.Text;
+using System.Text.Json.Nodes;
+
+namespace Strongroom.Trail;
+
+/// <summary>
+/// Keeps a caller from pushing other events out of the log with large or refused calls. Every API passes its events through here. The event of a call that
+/// may have changed something is never cut or left out. Thread-safe.
+/// </summary>
+public sealed class EventLimits(TimeProvider time)
+{
+    /// <summary>Longer events are cut.</summary>
+    public const int MaxBytes = 4096;
+
+    /// <summary>After this many refusals of a user or role, one is logged each second. A refusal counts once for each whole KiB, and at least once.</summary>
+    public const int MaxRefusals = 10_000;
+
+    /// <summary>The same limit for all callers without an identity together.</summary>
+    public const int MaxStrangers = 100;
+
+    // After an error with one of these words, a change may be stored.
+    private static readonly string[] Uncertain = ["Internal", "Unavailable", "Timeout", "OutcomeUnknown"];
+
+    // An action of the console can fail after some of its steps. These errors come before the first one.
+    private static readonly string[] RefusedByConsole = ["AccessDenied", "LoginRefused", "Validation"];
+
+    // Guards the dictionary and its values.
+    private readonly Lock _lock = new();
+    private readonly Dictionary<string, Refusals> _callers = [];
+
+    private long Second => time.GetTimestamp() / time.TimestampFrequency;
+
+    /// <summary>Returns an event as it must be logged. The result is empty if the event is only counted.</summary>
+    public ReadOnlySpan<byte> Apply(ReadOnlySpan<byte> json)
+    {
+        if (json.Length <= MaxBytes && json.IndexOf("\"errorCode\":"u8) < 0)
+        {
+            return json;
+        }
+
+        var logged = JsonNode.Parse(json)!.AsObject();
+        if (MayHaveChanged(logged))
+        {
+            return json;
+        }
+
+        if (json.Length > MaxBytes)
+        {
+            Note(logged, "cutFromBytes", json.Length);
+            EventCut.Apply(logged, MaxBytes);
+        }
+
+        return logged["errorCode"] is null ? BytesOf(logged) : Admit(logged);
+    }
+
+    /// <summary>Returns the newest counted refusal of each caller whose turn has come. So a count is also logged if no further refusal follows.</summary>
+    /// <param name="isLast">Whether the server stops, so that nothing may wait.</param>
+    internal List<byte[]> TakeCounted(bool isLast)
+    {
+        lock (_lock)
+        {
+            var (now, events) = (Second, new List<byte[]>());
+            foreach (var (caller, refusals) in _callers)
+            {
+                if (refusals.IsWaiting && (isLast || refusals.HasRoom(now)))
+                {
+                    events.Add(refusals.Take(now));
+                }
+                else if (refusals.IsRested(now))
+                {
+                    _callers.Remove(caller);
+                }
+            }
+
+            return events;
+        }
+    }
+
+    private static bool MayHaveChanged(JsonObject logged)
+    {
+        if ((bool?)logged["readOnly"] == true)
+        {
+            return false;
+        }
+
+        if ((string?)logged["errorCode"] is not { } error)
+        {
+            return true;
+        }
+
+        return (string?)logged["eventType"] switch
+        {
+            "AwsApiCall" => Array.Exists(Uncertain, word => error.Contains(word, StringComparison.Ordinal)),
+            "AwsConsoleAction" => !Array.Exists(RefusedByConsole, word => error.StartsWith(word, StringComparison.Ordinal)),
+            _ => true,
+        };
+    }
+
+    // A caller can choose the name of a session, the subject of a token, and the principal that it states to the XKS proxy. So those don't count.
+    private static string? CallerOf(JsonNode? identity)
+    {
+        if ((string?)identity?["type"] == "AWSAccount")
+        {
+            return "AWSAccount";
+        }
+
+        return (string?)(identity?["sessionContext"]?["sessionIssuer"]?["arn"] ?? identity?["identityProvider"] ?? identity?["arn"]);
+    }
+
+    private static void Note(JsonObject logged, string name, long number) => (logged["additionalEventData"] ??= new JsonObject())[name] = number;
+
+    private static byte[] BytesOf(JsonObject logged) => Encoding.UTF8.GetBytes(logged.ToJsonString());
+
+    private byte[] Admit(JsonObject refused)
+    {
+        var caller = CallerOf(refused["userIdentity"]);
+        var name = $"{refused["eventType"]} {caller}"; // A flood at an API must not hide refused logins.
+        lock (_lock)
+        {
+            if (!_callers.TryGetValue(name, out var refusals))
+            {
+                _callers[name] = refusals = new(caller is null ? MaxStrangers : MaxRefusals);
+            }
+
+            var now = Second;
+            refusals.Add(refused);
+            return refusals.HasRoom(now) ? refusals.Take(now) : [];
+        }
+    }
+
+    /// <summary>The refusals of one caller. Times are in seconds.</summary>
+    private sealed class Refusals(int max)
+    {
+        // Each logged refusal moves this time ahead.
+        private long _restedAt = long.MinValue;
+        private long _waiting;
+        private JsonObject? _newest;
+
+        public bool IsWaiting => _newest is not null;
+
+        public bool HasRoom(long now) => _restedAt < now + max;
+
+        public bool IsRested(long now) => _restedAt <= now;
+
+        public void Add(JsonObject refused) => (_newest, _waiting) = (refused, _waiting + 1);
+
+        public byte[] Take(long now)
+        {
+            if (_waiting > 1)
+            {
+                Note(_newest!, "refusalsNotLogged", _waiting - 1);
+            }
+
+            var bytes = BytesOf(_newest!);
+            (_newest, _waiting) = (null, 0);
+            _restedAt = Math.Max(_restedAt, now) + Math.Max(1, bytes.Length / 1024);
+            return bytes;
+        }
+    }
+}
