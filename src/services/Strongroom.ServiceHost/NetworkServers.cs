@@ -35,6 +35,9 @@ internal sealed class NetworkServers : IDisposable
     // How many commands can change the deployment's records at the same time. Further ones wait.
     private const int MaxChanges = 256;
 
+    // A call that hangs must not keep the earlier ones from being signed before the HSMs stop.
+    private static readonly TimeSpan CallsEndWithin = TimeSpan.FromSeconds(2);
+
     private readonly Layout _layout;
     private readonly KmsServer _kms;
     private readonly ControlPlaneClient _control;
@@ -116,10 +119,14 @@ internal sealed class NetworkServers : IDisposable
         }
 
         var keeper = new EndpointFiles(_layout).Records.Keeper!;
+        
+        // The last mark of the trail must also cover the calls that end during the stop.
+        using var served = new CancellationTokenSource();
+        using var stopping = stop.Register(() => served.CancelAfter(CallsEndWithin));
+        var logging = _loops.RunAsync(served.Token, _trail.Loops);
         await _loops.RunAsync(
             stop,
             [
-                .. _trail.Loops,
                 ("answering commands", socket.ServeAsync),
                 ("taking changes", ending => ServeAsync(changes, (connection, cancel) => RecordSocket.AnswerAsync(keeper, Run, connection, cancel), ending)),
                 ("taking repairs of the KMS", ending =>
@@ -132,6 +139,8 @@ internal sealed class NetworkServers : IDisposable
                 .. _servers,
             ]
         );
+        await served.CancelAsync();
+        await logging;
     }
 
     /// <summary>Answers a request on servers.sock.</summary>

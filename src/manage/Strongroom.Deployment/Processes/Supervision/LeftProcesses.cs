@@ -13,12 +13,11 @@ internal sealed class LeftProcesses(Layout layout, TimeProvider time)
     public async Task<bool> StopAsync(Func<string, bool> isMeant)
     {
         var hsms = new HsmStateFolders(layout).ListConfigured();
-        var stopped = await StopAsync(
-            hsms.Select(Hsm)
-                .OfType<ChildProgram>()
-                .Concat([ServersProgram.Program(layout), ConsoleProgram.Program(layout)])
-                .Where(program => isMeant(program.Name))
-        );
+        ChildProgram[] servers = [ServersProgram.Program(layout), ConsoleProgram.Program(layout)];
+
+        // The servers need an HSM to sign the end of the trail.
+        var stopped = await StopAsync(servers.Where(program => isMeant(program.Name)));
+        stopped |= await StopAsync(hsms.Select(Hsm).OfType<ChildProgram>().Where(program => isMeant(program.Name)));
 
         // HSMs and servers write until they end, so their etcd must end after them.
         return await StopAsync(OwnEtcd.ProgramsIn(layout).Concat(MemberProgram.In(layout)).Where(program => isMeant(program.Name))) || stopped;

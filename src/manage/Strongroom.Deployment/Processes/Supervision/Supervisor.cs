@@ -18,6 +18,7 @@ namespace Strongroom.Deployment.Processes.Supervision;
 public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Func<CancellationToken, Task>? beside = null)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan ServersEndWithin = TimeSpan.FromSeconds(5);
 
     // Protects the set of children, which requests on the socket and the start can change. The children themselves can be read without this lock.
     private readonly Lock _lock = new();
@@ -63,8 +64,9 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
         }
 
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        using var stopHsms = new CancellationTokenSource();
         using var stopEtcd = new CancellationTokenSource();
-        var ends = new Ends(stop.Token, stopEtcd.Token);
+        var ends = new Ends(stop.Token, stopHsms.Token, stopEtcd.Token);
 
         log.SupervisorStarted(Environment.ProcessId, layout.Root);
         Reload(ends);
@@ -78,6 +80,11 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
         );
         await Background.RepeatAfterPauseAsync(Interval, time, MaintainAsync, stop.Token);
         log.SupervisorStops(_cause);
+
+        // The servers need an HSM to finish their calls, and to sign the end of the trail.
+        var servers = Task.WhenAll(Children().Where(child => child.Process.Report.Name == ServersProgram.Name).Select(child => child.Run));
+        await servers.WaitAsync(ServersEndWithin, time, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await stopHsms.CancelAsync();
         await Task.WhenAll([serving, looking, other, .. Children().Where(child => !child.IsEtcd).Select(child => child.Run)]);
 
         // HSMs write until they end, so their etcd must end after them.
@@ -179,7 +186,7 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
         {
             var isEtcd = etcd.Contains(program);
             var process = new SupervisedProcess(isEtcd ? EtcdUser.Apply(layout, program) : program, time, log);
-            var own = CancellationTokenSource.CreateLinkedTokenSource(isEtcd ? ends.Etcd : ends.Hsms);
+            var own = CancellationTokenSource.CreateLinkedTokenSource(isEtcd ? ends.Etcd : ends.Of(program));
             var run = Task.Run(() => PrintedLogs.CopyWhileAsync(program.Name, program.LogFile, () => process.RunAsync(own.Token)), CancellationToken.None);
             _children.Add(program.Name, new Child(process, run, own, isEtcd));
         }
@@ -199,6 +206,9 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
 
     private sealed record Child(SupervisedProcess Process, Task Run, CancellationTokenSource Stop, bool IsEtcd);
 
-    // When HSMs and members of etcd must end.
-    private sealed record Ends(CancellationToken Hsms, CancellationToken Etcd);
+    // When the programs must end, in this order.
+    private sealed record Ends(CancellationToken Servers, CancellationToken Hsms, CancellationToken Etcd)
+    {
+        public CancellationToken Of(ChildProgram program) => program.Name is ServersProgram.Name or ConsoleProgram.Name ? Servers : Hsms;
+    }
 }
