@@ -1,5 +1,6 @@
 using Strongroom.Aws.ApiModels;
 using Strongroom.Deployment.Servers.Trail;
+using Strongroom.Trail;
 
 namespace Strongroom.AdminCli.Trail;
 
@@ -33,7 +34,7 @@ internal static class CallFilterOptions
         var filter = new CallFilter
         {
             User = parsed.GetValue(User),
-            Key = parsed.GetValue(Key),
+            Key = parsed.GetValue(Key) is { } name ? new(name) : null,
             Operation = parsed.GetValue(Operation)?.Replace("-", "", StringComparison.Ordinal),
             Result = parsed.GetValue(Result),
             Request = parsed.GetValue(Request),
@@ -42,26 +43,40 @@ internal static class CallFilterOptions
             Until = Time(parsed, Until) ?? DateTimeOffset.MaxValue,
         };
 
-        if (filter.Key is { Length: < CallFilter.ShortId } start && start.All(letter => char.IsAsciiHexDigit(letter) || letter == '-'))
+        if (filter.Key?.Name is { Length: < CallFilter.ShortId } start && start.All(letter => char.IsAsciiHexDigit(letter) || letter == '-'))
         {
             Screen.Note($"A key is found only by at least {CallFilter.ShortId} characters of its id.");
         }
 
-        if (filter.Key is not { } key || !LoggedCall.ResourceOf(key).StartsWith(LoggedCall.AliasPrefix, StringComparison.Ordinal))
+        if (filter.Key is not { } key || !KeySelection.IsAlias(key.Name))
         {
             return filter;
         }
 
-        var target = (await aliases.ReadAsync(cancel)).FirstOrDefault(alias => alias.Name == key || alias.Arn == key)?.KeyId;
-        if (target is null)
+        // The alias can be older than the trail.
+        var present = (await aliases.ReadAsync(cancel)).Where(alias => alias.Name == key.Name || alias.Arn == key.Name);
+        return filter with { Key = key with { KeysOfAlias = [.. present.Select(alias => alias.KeyArn)] } };
+    }
+
+    /// <summary>If the filter has an alias, adds its earlier keys, and says what the alias stands for.</summary>
+    public static CallFilter WithHistory(CallFilter filter, Func<TrailSearch, IEnumerable<string>> read)
+    {
+        if (filter.Key is null || !KeySelection.IsAlias(filter.Key.Name))
         {
-            Screen.Warning($"The key of {key} was not found, so only calls that name this alias are shown. To see all calls, give the key's id.");
+            return filter;
         }
 
-        return filter with
+        var key = filter.Key.WithHistory(read);
+        if (key.KeysOfAlias.Count == 0)
         {
-            KeyOfAlias = target,
-        };
+            Screen.Warning($"The key of {key.Name} was not found, so only calls that name this alias are shown. To see all calls, give the key's id.");
+        }
+        else if (key.KeysOfAlias.Count > 1)
+        {
+            Screen.Warning($"{key.Name} has named several keys. The calls of all of them are shown: {Printable.Text(string.Join(", ", key.KeysOfAlias))}");
+        }
+
+        return filter with { Key = key };
     }
 
     /// <summary>Suggests an operation of the APIs, if a search for a similar name has found nothing.</summary>

@@ -12,7 +12,6 @@ namespace Strongroom.Deployment.Servers.Trail;
 /// <param name="firstAccount">The account that also sees the calls without an account.</param>
 public sealed class ActivitySearch(string account, string firstAccount)
 {
-    private static readonly string[] KeyParameters = ["keyId", "aliasName", "targetKeyId", "sourceKeyId", "destinationKeyId"];
     private static readonly string[] Reads = ["Describe", "Get", "List", "KmipDiscover", "KmipGetAttribute", "KmipLocate", "KmipQuery"];
 
     private string[]? _needed;
@@ -26,7 +25,7 @@ public sealed class ActivitySearch(string account, string firstAccount)
     /// <summary>An alias or its ARN must match exactly. Other texts can match a part of a parameter or resource.</summary>
     public string Target { get; init; } = "";
 
-    /// <summary>The ids of the keys that the alias in <see cref="Target"/> names now.</summary>
+    /// <summary>The ids or ARNs of the keys that the alias in <see cref="Target"/> names or has named.</summary>
     public IReadOnlyList<string> KeysOfAlias { get; init; } = [];
 
     public string Operation { get; init; } = "";
@@ -40,6 +39,9 @@ public sealed class ActivitySearch(string account, string firstAccount)
 
     public DateTimeOffset Until { get; init; } = DateTimeOffset.MaxValue;
 
+    // Null if the target is not the whole name of a key.
+    private KeySelection? Key => KeySelection.IsAlias(Target) || IsId(Target) || IsKeyArn(Target) ? new(Target) { KeysOfAlias = KeysOfAlias, Account = account } : null;
+
     // Most other lines are rejected by their text, without being parsed. This works only for texts that JSON does not escape.
     private string[] Needed =>
         _needed ??= [
@@ -47,9 +49,6 @@ public sealed class ActivitySearch(string account, string firstAccount)
                 text.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '/')
             ),
         ];
-
-    /// <summary>Whether a text is a whole alias or its ARN.</summary>
-    public static bool IsAlias(string text) => LoggedCall.ResourceOf(text).StartsWith(LoggedCall.AliasPrefix, StringComparison.Ordinal) && text[^1] != '/';
 
     /// <summary>The index finds callers, keys and requests by their whole names. A search for another text reads all events.</summary>
     public TrailSearch ToSearch()
@@ -71,17 +70,14 @@ public sealed class ActivitySearch(string account, string firstAccount)
 
         ulong[] TermsOfTarget()
         {
-            if (IsAlias(Target))
+            if (Key is { } key)
             {
-                // The index lacks the parameter aliasName, which only changes have.
-                return [.. KeysOfAlias.Append(Target).Select(TrailTerms.Of), TrailTerms.Change];
+                return key.Terms;
             }
 
             var isWholeArn = Target.Split(':') is ["arn", _, "kms" or "kmip", _, _, [.., not '/']];
-            return IsId(Target) || isWholeArn ? [TrailTerms.Of(Target)] : [];
+            return isWholeArn ? [TrailTerms.Of(Target)] : [];
         }
-
-        static bool IsId(string text) => Guid.TryParseExact(text, "D", out _) || (text.StartsWith("mrk-", StringComparison.Ordinal) && text.Length == 36);
     }
 
     public bool Takes(string line)
@@ -91,7 +87,7 @@ public sealed class ActivitySearch(string account, string firstAccount)
             // Writing the event reads all its texts, so a damaged text fails here and not in a page.
             return Array.TrueForAll(Needed, text => line.Contains(text, StringComparison.OrdinalIgnoreCase))
                 && JsonNode.Parse(line) is JsonObject logged
-                && Takes(logged)
+                && Takes(logged, line)
                 && (!line.Contains("\\ud", StringComparison.OrdinalIgnoreCase) || logged.ToJsonString().Length > 0);
         }
         catch (Exception damaged) when (damaged is JsonException or InvalidOperationException or ArgumentException)
@@ -99,6 +95,10 @@ public sealed class ActivitySearch(string account, string firstAccount)
             return false; // A damaged line must not hide the others. The verification reports it.
         }
     }
+
+    private static bool IsId(string text) => Guid.TryParseExact(text, "D", out _) || (text.StartsWith("mrk-", StringComparison.Ordinal) && text.Length == 36);
+
+    private static bool IsKeyArn(string text) => text.Split(':') is ["arn", _, "kms", ..] && IsId(LoggedCall.IdIn(text));
 
     private static bool IsArn(string text) => text.StartsWith("arn:", StringComparison.Ordinal);
 
@@ -115,7 +115,7 @@ public sealed class ActivitySearch(string account, string firstAccount)
     private static bool HasAccessKey(JsonObject logged, string id) =>
         LoggedCaller.IsKeyId(id) && ($"{logged["userIdentity"]?["accessKeyId"]}" == id || Has(logged["responseElements"], id));
 
-    private bool Takes(JsonObject logged)
+    private bool Takes(JsonObject logged, string line)
     {
         var resources = (logged["resources"] as JsonArray ?? []).Select(resource => $"{resource?["ARN"]}").ToArray();
         var recipient = $"{logged["recipientAccountId"]}" is { Length: > 0 } named ? named : firstAccount;
@@ -126,7 +126,7 @@ public sealed class ActivitySearch(string account, string firstAccount)
             && HasUser(logged)
             && Has(logged["requestID"], Request)
             && Has(logged["eventName"], Operation)
-            && (IsAlias(Target) ? HasAlias(logged, resources, recipient) : HasTarget(logged, resources, recipient))
+            && (Key is { } key ? LoggedCall.TryParse(line) is { } call && key.Takes(call with { Account = recipient }) : HasTarget(logged, resources, recipient))
             && Show switch
             {
                 "changes" => $"{logged["readOnly"]}" == "false",
@@ -146,20 +146,6 @@ public sealed class ActivitySearch(string account, string firstAccount)
             : Array.Exists([caller.Arn, caller.AssumedBy], arn => arn.Contains(User, StringComparison.OrdinalIgnoreCase))
                 || caller.IsNamed(User, account)
                 || HasAccessKey(logged, User);
-    }
-
-    // Only resources and the parameters that name keys count. A caller can write any text into an encryption context.
-    private bool HasAlias(JsonObject logged, string[] resources, string recipient)
-    {
-        var (region, owner) = Target.Split(':') is ["arn", _, _, var place, var id, _] ? (place, id) : (null, account);
-        return resources
-            .Concat(KeyParameters.Select(name => $"{(logged["requestParameters"] as JsonObject)?[name]}"))
-            .Any(name => KeysOfAlias.Contains(LoggedCall.IdIn(name)) || (LoggedCall.ResourceOf(name) == LoggedCall.ResourceOf(Target) && IsInPlace(name)));
-
-        bool IsInPlace(string name) =>
-            name.Split(':') is ["arn", _, _, var itsRegion, var itsOwner, _]
-                ? itsOwner == owner && (region is null || region == itsRegion)
-                : recipient == owner && (region is null || region == $"{logged["awsRegion"]}");
     }
 
     private bool HasTarget(JsonObject logged, string[] resources, string recipient)

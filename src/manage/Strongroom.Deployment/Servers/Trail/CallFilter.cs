@@ -14,11 +14,7 @@ public sealed record CallFilter
     /// <summary>The name or ARN of a user or role. A user's calls include those in the roles that the user assumed.</summary>
     public string? User { get; init; }
 
-    /// <summary>A key or KMIP object, by id, beginning of the id, ARN or alias.</summary>
-    public string? Key { get; init; }
-
-    /// <summary>The id of the key that the alias in <see cref="Key"/> names now.</summary>
-    public string? KeyOfAlias { get; init; }
+    public KeySelection? Key { get; init; }
 
     public string? Operation { get; init; }
 
@@ -37,7 +33,7 @@ public sealed record CallFilter
         call.Time >= Since
         && call.Time < Until
         && (User is null || IsUser(call))
-        && (Key is null || IsKey(call, Key))
+        && (Key is null || Key.Takes(call))
         && (Operation is null || Same(call.Operation, Operation))
         && (Result is null || (call.Error.Length == 0 ? Same(Result, Success) : Same(Result, call.Error) || Same(Result + "Exception", call.Error)))
         && (Request is null || Same(call.Request, Request))
@@ -48,29 +44,18 @@ public sealed record CallFilter
 
     public TrailSearch ToSearch()
     {
-        string?[][] groups =
-        [
-            [User],
-            [Key, KeyOfAlias],
-            [Operation],
-            [Request],
-        ];
-        var isRefused = OnlyFailures || (Result is not null && !Same(Result, Success));
-        return new(Takes)
+        List<ulong[]> terms = [.. new[] { User, Operation, Request }.OfType<string>().Select(name => new[] { TrailTerms.Of(name) })];
+        if (Key is not null)
         {
-            Terms =
-            [
-                .. groups.Where(group => group[0] is not null).Select(group => group.OfType<string>().Select(TrailTerms.Of).ToArray()),
-                .. isRefused
-                    ?
-                    [
-                        [TrailTerms.Failure],
-                    ]
-                    : Array.Empty<ulong[]>(),
-            ],
-            Since = Since,
-            Until = Until,
-        };
+            terms.Add(Key.Terms);
+        }
+
+        if (OnlyFailures || (Result is not null && !Same(Result, Success)))
+        {
+            terms.Add([TrailTerms.Failure]);
+        }
+
+        return new(Takes) { Terms = [.. terms], Since = Since, Until = Until };
     }
 
     private static bool Same(string one, string? other) => one.Equals(other, StringComparison.OrdinalIgnoreCase);
@@ -91,9 +76,4 @@ public sealed record CallFilter
     private static bool IsSessionOf(LoggedCall call, string partition, string account, string role) =>
         call.Caller.StartsWith($"arn:{partition}:sts::{account}:assumed-{role.Split('/')[0]}/{role.Split('/')[^1]}/", StringComparison.Ordinal);
 
-    private bool IsKey(LoggedCall call, string key) =>
-        call.NamedKey == key
-        || call.NamedAlias == key
-        || call.Keys.Contains(key)
-        || call.Keys.Select(LoggedCall.IdIn).Any(id => id == KeyOfAlias || (key.Length >= ShortId && id.StartsWith(key, StringComparison.OrdinalIgnoreCase)));
 }

@@ -13,7 +13,10 @@ public sealed class KeyAliases(Layout layout)
 
     private List<KeyAlias>? _found;
 
-    public sealed record KeyAlias(string Name, string Arn, string KeyId);
+    public sealed record KeyAlias(string Name, string Arn, string KeyId)
+    {
+        public string KeyArn => $"{Arn[..^Name.Length]}key/{KeyId}";
+    }
 
     /// <summary>Returns no aliases if the KMS does not answer. People read the log especially when the KMS fails.</summary>
     public async Task<IReadOnlyList<KeyAlias>> ReadAsync(CancellationToken cancel)

@@ -24,6 +24,16 @@ public sealed record LoggedCall(
 {
     public const string AliasPrefix = "alias/";
 
+    private static readonly string[] OtherKeyParameters = ["aliasName", "targetKeyId", "sourceKeyId", "destinationKeyId"];
+
+    /// <summary>The keys and aliases that the request names besides <see cref="NamedKey"/>.</summary>
+    public IReadOnlyList<string> OtherNames { get; init; } = [];
+
+    public string Region { get; init; } = "";
+
+    /// <summary>The caller's account.</summary>
+    public string Account { get; init; } = "";
+
     /// <summary>The user's name, or <c>ROLE/SESSION</c>.</summary>
     public string User => NameIn(Caller);
 
@@ -34,7 +44,11 @@ public sealed record LoggedCall(
     public string? NamedAlias => ResourceOf(NamedKey).StartsWith(AliasPrefix, StringComparison.Ordinal) ? ResourceOf(NamedKey) : null;
 
     /// <exception cref="RefusalException">The line is not an event.</exception>
-    public static LoggedCall Parse(string line)
+    public static LoggedCall Parse(string line) =>
+        TryParse(line) ?? throw new RefusalException("A line of the log of calls is damaged.", "`strongroom trail verify` shows where.");
+
+    /// <summary>Returns null if the line is not an event.</summary>
+    public static LoggedCall? TryParse(string line)
     {
         try
         {
@@ -49,11 +63,16 @@ public sealed record LoggedCall(
                 Text(call["requestParameters"]?["keyId"]),
                 Text(call["errorCode"]),
                 Text(call["requestID"] ?? call["eventID"])
-            );
+            )
+            {
+                OtherNames = [.. OtherKeyParameters.Select(name => call["requestParameters"]?[name]?.ToString()).OfType<string>()],
+                Region = Text(call["awsRegion"]),
+                Account = Text(call["recipientAccountId"]),
+            };
         }
         catch (Exception damaged) when (damaged is JsonException or InvalidOperationException or FormatException or ArgumentException)
         {
-            throw new RefusalException("A line of the log of calls is damaged.", "`strongroom trail verify` shows where.");
+            return null;
         }
     }
 

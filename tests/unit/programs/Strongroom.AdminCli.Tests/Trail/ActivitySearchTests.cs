@@ -55,7 +55,7 @@ public sealed class ActivitySearchTests : IDisposable
         {
             User = user,
             Target = target,
-            KeysOfAlias = ActivitySearch.IsAlias(target) ? [Id] : [],
+            KeysOfAlias = KeySelection.IsAlias(target) ? [Id] : [],
         };
         var found = search.ToSearch().ReadNewest(_folder, Log.Length, TestContext.Current.CancellationToken);
         Assert.Equal(operations, string.Join(' ', found.Select(line => LoggedCall.Parse(line).Operation)));

@@ -42,7 +42,7 @@ public sealed class CallFilterTests
     [InlineData("alias/orders", Id, true)]
     [InlineData("alias/orders", null, false)]
     public void Key_matches_by_id_ARN_and_alias(string key, string? keyOfAlias, bool isTaken) =>
-        Assert.Equal(isTaken, new CallFilter { Key = key, KeyOfAlias = keyOfAlias }.Takes(Refused));
+        Assert.Equal(isTaken, new CallFilter { Key = new(key) { KeysOfAlias = keyOfAlias is null ? [] : [keyOfAlias] } }.Takes(Refused));
 
     [Theory]
     [InlineData("AccessDenied", true)]

@@ -1,0 +1,72 @@
+using Strongroom.Trail;
+
+namespace Strongroom.Deployment.Servers.Trail;
+
+/// <summary>Decides whether a call is about a key. Commands and the console use it, so that each name of a key finds the same calls.</summary>
+/// <param name="Name">A key or KMIP object, by id, beginning of the id, ARN, alias or ARN of an alias.</param>
+public sealed record KeySelection(string Name)
+{
+    private static readonly string[] AliasChanges = ["CreateAlias", "UpdateAlias", "DeleteAlias"];
+
+    /// <summary>The ids or ARNs of the keys that the alias names or has named. All their calls count, because old ciphertexts still need an old key.</summary>
+    public IReadOnlyList<string> KeysOfAlias { get; init; } = [];
+
+    /// <summary>The account of an alias that is not given as an ARN. Null means every account.</summary>
+    public string? Account { get; init; }
+
+    /// <summary>Each call has one of these terms. The index lacks the parameters of changes of aliases, so it finds those by their operation.</summary>
+    public ulong[] Terms => [.. KeysOfAlias.Append(Name).Concat(AliasChanges).Select(TrailTerms.Of)];
+
+    /// <summary>Whether a text is a whole alias or its ARN.</summary>
+    public static bool IsAlias(string text) => LoggedCall.ResourceOf(text).StartsWith(LoggedCall.AliasPrefix, StringComparison.Ordinal) && text[^1] != '/';
+
+    /// <summary>Only resources and the parameters that name keys count. A caller can write any text into an encryption context.</summary>
+    public bool Takes(LoggedCall call) =>
+        call.Keys.Append(call.NamedKey).Concat(call.OtherNames).Any(named => named.Length > 0 && KeysOfAlias.Append(Name).Any(wanted => IsSame(wanted, named, call)));
+
+    /// <summary>Adds the keys that the alias has named at any time in the trail. A search for a short period needs the earlier changes too.</summary>
+    /// <param name="read">Returns the events of all machines that match a search.</param>
+    public KeySelection WithHistory(Func<TrailSearch, IEnumerable<string>> read)
+    {
+        if (!IsAlias(Name))
+        {
+            return this;
+        }
+
+        var alias = LoggedCall.ResourceOf(Name);
+        var changes = new TrailSearch(line => line.Contains(alias, StringComparison.Ordinal)) { Terms = [[.. AliasChanges.Select(TrailTerms.Of)]] };
+        return read(changes).Select(LoggedCall.TryParse).OfType<LoggedCall>().Aggregate(this, (known, call) => known.After(call));
+    }
+
+    /// <summary>Adds the keys of a call that has changed the alias. The event of UpdateAlias has both the new and the old key.</summary>
+    public KeySelection After(LoggedCall call)
+    {
+        var isChange = IsAlias(Name) && call.Error.Length == 0 && AliasChanges.Contains(call.Operation) && call.OtherNames.Any(named => IsSame(Name, named, call));
+        return isChange ? this with { KeysOfAlias = [.. KeysOfAlias.Union(call.Keys)] } : this;
+    }
+
+    private static (string? Region, string? Account)? PlaceOf(string name) =>
+        name.Split(':', 6) is ["arn", _, _, var region, var account, _] ? (region, account) : null;
+
+    private bool IsSame(string wanted, string named, LoggedCall call)
+    {
+        if (IsAlias(wanted) != IsAlias(named))
+        {
+            return false;
+        }
+
+        var (region, account) = PlaceOf(wanted) ?? (null, IsAlias(wanted) ? Account : null);
+        var place = PlaceOf(named) ?? (call.Region, call.Account);
+        if ((region is not null && region != place.Region) || (account is not null && account != place.Account))
+        {
+            return false;
+        }
+
+        if (LoggedCall.ResourceOf(wanted) == LoggedCall.ResourceOf(named) || LoggedCall.ResourceOf(wanted) == $"key/{named}")
+        {
+            return true;
+        }
+
+        return !IsAlias(wanted) && wanted.Length >= CallFilter.ShortId && LoggedCall.IdIn(named).StartsWith(wanted, StringComparison.OrdinalIgnoreCase);
+    }
+}
