@@ -545,6 +545,22 @@ static bool get_sr_audit_segment(sr_reader *r, sr_arena *a, sr_audit_segment *ou
     return true;
 }
 
+static bool get_sr_former_hsm(sr_reader *r, sr_arena *a, sr_former_hsm *out)
+{
+    size_t fields = 0;
+    (void)a;
+    if (!sr_get_array(r, &fields) || fields != 2u) {
+        return false;
+    }
+    if (!sr_get_text(r, &out->hsm, 32u)) {
+        return false;
+    }
+    if (!sr_get_uint(r, &out->left)) {
+        return false;
+    }
+    return true;
+}
+
 static bool get_sr_certificate_life(sr_reader *r, sr_arena *a, sr_certificate_life *out)
 {
     size_t fields = 0;
@@ -2548,6 +2564,40 @@ bool sr_read_read_audit(sr_reader *r, sr_arena *a, sr_read_audit_reply *out)
     if (!sr_get_bool(r, &out->finished)) {
         return false;
     }
+    return true;
+}
+
+bool sr_write_list_former_hsms(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_list_former_hsms_request *r)
+{
+    size_t mark = sr_frame_begin(w);
+    sr_put_array(w, 5u);
+    sr_put_uint(w, id);
+    sr_put_uint(w, SR_FUNCTION_LIST_FORMER_HSMS);
+    sr_put_uint(w, epoch);
+    sr_put_uint(w, sequence);
+    sr_put_text(w, r->after.data, r->after.size);
+    sr_frame_end(w, mark);
+    return !w->failed;
+}
+
+bool sr_read_list_former_hsms(sr_reader *r, sr_arena *a, sr_list_former_hsms_reply *out)
+{
+    size_t hsms_items_count = 0;
+    if (!sr_get_array(r, &hsms_items_count) || hsms_items_count > 256u) {
+        return false;
+    }
+    sr_former_hsm *hsms_items = sr_arena_take(a, (hsms_items_count ? hsms_items_count : 1u) * sizeof *hsms_items);
+    if (hsms_items == NULL) {
+        return false;
+    }
+    for (size_t i = 0; i < hsms_items_count; i++) {
+        if (!get_sr_former_hsm(r, a, &hsms_items[i])) {
+            return false;
+        }
+    }
+    out->hsms.items = hsms_items;
+    out->hsms.count = hsms_items_count;
+    out->hsms.present = true;
     return true;
 }
 

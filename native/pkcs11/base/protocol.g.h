@@ -167,6 +167,7 @@
 #define SR_FUNCTION_CHANGE_MFA 91u
 #define SR_FUNCTION_LIST_AUDIT 96u
 #define SR_FUNCTION_READ_AUDIT 97u
+#define SR_FUNCTION_LIST_FORMER_HSMS 98u
 #define SR_FUNCTION_SHARE_KEY 100u
 #define SR_FUNCTION_UNSHARE_KEY 101u
 #define SR_FUNCTION_GET_KEY_INFO 102u
@@ -313,6 +314,7 @@
 #define SR_RETRY_OF_change_mfa SR_RETRY_UNSENT
 #define SR_RETRY_OF_list_audit SR_RETRY_ALWAYS
 #define SR_RETRY_OF_read_audit SR_RETRY_ALWAYS
+#define SR_RETRY_OF_list_former_hsms SR_RETRY_ALWAYS
 #define SR_RETRY_OF_share_key SR_RETRY_UNSENT
 #define SR_RETRY_OF_unshare_key SR_RETRY_UNSENT
 #define SR_RETRY_OF_get_key_info SR_RETRY_ALWAYS
@@ -599,6 +601,12 @@ typedef struct sr_audit_segment {
     uint64_t first_sequence; /* sequence number of its first event */
     uint64_t opened; /* microseconds since 1970; all events in it are newer */
 } sr_audit_segment;
+
+/* An HSM that was removed, or that a restore has replaced. */
+typedef struct sr_former_hsm {
+    sr_bytes hsm; /* HSM id */
+    uint64_t left; /* microseconds since 1970; the HSM had left by then */
+} sr_former_hsm;
 
 /* A certificate that the HSM or its cluster needs, and its expiry. */
 typedef struct sr_certificate_life {
@@ -1560,6 +1568,18 @@ typedef struct sr_read_audit_reply {
 } sr_read_audit_reply;
 bool sr_write_read_audit(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_read_audit_request *r);
 bool sr_read_read_audit(sr_reader *r, sr_arena *a, sr_read_audit_reply *out);
+
+/* Lists the former HSMs, whose audit logs no present HSM has. For admins. Since 0.10.0. */
+typedef struct sr_list_former_hsms_request {
+    sr_bytes after; /* empty, or the last HSM of the previous page */
+} sr_list_former_hsms_request;
+
+/* Answers ListFormerHsms. */
+typedef struct sr_list_former_hsms_reply {
+    struct { const struct sr_former_hsm *items; size_t count; bool present; } hsms; /* in the order of their ids; empty after the last page */
+} sr_list_former_hsms_reply;
+bool sr_write_list_former_hsms(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_list_former_hsms_request *r);
+bool sr_read_list_former_hsms(sr_reader *r, sr_arena *a, sr_list_former_hsms_reply *out);
 
 /* Lets a crypto-user use a key. For the key's owner. */
 typedef struct sr_share_key_request {

@@ -20,9 +20,12 @@ public sealed class AuditReader(IReadOnlyList<HsmHistory> hsms, AuditArchive arc
 
     /// <summary>The gaps of the last search, oldest first.</summary>
     public IReadOnlyList<LogGap> Gaps =>
-        [.. _searches.SelectMany(search => search.Gaps)
-            .Where(gap => gap.Overlaps(_covered.From ?? DateTimeOffset.MinValue, _covered.Until ?? DateTimeOffset.MaxValue))
-            .OrderBy(gap => gap.Until)];
+        [
+            .. _searches
+                .SelectMany(search => search.Gaps)
+                .Where(gap => gap.Overlaps(_covered.From ?? DateTimeOffset.MinValue, _covered.Until ?? DateTimeOffset.MaxValue))
+                .OrderBy(gap => gap.Until),
+        ];
 
     /// <summary>Asks the cluster for its HSMs, and each HSM for its segments.</summary>
     /// <exception cref="HsmRefusedException">The user may not read audit logs.</exception>
@@ -59,7 +62,13 @@ public sealed class AuditReader(IReadOnlyList<HsmHistory> hsms, AuditArchive arc
     /// <summary>Returns the newest matching events, oldest first. If there are enough, a gap before them does not count.</summary>
     /// <param name="takes">A further condition.</param>
     /// <param name="firstOf">As for <see cref="ReadAsync"/>.</param>
-    public async Task<List<AuditEntry>> ReadNewestAsync(EntryFilter filter, Func<AuditEntry, bool> takes, int count, Func<string, ulong>? firstOf, CancellationToken cancel)
+    public async Task<List<AuditEntry>> ReadNewestAsync(
+        EntryFilter filter,
+        Func<AuditEntry, bool> takes,
+        int count,
+        Func<string, ulong>? firstOf,
+        CancellationToken cancel
+    )
     {
         List<IAsyncEnumerable<AuditEntry>> found = [];
         foreach (var search in Begin(filter, firstOf))

@@ -15,7 +15,8 @@ public static class FilterText
             Operation: operation is null ? null : OperationOf(operation),
             Result: result is null ? null : ResultOf(result),
             From: since is null ? null : Time("--since", since),
-            Until: until is null ? null : Time("--until", until));
+            Until: until is null ? null : Time("--until", until)
+        );
 
     // The prefix is optional, so that "ok" means the same as in `strongroom trail list`.
     private static uint ResultOf(string name) => StandardNames.ResultOf(name) ?? StandardNames.ResultOf("CKR_" + name) ?? (uint)Number("--result", name);

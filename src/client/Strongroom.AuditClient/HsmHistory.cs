@@ -25,12 +25,15 @@ public sealed record HsmHistory(string Hsm)
         var history = new HsmHistory(hsm) { Segments = segments };
         try
         {
-            segments.AddRange((await source.ListAsync(cancel)).Segments.Select(listed =>
-                new SegmentCopy(hsm, (uint)listed.Number, (to, _, stop) => history.CopyAsync(source, listed, to, stop))
+            segments.AddRange(
+                (await source.ListAsync(cancel)).Segments.Select(listed => new SegmentCopy(hsm, (uint)listed.Number, (to, _, stop) =>
+                    history.CopyAsync(source, listed, to, stop)
+                )
                 {
                     // An HSM lists a damaged segment with the number 0.
                     Start = listed.FirstSequence == 0 ? null : (listed.FirstSequence, AuditTime.FromMicroseconds((long)listed.Opened)),
-                }));
+                })
+            );
         }
         catch (Exception failed) when (failed is HsmUnreachableException or HsmRefusedException or HsmNotTrustedException)
         {

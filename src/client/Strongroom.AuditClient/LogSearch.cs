@@ -9,7 +9,11 @@ namespace Strongroom.AuditClient;
 /// <param name="first">The number of the first event to return.</param>
 internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryFilter filter, ulong first)
 {
-    private readonly LogSegments _segments = new(history.Segments.Concat(archive.Segments.Where(copy => copy.Hsm == history.Hsm && (history.Segments.Count == 0 || copy.Number <= history.Segments[^1].Number))));
+    private readonly LogSegments _segments = new(
+        history.Segments.Concat(
+            archive.Segments.Where(copy => copy.Hsm == history.Hsm && (history.Segments.Count == 0 || copy.Number <= history.Segments[^1].Number))
+        )
+    );
     private readonly LogOutline _outline = new();
     private readonly List<LogGap> _gaps = [];
 
@@ -117,7 +121,12 @@ internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryF
     }
 
     private void NoteUnread(int index, DateTimeOffset? since, DateTimeOffset? until, string? failure) =>
-        Note(failure is null ? GapCause.Damaged : GapCause.Unreachable, since, until, failure ?? $"segment {_segments[index][0].Number} is damaged or incomplete");
+        Note(
+            failure is null ? GapCause.Damaged : GapCause.Unreachable,
+            since,
+            until,
+            failure ?? $"segment {_segments[index][0].Number} is damaged or incomplete"
+        );
 
     // For an HSM that has not listed its log.
     private void NoteEnd()

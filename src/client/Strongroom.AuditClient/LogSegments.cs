@@ -39,7 +39,8 @@ internal sealed class LogSegments(IEnumerable<SegmentCopy> copies)
         var to = until is null ? unlisted : await BisectAsync(unlisted, IsLate, cancel);
         return [.. Enumerable.Range(0, unlisted).Where(index => index >= from && index <= to), .. Listed()];
 
-        IEnumerable<int> Listed() => Enumerable.Range(unlisted, Count - unlisted).Where(index => !IsEarly(ListedStart(index + 1)) && !IsLate(ListedStart(index - 1)));
+        IEnumerable<int> Listed() =>
+            Enumerable.Range(unlisted, Count - unlisted).Where(index => !IsEarly(ListedStart(index + 1)) && !IsLate(ListedStart(index - 1)));
     }
 
     /// <summary>Returns the number of a segment's first event, and when it was opened. Null if no copy can be read.</summary>

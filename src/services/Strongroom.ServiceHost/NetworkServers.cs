@@ -119,7 +119,7 @@ internal sealed class NetworkServers : IDisposable
         }
 
         var keeper = new EndpointFiles(_layout).Records.Keeper!;
-        
+
         // The last mark of the trail must also cover the calls that end during the stop.
         using var served = new CancellationTokenSource();
         using var stopping = stop.Register(() => served.CancelAfter(CallsEndWithin));

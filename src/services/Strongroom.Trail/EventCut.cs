@@ -51,7 +51,8 @@ internal static class EventCut
     }
 
     // Searches find a call by such parameters.
-    private static bool IsName(string text) => text.Length <= MaxName && text.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is ':' or '/' or '_' or '-');
+    private static bool IsName(string text) =>
+        text.Length <= MaxName && text.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is ':' or '/' or '_' or '-');
 
     private static string Shorten(string text, int max)
     {

@@ -30,12 +30,7 @@ public static class MarkFile
     }
 
     /// <summary>Returns the newest signed mark in a log's folder, or null.</summary>
-    public static SignedMark? FindSigned(string folder) =>
-        TrailPart
-            .In(folder)
-            .Reverse()
-            .Select(ReadLastSigned)
-            .FirstOrDefault(mark => mark is not null);
+    public static SignedMark? FindSigned(string folder) => TrailPart.In(folder).Reverse().Select(ReadLastSigned).FirstOrDefault(mark => mark is not null);
 
     /// <summary>Returns the length of the complete lines, which never change.</summary>
     public static long FinalLength(TrailPart part)

@@ -70,7 +70,12 @@ public sealed class TrailSource(string folder, ITrailArchive? archive = null)
         var local = TrailPart.In(folder);
         var stored = archive?.Names.Select(name => TrailPart.Parse(Path.Combine(folder, name))).OfType<TrailPart>() ?? [];
         var earlier = EarlierBranches.SelectMany(branch => branch.Parts).ToLookup(part => part.Local.Name);
-        var parts = local.Concat(stored).DistinctBy(OrderOf).OrderBy(OrderOf).Select(part => new PartCopies(part, archive) { Earlier = [.. earlier[part.Name]] }).ToList();
+        var parts = local
+            .Concat(stored)
+            .DistinctBy(OrderOf)
+            .OrderBy(OrderOf)
+            .Select(part => new PartCopies(part, archive) { Earlier = [.. earlier[part.Name]] })
+            .ToList();
 
         // The repository announces a new part before it has any of its lines.
         if (parts is [.., { Local.Form: PartForm.Plain or PartForm.Gone } newest] && !local.Contains(newest.Local) && newest is { Last: null, Failure: null })
@@ -79,7 +84,9 @@ public sealed class TrailSource(string folder, ITrailArchive? archive = null)
         }
 
         // A new branch begins with the parts that the disk still had.
-        var inherited = EarlierBranches.LastOrDefault()?.Parts.TakeWhile(part => parts is [var first, ..] && OrderOf(part.Local).CompareTo(OrderOf(first.Local)) < 0);
+        var inherited = EarlierBranches
+            .LastOrDefault()
+            ?.Parts.TakeWhile(part => parts is [var first, ..] && OrderOf(part.Local).CompareTo(OrderOf(first.Local)) < 0);
         return [.. inherited ?? [], .. parts];
 
         static (DateOnly, int) OrderOf(TrailPart part) => (part.Day, part.Number);

@@ -46,9 +46,10 @@ public sealed class TrailVerifier
         }
         catch (Exception broken) when (broken is InvalidDataException or IOException or UnauthorizedAccessException)
         {
-            fault = broken.Message.Contains(folder, StringComparison.Ordinal) || broken.Message.Contains(parts[at].Local.Name, StringComparison.Ordinal)
-                ? broken.Message
-                : $"{ChooseForm(parts[at]).File} can't be read: {broken.Message.TrimEnd('.')}";
+            fault =
+                broken.Message.Contains(folder, StringComparison.Ordinal) || broken.Message.Contains(parts[at].Local.Name, StringComparison.Ordinal)
+                    ? broken.Message
+                    : $"{ChooseForm(parts[at]).File} can't be read: {broken.Message.TrimEnd('.')}";
         }
 
         return verifier._verdict with
@@ -86,7 +87,10 @@ public sealed class TrailVerifier
         for (var at = log.Parts.Length - 1; at >= 0; at--)
         {
             var part = log.Parts[at];
-            if (log.Outage is not null && (log.HasHoleBefore(at) || (at > 0 && ChooseForm(log.Parts[at - 1]).Form == PartForm.Gone && !IsExpired(log.Parts[at - 1]))))
+            if (
+                log.Outage is not null
+                && (log.HasHoleBefore(at) || (at > 0 && ChooseForm(log.Parts[at - 1]).Form == PartForm.Gone && !IsExpired(log.Parts[at - 1])))
+            )
             {
                 return at;
             }

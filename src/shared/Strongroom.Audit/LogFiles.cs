@@ -56,7 +56,11 @@ public static class LogFiles
     /// <summary>Returns the number in the name of a segment's file. Null for any other name.</summary>
     public static uint? NumberOf(string name)
     {
-        var isSegment = name.StartsWith("segment-", StringComparison.Ordinal) && (name.EndsWith(".log", StringComparison.Ordinal) || name.EndsWith(".log.gz", StringComparison.Ordinal));
-        return isSegment && uint.TryParse(name.Split('.')[0].AsSpan("segment-".Length), NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
+        var isSegment =
+            name.StartsWith("segment-", StringComparison.Ordinal)
+            && (name.EndsWith(".log", StringComparison.Ordinal) || name.EndsWith(".log.gz", StringComparison.Ordinal));
+        return isSegment && uint.TryParse(name.Split('.')[0].AsSpan("segment-".Length), NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+            ? number
+            : null;
     }
 }

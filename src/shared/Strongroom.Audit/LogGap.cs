@@ -26,7 +26,7 @@ public sealed record LogGap(string Log, GapCause Cause, string Text)
         var from = since is null ? "" : $" from {since:u}";
         var to = until is null ? "" : $" until {until:u}";
         var verb = cause == GapCause.UnknownEnd ? "may be" : "are";
-        
+
         // The name of a machine comes from a log that may not be verified, and is shown on terminals.
         var named = string.Concat(events.Select(letter => char.IsBetween(letter, ' ', '~') ? letter : '?'));
         return new(log, cause, $"{named}{from}{to} {verb} missing: {reason.TrimEnd('.')}.")

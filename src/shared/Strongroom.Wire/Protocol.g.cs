@@ -201,6 +201,7 @@ public enum Function : ulong
     ChangeMfa = 91,
     ListAudit = 96,
     ReadAudit = 97,
+    ListFormerHsms = 98,
     ShareKey = 100,
     UnshareKey = 101,
     GetKeyInfo = 102,
@@ -1173,6 +1174,31 @@ public readonly record struct WireAuditSegment(ulong Number, ulong Bytes, bool C
         Fields.Write(writer, Finished);
         Fields.Write(writer, FirstSequence);
         Fields.Write(writer, Opened);
+        writer.WriteEndArray();
+    }
+}
+
+/// <summary>An HSM that was removed, or that a restore has replaced.</summary>
+/// <param name="Hsm">HSM id</param>
+/// <param name="Left">microseconds since 1970; the HSM had left by then</param>
+public readonly record struct WireFormerHsm(string Hsm, ulong Left)
+{
+    public const int FieldCount = 2;
+
+    public static WireFormerHsm Read(CborReader reader)
+    {
+        Fields.Start(reader, FieldCount, "WireFormerHsm");
+        var @hsm = Fields.Text(reader, 32, "WireFormerHsm.Hsm");
+        var @left = Fields.UInt(reader);
+        reader.ReadEndArray();
+        return new WireFormerHsm(@hsm, @left);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        writer.WriteStartArray(FieldCount);
+        Fields.Write(writer, Hsm);
+        Fields.Write(writer, Left);
         writer.WriteEndArray();
     }
 }
@@ -4320,6 +4346,48 @@ public readonly record struct ReadAuditReply(ReadOnlyMemory<byte> Data, bool Fin
     {
         Fields.Write(writer, Data);
         Fields.Write(writer, Finished);
+    }
+}
+
+/// <summary>Lists the former HSMs, whose audit logs no present HSM has. For admins. Since 0.10.0.</summary>
+/// <param name="After">empty, or the last HSM of the previous page</param>
+public readonly record struct ListFormerHsmsRequest(string After) : IWireRequest<ListFormerHsmsRequest, ListFormerHsmsReply>
+{
+    public const int FieldCount = 1;
+
+    static int IWireFields<ListFormerHsmsRequest>.Count => FieldCount;
+
+    static Function IWireRequest<ListFormerHsmsRequest, ListFormerHsmsReply>.Function => Function.ListFormerHsms;
+
+    public static ListFormerHsmsRequest Read(CborReader reader)
+    {
+        var @after = Fields.Text(reader, 32, "ListFormerHsmsRequest.After");
+        return new ListFormerHsmsRequest(@after);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, After);
+    }
+}
+
+/// <summary>Answers ListFormerHsms.</summary>
+/// <param name="Hsms">in the order of their ids; empty after the last page</param>
+public readonly record struct ListFormerHsmsReply(WireFormerHsm[] Hsms) : IWireFields<ListFormerHsmsReply>
+{
+    public const int FieldCount = 1;
+
+    static int IWireFields<ListFormerHsmsReply>.Count => FieldCount;
+
+    public static ListFormerHsmsReply Read(CborReader reader)
+    {
+        var @hsms = Fields.List(reader, 256, WireFormerHsm.Read, "ListFormerHsmsReply.Hsms");
+        return new ListFormerHsmsReply(@hsms);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.WriteList(writer, Hsms, static (w, item) => item.Write(w));
     }
 }
 

@@ -53,7 +53,17 @@ internal sealed class CountedEvents(AuditOptions options, SegmentRoom room)
 
     // After the listed results, a key was used, a password was tried, or a change may have been made.
     private static bool IsRefusal(Rv result) =>
-        result is not (Rv.Ok or Rv.SignatureInvalid or Rv.EncryptedDataInvalid or Rv.AeadDecryptFailed or Rv.WrappedKeyInvalid or Rv.PinIncorrect or Rv.DeviceError or Rv.GeneralError);
+        result
+            is not (
+                Rv.Ok
+                or Rv.SignatureInvalid
+                or Rv.EncryptedDataInvalid
+                or Rv.AeadDecryptFailed
+                or Rv.WrappedKeyInvalid
+                or Rv.PinIncorrect
+                or Rv.DeviceError
+                or Rv.GeneralError
+            );
 
     private bool TryCountRefusal(string user, AuditOperation operation)
     {

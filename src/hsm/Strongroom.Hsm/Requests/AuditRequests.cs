@@ -72,7 +72,15 @@ public sealed class AuditRequests
         Outcome permitted = MayRead(caller);
         if (!permitted.IsOk)
         {
-            _journal.Management(caller, new AuditEvent { Operation = AuditOperation.AuditRead, Subject = caller.Subject, Result = permitted.Rv });
+            _journal.Management(
+                caller,
+                new AuditEvent
+                {
+                    Operation = AuditOperation.AuditRead,
+                    Subject = caller.Subject,
+                    Result = permitted.Rv,
+                }
+            );
             return permitted.Cause;
         }
 

@@ -19,7 +19,13 @@ internal sealed class Receivers : IAsyncDisposable
         foreach (var settings in state.Hsm.Audit.Forward)
         {
             var log = new ForwardedAuditLog(new LocalFeed(module, folder), ForwardPosition.FileOf(state, settings));
-            var forwarder = new Forwarder(settings.Name, settings.Connect(("strongroom-hsm", Product.Version)), log, text => Log.Forwarding(logger, text), TimeProvider.System)
+            var forwarder = new Forwarder(
+                settings.Name,
+                settings.Connect(("strongroom-hsm", Product.Version)),
+                log,
+                text => Log.Forwarding(logger, text),
+                TimeProvider.System
+            )
             {
                 Interval = TimeSpan.FromMilliseconds(200),
             };

@@ -40,7 +40,8 @@ internal static class AuditReading
 
         var page = former.Value.Where(one => string.CompareOrdinal(one.Hsm, request.After) > 0).Take(PageSize);
         return ValueTask.FromResult<Outcome<ListFormerHsmsReply>>(
-            new ListFormerHsmsReply([.. page.Select(one => new WireFormerHsm(one.Hsm, (ulong)Math.Max(0, AuditTime.ToMicroseconds(one.Left))))]));
+            new ListFormerHsmsReply([.. page.Select(one => new WireFormerHsm(one.Hsm, (ulong)Math.Max(0, AuditTime.ToMicroseconds(one.Left))))])
+        );
     }
 
     private static WireAuditSegment Describe(AuditSegment segment) =>

@@ -42,7 +42,12 @@ internal sealed class RemoteHsms(HsmClientOptions cluster)
     /// <summary>Whether an HSM answers. A refusal of this machine's client certificate is an answer too.</summary>
     public async Task<bool> AnswersAsync(HsmPlace place, CancellationToken cancel)
     {
-        var only = cluster with { Hsms = [new IPEndPoint(IPAddress.Parse(place.Address), place.Port)], FollowCluster = false, StopsWhenCertificateIsRefused = true };
+        var only = cluster with
+        {
+            Hsms = [new IPEndPoint(IPAddress.Parse(place.Address), place.Port)],
+            FollowCluster = false,
+            StopsWhenCertificateIsRefused = true,
+        };
         return await AskAsync(only, TryAsync, AnswerWithin, cancel) is "";
 
         static async Task<string?> TryAsync(HsmClient client, CancellationToken within)

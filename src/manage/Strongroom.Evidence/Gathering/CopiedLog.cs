@@ -23,7 +23,9 @@ internal sealed record CopiedLog(string Hsm, string Folder, bool IsRestoreTest, 
         {
             using var certificate = X509Certificate2.CreateFromPem(SavedText.ReadPemFile(Path.Combine(folder, LogFiles.Certificates)));
             var key = Convert.ToHexStringLower(SHA256.HashData(certificate.PublicKey.ExportSubjectPublicKeyInfo()));
-            var report = beginsInArchive ? LogVerifier.VerifyFromAnySegment(folder, [certificate], anchors) : LogVerifier.Verify(folder, [certificate], anchors);
+            var report = beginsInArchive
+                ? LogVerifier.VerifyFromAnySegment(folder, [certificate], anchors)
+                : LogVerifier.Verify(folder, [certificate], anchors);
             return new CopiedLog(hsm, folder, isRestoreTest, report, key);
         }
         catch (CryptographicException error)

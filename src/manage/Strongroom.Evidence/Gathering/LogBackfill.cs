@@ -52,7 +52,13 @@ internal sealed class LogBackfill(AuditArchive archive, DateTimeOffset? since)
     }
 
     // Puts the fullest copy of a segment into the folder. An export can have only the beginning of its last segment.
-    private async Task<(OpeningRecord? Opening, long AddedBytes)> CompleteAsync(string folder, SegmentFile? file, IEnumerable<SegmentCopy> copies, OpeningRecord? next, CancellationToken cancel)
+    private async Task<(OpeningRecord? Opening, long AddedBytes)> CompleteAsync(
+        string folder,
+        SegmentFile? file,
+        IEnumerable<SegmentCopy> copies,
+        OpeningRecord? next,
+        CancellationToken cancel
+    )
     {
         var best = file is null ? new SegmentScan() : SegmentScan.Of(LogFiles.Open(file));
         var (draft, added) = (Path.Combine(folder, "download"), 0L);

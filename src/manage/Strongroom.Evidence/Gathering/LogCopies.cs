@@ -62,7 +62,12 @@ internal static class LogCopies
                 continue;
             }
 
-            logs.Add(CopiedLog.Verify(hsm.Value, folder, isRestoreTest, [.. log.OfType<AuditHead>()], beginsInArchive) with { IsCurrent = current.ContainsKey(hsm) });
+            logs.Add(
+                CopiedLog.Verify(hsm.Value, folder, isRestoreTest, [.. log.OfType<AuditHead>()], beginsInArchive) with
+                {
+                    IsCurrent = current.ContainsKey(hsm),
+                }
+            );
         }
 
         return logs;

@@ -133,7 +133,11 @@ internal static class KmsStatements
         }
 
         // The trail does not show whether a former machine was lost. An HSM that has logged its own erasure was removed in order.
-        var erased = history.Ever(Topic.Hsms).Where(entry => entry.Event is { Operation: AuditOperation.EraseHsm, Result: 0 } && entry.Event.Detail.StartsWith(entry.Log.Hsm, StringComparison.Ordinal));
+        var erased = history
+            .Ever(Topic.Hsms)
+            .Where(entry =>
+                entry.Event is { Operation: AuditOperation.EraseHsm, Result: 0 } && entry.Event.Detail.StartsWith(entry.Log.Hsm, StringComparison.Ordinal)
+            );
         return logs.GapsIn(history.Period.Since ?? DateTimeOffset.MinValue, history.Period.Until)
             .Where(gap => gap.Cause != GapCause.UnknownEnd || !erased.Any(entry => logs.EndsAtAnchorOf(gap.Log, entry.Log.Hsm)));
     }

@@ -17,13 +17,19 @@ internal sealed partial class LogCoverage(LogHistory history)
     public LogGap[] Gaps() => [.. history.Logs.SelectMany(GapsOf), .. history.Outlines.Keys.SelectMany(Losses), .. MissingLogs(), .. UnknownPast()];
 
     private IEnumerable<LogGap> Losses(string hsm) =>
-        history.Outlines[hsm].Losses(EndOf(hsm, history.FirstEntries.GetValueOrDefault(hsm)?.Event.Time)?.Event.Time).Where(gap => Overlaps(gap.Since, gap.Until));
+        history
+            .Outlines[hsm]
+            .Losses(EndOf(hsm, history.FirstEntries.GetValueOrDefault(hsm)?.Event.Time)?.Event.Time)
+            .Where(gap => Overlaps(gap.Since, gap.Until));
 
     private IEnumerable<LogGap> GapsOf(CopiedLog log)
     {
         if (!log.Report.IsIntact)
         {
-            yield return new(log.Hsm, GapCause.Damaged, $"The log of {log.Hsm} is not intact: {log.Report.Findings[0]}. Later entries are left out.") { Since = log.Report.CompleteUpTo?.Time ?? DateTimeOffset.MinValue };
+            yield return new(log.Hsm, GapCause.Damaged, $"The log of {log.Hsm} is not intact: {log.Report.Findings[0]}. Later entries are left out.")
+            {
+                Since = log.Report.CompleteUpTo?.Time ?? DateTimeOffset.MinValue,
+            };
         }
 
         if (log.IsRestoreTest)
@@ -95,7 +101,13 @@ internal sealed partial class LogCoverage(LogHistory history)
                 .ToList();
             if (!earlier.Contains(Named(restore)) || !earlier.TrueForAll(explained.Contains))
             {
-                yield return Missing("", GapCause.Lost, $"The cluster was restored at {Period.Text(restore.Event.Time)}, and logs from before that are missing", null, restore.Event.Time);
+                yield return Missing(
+                    "",
+                    GapCause.Lost,
+                    $"The cluster was restored at {Period.Text(restore.Event.Time)}, and logs from before that are missing",
+                    null,
+                    restore.Event.Time
+                );
             }
         }
     }
@@ -113,7 +125,10 @@ internal sealed partial class LogCoverage(LogHistory history)
 
     private LogGap Missing(string hsm, GapCause cause, string text, DateTimeOffset? since, DateTimeOffset? until) =>
         new(hsm, history.UnreadCopies is null ? cause : GapCause.Unreachable, $"{text}. {history.UnreadCopies ?? Remedy}")
-        { Since = since ?? DateTimeOffset.MinValue, Until = until ?? DateTimeOffset.MaxValue };
+        {
+            Since = since ?? DateTimeOffset.MinValue,
+            Until = until ?? DateTimeOffset.MaxValue,
+        };
 
     private bool Overlaps(DateTimeOffset? from, DateTimeOffset to) => !(from >= _period.Until) && !(to < _period.Since);
 

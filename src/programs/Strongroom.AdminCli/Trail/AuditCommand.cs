@@ -23,7 +23,11 @@ internal static class AuditCommand
     private static readonly Option<string?> Operation = new("--operation") { Description = "such as Sign, Login or GenerateKeyPair", HelpName = "NAME" };
     private static readonly Option<string?> Result = new("--result") { Description = "ok, or a return code such as CKR_PIN_INCORRECT", HelpName = "CKR" };
     private static readonly Option<bool> Failures = new("--failures") { Description = "only refused operations" };
-    private static readonly Option<string?> Since = new("--since") { Description = "events from this time on: 2026-11-24T09:00:00Z, or an age such as 7d", HelpName = "TIME" };
+    private static readonly Option<string?> Since = new("--since")
+    {
+        Description = "events from this time on: 2026-11-24T09:00:00Z, or an age such as 7d",
+        HelpName = "TIME",
+    };
     private static readonly Option<string?> Until = new("--until") { Description = "events before this time", HelpName = "TIME" };
 
     public static Command Create() =>
@@ -35,9 +39,11 @@ internal static class AuditCommand
                     "Print all matching events, oldest first, also from removed HSMs and the backup repository.",
                     Example,
                     ListAsync,
-                    [User, Key, Operation, Result, Failures, Since, Until, CommandLineOptions.JsonLines, .. Actor.Options]),
+                    [User, Key, Operation, Result, Failures, Since, Until, CommandLineOptions.JsonLines, .. Actor.Options]
+                ),
             },
-            Example);
+            Example
+        );
 
     private static async Task<int> ListAsync(ParseResult parsed, CancellationToken cancel)
     {
@@ -74,7 +80,13 @@ internal static class AuditCommand
     {
         try
         {
-            var filter = FilterText.Parse(parsed.GetValue(User), parsed.GetValue(Operation), parsed.GetValue(Result), parsed.GetValue(Since), parsed.GetValue(Until));
+            var filter = FilterText.Parse(
+                parsed.GetValue(User),
+                parsed.GetValue(Operation),
+                parsed.GetValue(Result),
+                parsed.GetValue(Since),
+                parsed.GetValue(Until)
+            );
             return filter with { Failures = parsed.GetValue(Failures) };
         }
         catch (FormatException invalid)
@@ -95,7 +107,8 @@ internal static class AuditCommand
             ? handles
             : throw new RefusalException(
                 $"--key: no key of {cluster} has the label {Printable.Text(key)}.",
-                "Give the key's reference. To find that of a deleted key, search with --operation DestroyObject.");
+                "Give the key's reference. To find that of a deleted key, search with --operation DestroyObject."
+            );
     }
 
     // A table would need all events in memory.
@@ -104,6 +117,8 @@ internal static class AuditCommand
         var e = entry.Event;
         var user = entry.Subject.User is "" ? "-" : entry.Subject.User;
         var target = e.Key is { } key ? ClusterKeyList.Reference(key) : e.Target?.Name ?? "-";
-        return Printable.Text($"{e.Time:u}  {entry.Log.Hsm}  {user, -12}  {e.Operation, -16}  {target, -18}  {StandardNames.OfResult(e.Result)}  {e.Detail}".TrimEnd());
+        return Printable.Text(
+            $"{e.Time:u}  {entry.Log.Hsm}  {user, -12}  {e.Operation, -16}  {target, -18}  {StandardNames.OfResult(e.Result)}  {e.Detail}".TrimEnd()
+        );
     }
 }

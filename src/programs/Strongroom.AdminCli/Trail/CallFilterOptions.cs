@@ -76,7 +76,10 @@ internal static class CallFilterOptions
             Screen.Warning($"{key.Name} has named several keys. The calls of all of them are shown: {Printable.Text(string.Join(", ", key.KeysOfAlias))}");
         }
 
-        return filter with { Key = key };
+        return filter with
+        {
+            Key = key,
+        };
     }
 
     /// <summary>Suggests an operation of the APIs, if a search for a similar name has found nothing.</summary>

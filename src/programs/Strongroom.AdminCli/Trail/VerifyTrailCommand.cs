@@ -61,7 +61,12 @@ internal static class VerifyTrailCommand
                     : throw new RefusalException("--path must name a folder with a log of calls.");
             var trust = ReadTrust(parsed) with { Since = since, ExpiredBefore = now - (retention ?? TimeSpan.FromDays(TrailKeeping.DefaultDays)) };
             var copy = new TrailSource(folder);
-            return Report(parsed, [(folder, TrailVerifier.Run(copy, trust))], [.. copy.FindGaps(since, DateTimeOffset.MaxValue, trust.ExpiredBefore)], trust.Anchor is null ? "no --head was given" : null);
+            return Report(
+                parsed,
+                [(folder, TrailVerifier.Run(copy, trust))],
+                [.. copy.FindGaps(since, DateTimeOffset.MaxValue, trust.ExpiredBefore)],
+                trust.Anchor is null ? "no --head was given" : null
+            );
         }
 
         TrailCommand.RequireDeployment(parsed.Layout());
@@ -102,7 +107,7 @@ internal static class VerifyTrailCommand
     private static int Report(ParseResult parsed, (string Folder, TrailVerdict Verdict)[] logs, LogGap[] gaps, string? unanchored)
     {
         var broken = logs.Select(log => log.Verdict).FirstOrDefault(verdict => verdict.Break is not null);
-        
+
         // The signatures decide whether a deletion was allowed. These gaps are calls that the verification could not see.
         var missing = Array.Find(gaps, gap => gap.Cause is GapCause.Unreachable or GapCause.Lost)?.Text;
         if (parsed.GetValue(CommandLineOptions.Json))

@@ -143,5 +143,4 @@ internal sealed class ClusterLogs : IAsyncDisposable
         _logs.Add(log);
         return log;
     }
-
 }

@@ -47,7 +47,10 @@ internal static class FilterOptions
     {
         try
         {
-            return FilterText.Parse(call.Get(User), call.Get(Operation), call.Get(Result), call.Get(Since), call.Get(Until)) with { Failures = call.Get(Failures) };
+            return FilterText.Parse(call.Get(User), call.Get(Operation), call.Get(Result), call.Get(Since), call.Get(Until)) with
+            {
+                Failures = call.Get(Failures),
+            };
         }
         catch (FormatException invalid)
         {
@@ -74,5 +77,4 @@ internal static class FilterOptions
             _ => keys.Select(found => found.Handle).ToHashSet(),
         };
     }
-
 }

@@ -35,7 +35,10 @@ internal static class PolicyDifference
 
         var author = previous.Caller.NameFor(visit.Session.Person.Account);
         return Join(
-            When(CallGaps.OfChanges(found, previous.Time).Any(), Notice("warn", "A part of the log can't be read, so another change may have come in between.")),
+            When(
+                CallGaps.OfChanges(found, previous.Time).Any(),
+                Notice("warn", "A part of the log can't be read, so another change may have come in between.")
+            ),
             Hint($"Compared with the policy that {author} set with {previous.Action} on {Time(previous.Time, "seconds")}:"),
             TextDiff.Of(PolicyOf(previous), policy)
         );

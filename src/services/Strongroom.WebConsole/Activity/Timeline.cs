@@ -146,5 +146,4 @@ internal sealed class Timeline(Visit visit, string key, string show)
             && (show is not ("changes" or "uses") || !Routine.Contains(entry.Event.Operation))
             && (show != "changes" || !Uses.Contains(entry.Event.Operation));
     }
-
 }

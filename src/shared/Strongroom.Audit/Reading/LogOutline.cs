@@ -20,7 +20,8 @@ public sealed class LogOutline
             entry.Event is { Operation: AuditOperation.EraseHsm, Result: 0 }
             && entry.Event.Detail.StartsWith(entry.Log.Hsm, StringComparison.Ordinal)
             && Last!.Log.Reboot == entry.Log.Reboot
-            && Last.Event.Time - entry.Event.Time <= MaxLifeAfterErasure);
+            && Last.Event.Time - entry.Event.Time <= MaxLifeAfterErasure
+        );
 
     /// <summary>Whether an HSM reports in this entry that its log lacks events. These texts are part of the log's format.</summary>
     public static bool ReportsLoss(AuditEntry entry) =>
@@ -42,7 +43,10 @@ public sealed class LogOutline
             Keep(_previous);
         }
 
-        if (isInOtherSegment || entry.Event.Operation is AuditOperation.AuditAlarm or AuditOperation.AuditRefusals or AuditOperation.AuditRecovery or AuditOperation.EraseHsm)
+        if (
+            isInOtherSegment
+            || entry.Event.Operation is AuditOperation.AuditAlarm or AuditOperation.AuditRefusals or AuditOperation.AuditRecovery or AuditOperation.EraseHsm
+        )
         {
             Keep(entry);
         }
@@ -103,12 +107,18 @@ public sealed class LogOutline
     {
         var after = since is { } time ? $"between {Text(time)} and" : "before";
         return new(entry.Log.Hsm, GapCause.Lost, $"The log of {entry.Log.Hsm} lacks events {after} {Text(entry.Event.Time)}: {entry.Event.Detail}.")
-        { Since = since ?? DateTimeOffset.MinValue, Until = entry.Event.Time };
+        {
+            Since = since ?? DateTimeOffset.MinValue,
+            Until = entry.Event.Time,
+        };
     }
 
     private static LogGap Unlogged(AuditEntry alarm, DateTimeOffset until) =>
         new(alarm.Log.Hsm, GapCause.Lost, $"The log of {alarm.Log.Hsm} was full at {Text(alarm.Event.Time)}, and operations continued without being logged.")
-        { Since = alarm.Event.Time, Until = until };
+        {
+            Since = alarm.Event.Time,
+            Until = until,
+        };
 
     private static DateTimeOffset? FullSince(AuditEntry entry) =>
         DateTimeOffset.TryParse(entry.Event.Detail.Split("since ")[^1], CultureInfo.InvariantCulture, out var since) ? since : null;

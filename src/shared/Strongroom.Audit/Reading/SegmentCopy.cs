@@ -7,8 +7,7 @@ public sealed record SegmentCopy(string Hsm, uint Number, Func<FileStream, long,
     /// <summary>The number of the first event, and when the segment was opened. Null if only reading the segment shows them.</summary>
     public (ulong Sequence, DateTimeOffset Time)? Start { get; init; }
 
-    public static SegmentCopy Of(string hsm, SegmentFile file) =>
-        new(hsm, file.Number, async (to, _, cancel) =>
+    public static SegmentCopy Of(string hsm, SegmentFile file) => new(hsm, file.Number, async (to, _, cancel) =>
         {
             await using var from = new FileStream(file.Path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
             await from.CopyToAsync(to, cancel);

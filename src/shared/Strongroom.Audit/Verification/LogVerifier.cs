@@ -32,7 +32,8 @@ public sealed class LogVerifier
     /// <summary>Verifies the segments of an HSM's log.</summary>
     /// <param name="certificates">The HSM's identity certificates. A head is valid if one of them has signed it.</param>
     /// <param name="anchors">Heads from other places. Each must itself be signed.</param>
-    public static VerificationReport Verify(string directory, IReadOnlyList<X509Certificate2> certificates, params IReadOnlyList<AuditHead> anchors) => Run(new LogVerifier(certificates, anchors), directory);
+    public static VerificationReport Verify(string directory, IReadOnlyList<X509Certificate2> certificates, params IReadOnlyList<AuditHead> anchors) =>
+        Run(new LogVerifier(certificates, anchors), directory);
 
     /// <summary>Like <see cref="Verify"/>, but the folder may begin with any segment. The caller must tell its user where the log begins.</summary>
     public static VerificationReport VerifyFromAnySegment(string directory, IReadOnlyList<X509Certificate2> certificates, IReadOnlyList<AuditHead> anchors)

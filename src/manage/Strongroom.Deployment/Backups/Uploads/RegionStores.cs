@@ -15,7 +15,10 @@ internal static class RegionStores
             record.Bucket is null ? new FolderRegionStore(record.Store, record.IsMarked) : new S3RegionStore(record),
             record.Store,
             TimeProvider.System
-        ) { HasManyFiles = hasManyFiles };
+        )
+        {
+            HasManyFiles = hasManyFiles,
+        };
 
     /// <summary>Checks that a store's files can be listed.</summary>
     /// <exception cref="RefusalException">The store can't be used.</exception>

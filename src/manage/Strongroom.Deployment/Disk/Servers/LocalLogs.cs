@@ -43,7 +43,8 @@ internal static class LocalLogs
     public static long CountWritten(string path) => new FileInfo(path).Length;
 
     /// <summary>Returns a time after all records of a listed file.</summary>
-    public static DateTimeOffset EndOf(string path) => TrailPart.Parse($"{LogPiece.StemOf(Path.GetFileName(path))}.marks")?.EndOfDay ?? File.GetLastWriteTimeUtc(path);
+    public static DateTimeOffset EndOf(string path) =>
+        TrailPart.Parse($"{LogPiece.StemOf(Path.GetFileName(path))}.marks")?.EndOfDay ?? File.GetLastWriteTimeUtc(path);
 
     /// <summary>Returns the member "audit" of hsm.json.</summary>
     public static JsonNode? ReadAuditSettings(Layout layout, HsmRecord hsm) => SavedJson.ReadNode(layout.HsmSettings(hsm.Id))?["audit"];

@@ -97,7 +97,8 @@ internal sealed class LogCopy(string folder)
         }
     }
 
-    private static string[] FilesOf(TrailPart part) => [.. Enum.GetValues<PartForm>().Select(form => part with { Form = form }).SelectMany(form => new[] { form.Index, form.File })];
+    private static string[] FilesOf(TrailPart part) =>
+        [.. Enum.GetValues<PartForm>().Select(form => part with { Form = form }).SelectMany(form => new[] { form.Index, form.File })];
 
     private static bool IsIn(ITrailArchive archive, TrailPart part)
     {
@@ -107,7 +108,8 @@ internal sealed class LogCopy(string folder)
             stored = stored with { Form = PartForm.Changes };
         }
 
-        return IsFinished(stored.File) && IsFinished(stored.Marks)
+        return IsFinished(stored.File)
+            && IsFinished(stored.Marks)
             && MarkFile.TryReadLast(stored)?.Mark == MarkFile.TryReadLast(part)?.Mark
             && TrailVerifier.IsWhole(stored);
 

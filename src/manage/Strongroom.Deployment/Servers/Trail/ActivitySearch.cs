@@ -40,7 +40,8 @@ public sealed class ActivitySearch(string account, string firstAccount)
     public DateTimeOffset Until { get; init; } = DateTimeOffset.MaxValue;
 
     // Null if the target is not the whole name of a key.
-    private KeySelection? Key => KeySelection.IsAlias(Target) || IsId(Target) || IsKeyArn(Target) ? new(Target) { KeysOfAlias = KeysOfAlias, Account = account } : null;
+    private KeySelection? Key =>
+        KeySelection.IsAlias(Target) || IsId(Target) || IsKeyArn(Target) ? new(Target) { KeysOfAlias = KeysOfAlias, Account = account } : null;
 
     // Most other lines are rejected by their text, without being parsed. This works only for texts that JSON does not escape.
     private string[] Needed =>
@@ -126,7 +127,9 @@ public sealed class ActivitySearch(string account, string firstAccount)
             && HasUser(logged)
             && Has(logged["requestID"], Request)
             && Has(logged["eventName"], Operation)
-            && (Key is { } key ? LoggedCall.TryParse(line) is { } call && key.Takes(call with { Account = recipient }) : HasTarget(logged, resources, recipient))
+            && (
+                Key is { } key ? LoggedCall.TryParse(line) is { } call && key.Takes(call with { Account = recipient }) : HasTarget(logged, resources, recipient)
+            )
             && Show switch
             {
                 "changes" => $"{logged["readOnly"]}" == "false",

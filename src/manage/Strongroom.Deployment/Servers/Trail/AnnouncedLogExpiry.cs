@@ -10,7 +10,9 @@ namespace Strongroom.Deployment.Servers.Trail;
 /// <param name="keptDays">No part that is younger is deleted.</param>
 public sealed class AnnouncedLogExpiry(RegionRecord repository, int keptDays, IProgress<ProgressReport> progress, TimeProvider time)
 {
-    private readonly TimeSpan _kept = keptDays is >= 1 and <= 36500 ? TimeSpan.FromDays(keptDays) : throw new RefusalException($"Logs can be kept for 1 to 36500 days, not for {keptDays}.");
+    private readonly TimeSpan _kept = keptDays is >= 1 and <= 36500
+        ? TimeSpan.FromDays(keptDays)
+        : throw new RefusalException($"Logs can be kept for 1 to 36500 days, not for {keptDays}.");
 
     /// <param name="isDryRun">Whether only to report what would be deleted.</param>
     /// <returns>The number of logs with parts that are due, but that the credentials may not delete. Locked parts do not count.</returns>
@@ -44,7 +46,9 @@ public sealed class AnnouncedLogExpiry(RegionRecord repository, int keptDays, IP
         var isEarly = due.Count < announced.Count;
         if (isEarly)
         {
-            progress.Warning($"Parts of the log {name} are announced as expired, but stay until they are {keptDays} days old. If the retention is shorter, set --keep-log-days. If not, a machine may be compromised.");
+            progress.Warning(
+                $"Parts of the log {name} are announced as expired, but stay until they are {keptDays} days old. If the retention is shorter, set --keep-log-days. If not, a machine may be compromised."
+            );
         }
 
         try
@@ -64,7 +68,11 @@ public sealed class AnnouncedLogExpiry(RegionRecord repository, int keptDays, IP
         }
         catch (DeletionRefusedException refusal)
         {
-            progress.Line(refusal.IsLocked ? $"A file of the log {name} stays until its object lock ends." : $"A file of the log {name} stays: {refusal.Message.TrimEnd('.')}.");
+            progress.Line(
+                refusal.IsLocked
+                    ? $"A file of the log {name} stays until its object lock ends."
+                    : $"A file of the log {name} stays: {refusal.Message.TrimEnd('.')}."
+            );
             return refusal.IsLocked;
         }
     }

@@ -72,13 +72,21 @@ public static class ArchivedAuditLogs
             if (LogFiles.NumberOf(name) is { } number)
             {
                 yield return new(branch.Log, number, async (to, needed, stop) =>
-                    await DownloadAsync(store, branch, await store.ListPiecesAsync(branch.Source, name, stop), to, needed, stop));
+                    await DownloadAsync(store, branch, await store.ListPiecesAsync(branch.Source, name, stop), to, needed, stop)
+                );
             }
         }
     }
 
     // A file can be stored in several lengths, and pieces can overlap.
-    private static async Task DownloadAsync(LogStore store, LogBranch branch, IEnumerable<LogPiece> pieces, Stream to, long neededBytes, CancellationToken cancel)
+    private static async Task DownloadAsync(
+        LogStore store,
+        LogBranch branch,
+        IEnumerable<LogPiece> pieces,
+        Stream to,
+        long neededBytes,
+        CancellationToken cancel
+    )
     {
         var fullest = pieces.GroupBy(piece => piece.Total).MaxBy(LogPiece.EndOf)?.ToArray() ?? [];
         foreach (var piece in LogPiece.From(0, fullest).TakeWhile(piece => piece.Offset < neededBytes))

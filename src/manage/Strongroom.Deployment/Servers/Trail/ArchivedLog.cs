@@ -52,7 +52,10 @@ internal sealed class ArchivedLog : ITrailArchive
             throw new FileNotFoundException($"{Location}/{name} was not found.");
         }
 
-        return new PieceStream(pieces, piece => Ask(() => _store.TryGetAsync(_source, piece, _cancel)) ?? throw new InvalidDataException($"{Location}/{piece.Name} is damaged, or was written with another region key"));
+        return new PieceStream(pieces, piece =>
+            Ask(() => _store.TryGetAsync(_source, piece, _cancel))
+            ?? throw new InvalidDataException($"{Location}/{piece.Name} is damaged, or was written with another region key")
+        );
     }
 
     private T Ask<T>(Func<Task<T>> ask)

@@ -55,7 +55,12 @@ public sealed record CallFilter
             terms.Add([TrailTerms.Failure]);
         }
 
-        return new(Takes) { Terms = [.. terms], Since = Since, Until = Until };
+        return new(Takes)
+        {
+            Terms = [.. terms],
+            Since = Since,
+            Until = Until,
+        };
     }
 
     private static bool Same(string one, string? other) => one.Equals(other, StringComparison.OrdinalIgnoreCase);
@@ -75,5 +80,4 @@ public sealed record CallFilter
 
     private static bool IsSessionOf(LoggedCall call, string partition, string account, string role) =>
         call.Caller.StartsWith($"arn:{partition}:sts::{account}:assumed-{role.Split('/')[0]}/{role.Split('/')[^1]}/", StringComparison.Ordinal);
-
 }

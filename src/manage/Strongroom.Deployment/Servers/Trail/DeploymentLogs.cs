@@ -25,7 +25,8 @@ public sealed class DeploymentLogs
     private readonly TimeProvider _time;
     private TimeSpan? _retention;
 
-    private DeploymentLogs(Layout layout, TrailAnchoring anchoring, TrailEnds ends, TimeProvider time) => (_layout, _anchoring, _anchors, _listing, _ends, _time) = (layout, anchoring, ends.Anchors, ends.Listing, ends, time);
+    private DeploymentLogs(Layout layout, TrailAnchoring anchoring, TrailEnds ends, TimeProvider time) =>
+        (_layout, _anchoring, _anchors, _listing, _ends, _time) = (layout, anchoring, ends.Anchors, ends.Listing, ends, time);
 
     /// <summary>The newest calls of other machines can be missing without a gap, because they need up to a minute to arrive.</summary>
     public bool HasOtherMachines => _anchoring.HasOtherMachines;
@@ -40,7 +41,8 @@ public sealed class DeploymentLogs
 
     /// <summary>Finds the logs.</summary>
     /// <param name="patience">How long to wait for marks that the cluster knows, but that have not reached the store yet.</param>
-    public static Task<DeploymentLogs> FetchAsync(Layout layout, TimeSpan patience, CancellationToken cancel) => FetchAsync(layout, patience, TimeProvider.System, cancel);
+    public static Task<DeploymentLogs> FetchAsync(Layout layout, TimeSpan patience, CancellationToken cancel) =>
+        FetchAsync(layout, patience, TimeProvider.System, cancel);
 
     /// <summary>Finds the logs, with the clock that decides which calls have expired.</summary>
     public static async Task<DeploymentLogs> FetchAsync(Layout layout, TimeSpan patience, TimeProvider time, CancellationToken cancel)
@@ -171,7 +173,11 @@ public sealed class DeploymentLogs
     {
         foreach (var hsm in _anchoring.FindSilent(_anchors))
         {
-            yield return new("", GapCause.Unreachable, $"The calls to the machine of {hsm} are missing, because its servers have not signed any. Start or upgrade them.");
+            yield return new(
+                "",
+                GapCause.Unreachable,
+                $"The calls to the machine of {hsm} are missing, because its servers have not signed any. Start or upgrade them."
+            );
         }
 
         // Only the repository knows all logs from before a restore.

@@ -7,10 +7,20 @@ internal sealed class ExpiringSource(LogStore store, string source, List<LogPiec
 {
     private readonly ILookup<string, LogPiece> _finished = pieces.ToLookup(piece => LogPiece.StemOf(piece.File));
     private readonly ILookup<string, string> _growing = growing.ToLookup(LogPiece.StemOf);
-    private readonly string[] _parts = [.. pieces.Select(piece => piece.File).Concat(growing).Where(name => !LogPiece.IsCertificate(name)).Select(LogPiece.StemOf).Distinct().Order(StringComparer.Ordinal)];
+    private readonly string[] _parts =
+    [
+        .. pieces
+            .Select(piece => piece.File)
+            .Concat(growing)
+            .Where(name => !LogPiece.IsCertificate(name))
+            .Select(LogPiece.StemOf)
+            .Distinct()
+            .Order(StringComparer.Ordinal),
+    ];
 
     /// <summary>The dates and sizes of the finished records.</summary>
-    public (DateTimeOffset End, long Bytes)[] Sizes => [.. pieces.Where(piece => LogPiece.HasAllRecords(piece.File)).Select(piece => (piece.Written, (long)piece.Length))];
+    public (DateTimeOffset End, long Bytes)[] Sizes =>
+        [.. pieces.Where(piece => LogPiece.HasAllRecords(piece.File)).Select(piece => (piece.Written, (long)piece.Length))];
 
     public static async Task<ExpiringSource> ListAsync(LogStore store, string source, CancellationToken cancel)
     {

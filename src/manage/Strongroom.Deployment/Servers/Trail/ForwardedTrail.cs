@@ -148,7 +148,8 @@ internal sealed class ForwardedTrail(string folder, string machine, string recei
         }
     }
 
-    private ForwardedMessage Notice(string operation, JsonObject members) => new(time.GetUtcNow(), Severity.Critical, machine, 0, operation, members.ToJsonString());
+    private ForwardedMessage Notice(string operation, JsonObject members) =>
+        new(time.GetUtcNow(), Severity.Critical, machine, 0, operation, members.ToJsonString());
 
     private sealed record Position(TrailPart Part, long Bytes, bool IsFinished = false);
 }

@@ -22,7 +22,10 @@ public sealed record KeySelection(string Name)
 
     /// <summary>Only resources and the parameters that name keys count. A caller can write any text into an encryption context.</summary>
     public bool Takes(LoggedCall call) =>
-        call.Keys.Append(call.NamedKey).Concat(call.OtherNames).Any(named => named.Length > 0 && KeysOfAlias.Append(Name).Any(wanted => IsSame(wanted, named, call)));
+        call
+            .Keys.Append(call.NamedKey)
+            .Concat(call.OtherNames)
+            .Any(named => named.Length > 0 && KeysOfAlias.Append(Name).Any(wanted => IsSame(wanted, named, call)));
 
     /// <summary>Adds the keys that the alias has named at any time in the trail. A search for a short period needs the earlier changes too.</summary>
     /// <param name="read">Returns the events of all machines that match a search.</param>
@@ -34,14 +37,21 @@ public sealed record KeySelection(string Name)
         }
 
         var alias = LoggedCall.ResourceOf(Name);
-        var changes = new TrailSearch(line => line.Contains(alias, StringComparison.Ordinal)) { Terms = [[.. AliasChanges.Select(TrailTerms.Of)]] };
+        var changes = new TrailSearch(line => line.Contains(alias, StringComparison.Ordinal))
+        {
+            Terms =
+            [
+                [.. AliasChanges.Select(TrailTerms.Of)],
+            ],
+        };
         return read(changes).Select(LoggedCall.TryParse).OfType<LoggedCall>().Aggregate(this, (known, call) => known.After(call));
     }
 
     /// <summary>Adds the keys of a call that has changed the alias. The event of UpdateAlias has both the new and the old key.</summary>
     public KeySelection After(LoggedCall call)
     {
-        var isChange = IsAlias(Name) && call.Error.Length == 0 && AliasChanges.Contains(call.Operation) && call.OtherNames.Any(named => IsSame(Name, named, call));
+        var isChange =
+            IsAlias(Name) && call.Error.Length == 0 && AliasChanges.Contains(call.Operation) && call.OtherNames.Any(named => IsSame(Name, named, call));
         return isChange ? this with { KeysOfAlias = [.. KeysOfAlias.Union(call.Keys)] } : this;
     }
 

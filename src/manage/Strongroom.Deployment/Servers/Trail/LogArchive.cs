@@ -17,7 +17,8 @@ internal sealed class LogArchive(LogStore store, string log, TimeProvider time)
     private readonly HashSet<string> _readBack = [];
     private volatile string[] _confirmed = [];
     private LogShipper? _shipper;
-    private DateTimeOffset _listed, _used;
+    private DateTimeOffset _listed,
+        _used;
 
     public LogStore Store => store;
 
@@ -74,7 +75,10 @@ internal sealed class LogArchive(LogStore store, string log, TimeProvider time)
     // The newest bytes are left out. So a part is checked when its local copy will soon go, and a restart does not download the whole log.
     private async Task ReadBackAsync(LogShipper shipper, IReadOnlyList<(string Path, long? Final)> files, long newestBytes, CancellationToken cancel)
     {
-        var whole = files.Where(file => LogPiece.HasAllRecords(file.Path)).Select(file => (Part: PartOf(file.Path), Bytes: LocalLogs.CountWritten(file.Path))).ToArray();
+        var whole = files
+            .Where(file => LogPiece.HasAllRecords(file.Path))
+            .Select(file => (Part: PartOf(file.Path), Bytes: LocalLogs.CountWritten(file.Path)))
+            .ToArray();
         _readBack.IntersectWith(whole.Select(one => one.Part));
         var filesOf = files.ToLookup(file => PartOf(file.Path));
         var (left, read) = (whole.Sum(one => one.Bytes), 0L);

@@ -5,7 +5,8 @@ namespace Strongroom.Deployment.Servers.Trail;
 /// <summary>Says weeks ahead when a lack of space will cost records, at the rate of the last week.</summary>
 internal static class LogForecast
 {
-    private const int WarningDays = 28, MeasuredDays = 7;
+    private const int WarningDays = 28,
+        MeasuredDays = 7;
 
     /// <summary>For a log that does not reach a repository.</summary>
     /// <param name="parts">The local parts that have all their records, oldest first.</param>
@@ -19,7 +20,7 @@ internal static class LogForecast
         }
 
         var days = DaysFor(limits.Bytes - onlyHere.Sum(part => part.Bytes), BytesPerDay([.. parts.Select(part => (part.End, part.Bytes))], now));
-        
+
         // No disk can keep a log without a time limit, so such a log is measured against the default.
         var wanted = limits.Age == TimeSpan.MaxValue ? TrailKeeping.DefaultDays : limits.Age.TotalDays;
         return (now - onlyHere[0].End).TotalDays + days < wanted ? days : null;

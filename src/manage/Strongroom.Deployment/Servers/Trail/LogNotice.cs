@@ -36,7 +36,9 @@ internal sealed record LogNotice(string Cluster, string Source, string Part)
         await store.DeleteAsync(Name, cancel);
     }
 
-    private static LogNotice? Parse(string[] words) => words is [var cluster, var source, var part, "expired"] && words.All(LogPiece.IsName) ? new(cluster, source, part) : null;
+    private static LogNotice? Parse(string[] words) =>
+        words is [var cluster, var source, var part, "expired"] && words.All(LogPiece.IsName) ? new(cluster, source, part) : null;
 
-    private static IRegionStore Open(RegionRecord repository) => RegionStores.Open(repository with { Store = $"{repository.Store.TrimEnd('/')}/logs", IsMarked = false });
+    private static IRegionStore Open(RegionRecord repository) =>
+        RegionStores.Open(repository with { Store = $"{repository.Store.TrimEnd('/')}/logs", IsMarked = false });
 }

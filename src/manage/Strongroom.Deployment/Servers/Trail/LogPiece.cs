@@ -45,7 +45,8 @@ internal sealed record LogPiece(string File, long Offset, int Length, long Total
 
     /// <summary>Returns the pieces of a file that never changes, in order. Null if some have not arrived.</summary>
     public static LogPiece[]? Whole(IEnumerable<LogPiece> pieces) =>
-        pieces.OrderByDescending(piece => piece.Total)
+        pieces
+            .OrderByDescending(piece => piece.Total)
             .GroupBy(piece => piece.Total, (_, same) => From(0, same).ToArray())
             .FirstOrDefault(chain => chain is [.., var last] && last.Offset + last.Length == last.Total);
 

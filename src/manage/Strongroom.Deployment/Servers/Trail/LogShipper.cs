@@ -197,9 +197,7 @@ internal sealed class LogShipper(LogStore store, string log)
         await using var file = LocalLogs.OpenAt(path, start);
         do
         {
-            pieces.Add(
-                new(Path.GetFileName(path), file.Position, (int)Math.Min(LogPiece.MaxLength, end - file.Position), total)
-            );
+            pieces.Add(new(Path.GetFileName(path), file.Position, (int)Math.Min(LogPiece.MaxLength, end - file.Position), total));
             var content = new byte[pieces[^1].Length];
             await file.ReadExactlyAsync(content, cancel);
             await store.PutAsync(_source, pieces[^1], content, cancel);

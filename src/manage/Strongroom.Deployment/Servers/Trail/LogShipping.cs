@@ -29,7 +29,11 @@ internal sealed class LogShipping(Layout layout, TimeProvider time)
     /// <summary>Sends the log up to its newest mark, so the repository has only lines that are durable here.</summary>
     public async Task SendCallsAsync(CancellationToken cancel)
     {
-        if (MarkFile.FindSigned(_folders.Own) is { Mark.Log: var id } && TrailLink.IsLogId(id) && Open(OfTrail, id, new TrailAnchoring(layout).Cluster) is { } archive)
+        if (
+            MarkFile.FindSigned(_folders.Own) is { Mark.Log: var id }
+            && TrailLink.IsLogId(id)
+            && Open(OfTrail, id, new TrailAnchoring(layout).Cluster) is { } archive
+        )
         {
             await archive.SendAsync(LocalLogs.ListCallFiles(_folders.Own), TrailLimits, cancel);
         }
@@ -68,7 +72,12 @@ internal sealed class LogShipping(Layout layout, TimeProvider time)
             var ofHsms =
                 from hsm in DeploymentFile.Read(layout).Hsms
                 where LocalLogs.HasAuditLog(layout, hsm)
-                select ForecastOf(hsm.Hsm, $"the audit log of {hsm.Hsm}", () => LocalLogs.ListAuditFiles(layout, hsm).Select(file => file.Item1), _retention.ReadAuditLimits(hsm));
+                select ForecastOf(
+                    hsm.Hsm,
+                    $"the audit log of {hsm.Hsm}",
+                    () => LocalLogs.ListAuditFiles(layout, hsm).Select(file => file.Item1),
+                    _retention.ReadAuditLimits(hsm)
+                );
             _forecasts = [.. ofHsms.Prepend(ofTrail).OfType<ReportedFinding>()];
         }
         catch (FileNotFoundException)
@@ -112,6 +121,10 @@ internal sealed class LogShipping(Layout layout, TimeProvider time)
             return null;
         }
 
-        return new(FindingKind.RecordsAtRisk.Code, subject, $"{title} does not reach a backup repository. At the present rate, its size limit costs records {LogForecast.Describe(days)}");
+        return new(
+            FindingKind.RecordsAtRisk.Code,
+            subject,
+            $"{title} does not reach a backup repository. At the present rate, its size limit costs records {LogForecast.Describe(days)}"
+        );
     }
 }

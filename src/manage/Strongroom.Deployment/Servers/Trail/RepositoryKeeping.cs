@@ -26,7 +26,13 @@ internal sealed class RepositoryKeeping(Layout layout, TimeProvider time)
             }
         }
 
-        _forecasts = [.. measured.GroupBy(one => one.Store.Record.Store).Select(same => ForecastOf(same.First().Store, same.Sum(one => one.Growth))).OfType<ReportedFinding>()];
+        _forecasts =
+        [
+            .. measured
+                .GroupBy(one => one.Store.Record.Store)
+                .Select(same => ForecastOf(same.First().Store, same.Sum(one => one.Growth)))
+                .OfType<ReportedFinding>(),
+        ];
     }
 
     internal static bool HasPassed(TimeRecord? passed, DateTimeOffset date, TimeSpan age) =>
@@ -39,6 +45,10 @@ internal sealed class RepositoryKeeping(Layout layout, TimeProvider time)
             return null;
         }
 
-        return new(FindingKind.RecordsAtRisk.Code, store.Record.Store, $"at the present rate, the logs fill the backup repository {store.Record.Store} {LogForecast.Describe(days)}");
+        return new(
+            FindingKind.RecordsAtRisk.Code,
+            store.Record.Store,
+            $"at the present rate, the logs fill the backup repository {store.Record.Store} {LogForecast.Describe(days)}"
+        );
     }
 }

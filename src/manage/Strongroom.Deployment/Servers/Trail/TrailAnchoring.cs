@@ -44,18 +44,23 @@ internal sealed class TrailAnchoring(Layout layout)
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         limit.CancelAfter(patience);
         var places = KnownCluster.ElsewhereOf(layout, Hsms);
-        var serves = await Task.WhenAll(places.Select(async place =>
-        {
-            try
+        var serves = await Task.WhenAll(
+            places.Select(async place =>
             {
-                var remote = new RemoteHsms(await new ClusterControl(layout).ClientOptionsAsync(Cluster!, limit.Token));
-                return await remote.AnswersAsync(place, limit.Token);
-            }
-            catch (Exception silent) when (silent is RefusalException or IOException or HsmRefusedException or HsmUnreachableException or OperationCanceledException && !cancel.IsCancellationRequested)
-            {
-                return false;
-            }
-        }));
+                try
+                {
+                    var remote = new RemoteHsms(await new ClusterControl(layout).ClientOptionsAsync(Cluster!, limit.Token));
+                    return await remote.AnswersAsync(place, limit.Token);
+                }
+                catch (Exception silent)
+                    when (silent is RefusalException or IOException or HsmRefusedException or HsmUnreachableException or OperationCanceledException
+                        && !cancel.IsCancellationRequested
+                    )
+                {
+                    return false;
+                }
+            })
+        );
         return [.. places.Where((_, at) => !serves[at]).Select(place => place.Hsm)];
     }
 

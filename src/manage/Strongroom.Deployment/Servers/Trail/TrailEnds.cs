@@ -10,7 +10,8 @@ namespace Strongroom.Deployment.Servers.Trail;
 /// <param name="down">The HSMs on other machines that don't serve.</param>
 internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors, string[] down)
 {
-    private const string NoRepository = "machines exchange their logs through the store for backups, and there is none. Choose one with `strongroom backup region store`";
+    private const string NoRepository =
+        "machines exchange their logs through the store for backups, and there is none. Choose one with `strongroom backup region store`";
 
     // A machine sends a mark just after it was signed. So a sudden loss can take this many marks with it.
     private const ulong MaxUnsentMarks = 2;
@@ -23,7 +24,10 @@ internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors
     public string? Failure => listing.HasRepository ? listing.Outage : NoRepository;
 
     /// <summary>Whether signed calls of a present machine are still on their way to the repository.</summary>
-    public bool IsWorthWaiting => (anchors ?? []).Any(anchor => anchor.Log != listing.Own && anchor.IsMember && !down.Contains(anchor.Hsm) && FailureOf(anchor.Log) is null && IsBehind(anchor));
+    public bool IsWorthWaiting =>
+        (anchors ?? []).Any(anchor =>
+            anchor.Log != listing.Own && anchor.IsMember && !down.Contains(anchor.Hsm) && FailureOf(anchor.Log) is null && IsBehind(anchor)
+        );
 
     public WireTrailAnchor? AnchorOf(string id) => anchors?.Where(one => one.Log == id).Cast<WireTrailAnchor?>().FirstOrDefault();
 
@@ -32,7 +36,8 @@ internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors
         listing.Logs.Select(listing.IdOf).Union((anchors ?? []).Select(anchor => anchor.Log)).Select(id => FindGap(id, expiredBefore)).OfType<LogGap>();
 
     // This machine writes a signature down only after the cluster has stored it.
-    public bool IsBehind(WireTrailAnchor anchor) => (NewestOf(anchor.Log)?.Signature!.Head.Sequence ?? 0) + (anchor.Log == listing.Own ? 1UL : 0) < anchor.Sequence;
+    public bool IsBehind(WireTrailAnchor anchor) =>
+        (NewestOf(anchor.Log)?.Signature!.Head.Sequence ?? 0) + (anchor.Log == listing.Own ? 1UL : 0) < anchor.Sequence;
 
     private static string CallsTo(string machine) => $"The calls to the servers of the machine {Printable.Text(machine)}";
 
@@ -57,7 +62,14 @@ internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors
 
         if (anchor is { IsMember: true, Hsm: var hsm } && down.Contains(hsm))
         {
-            return LogGap.Of(id, GapCause.UnknownEnd, CallsTo(machine), since, null, $"its trail ends at {end:u}, and its HSM does not serve. Run `strongroom status`");
+            return LogGap.Of(
+                id,
+                GapCause.UnknownEnd,
+                CallsTo(machine),
+                since,
+                null,
+                $"its trail ends at {end:u}, and its HSM does not serve. Run `strongroom status`"
+            );
         }
 
         // A cluster that was restored has no anchor of a log that began after its backup.
@@ -66,7 +78,8 @@ internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors
             return null;
         }
 
-        var text = $"The trail of the machine {Printable.Text(machine)} ends at {end:u}, and the machine has left the cluster. If it was lost, its last calls are missing.";
+        var text =
+            $"The trail of the machine {Printable.Text(machine)} ends at {end:u}, and the machine has left the cluster. If it was lost, its last calls are missing.";
         return new(id, GapCause.UnknownEnd, text) { Since = since, Until = FindLatestCall(id, end) };
     }
 
@@ -94,7 +107,15 @@ internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors
         var canArrive = anchor.IsMember || listing.FindFailure(anchor.Log) is not null;
         return Gap(canArrive ? GapCause.Unreachable : GapCause.Lost, failure ?? "the store for backups does not have them");
 
-        LogGap Gap(GapCause cause, string reason) => LogGap.Of(anchor.Log, cause, CallsTo(anchor.Machine), head?.Time - TrailSource.MaxSigningDelay, until == DateTimeOffset.MaxValue || (anchor.IsMember && down.Contains(anchor.Hsm)) ? null : until, reason);
+        LogGap Gap(GapCause cause, string reason) =>
+            LogGap.Of(
+                anchor.Log,
+                cause,
+                CallsTo(anchor.Machine),
+                head?.Time - TrailSource.MaxSigningDelay,
+                until == DateTimeOffset.MaxValue || (anchor.IsMember && down.Contains(anchor.Hsm)) ? null : until,
+                reason
+            );
     }
 
     // A cluster that has outlived a machine knows its last signature. A restored one does not, and the repository may have been away for days. The

@@ -105,7 +105,9 @@ internal sealed class TrailListing
         foreach (var folder in folders.OrderBy(folder => BranchOf(folder).Number))
         {
             var archive = _archives.GetValueOrDefault(folder == _folders.Own ? _written ?? "" : Path.GetFileName(folder));
-            logs.Add(new(folder, archive) { Outage = archive is null ? Outage : null, EarlierBranches = [.. logs.Where(log => IdOf(log) == BranchOf(folder).Log)] });
+            logs.Add(
+                new(folder, archive) { Outage = archive is null ? Outage : null, EarlierBranches = [.. logs.Where(log => IdOf(log) == BranchOf(folder).Log)] }
+            );
         }
 
         return [.. logs.OrderBy(log => Array.IndexOf(folders, log.Folder))];

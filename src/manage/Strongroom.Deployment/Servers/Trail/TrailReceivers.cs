@@ -18,7 +18,12 @@ internal sealed class TrailReceivers(Layout layout, ILogger log, TimeProvider ti
     {
         // The folder changes when the servers take over the log of an earlier release.
         var folder = new TrailFolders(layout).Own;
-        var wanted = DeploymentFile.Read(layout).Hsms.SelectMany(hsm => ForwardingFiles.ReadReceivers(layout, hsm)).DistinctBy(one => one.Name).Select(settings => (settings, folder)).ToArray();
+        var wanted = DeploymentFile
+            .Read(layout)
+            .Hsms.SelectMany(hsm => ForwardingFiles.ReadReceivers(layout, hsm))
+            .DistinctBy(one => one.Name)
+            .Select(settings => (settings, folder))
+            .ToArray();
         await StopAsync(_running.Keys.Except(wanted));
         foreach (var (settings, _) in wanted.Except(_running.Keys))
         {

@@ -49,7 +49,10 @@ internal sealed class TrailRetention(Layout layout)
         }
 
         var shared = records.Find(SharedValue.Kind, "hsm/audit")?.Json is { } json ? JsonNode.Parse(json) : null;
-        var own = DeploymentFile.Read(layout).Hsms.Where(hsm => hsm.Cluster == cluster && LocalLogs.HasAuditLog(layout, hsm)).Select(hsm => LocalLogs.ReadAuditSettings(layout, hsm));
+        var own = DeploymentFile
+            .Read(layout)
+            .Hsms.Where(hsm => hsm.Cluster == cluster && LocalLogs.HasAuditLog(layout, hsm))
+            .Select(hsm => LocalLogs.ReadAuditSettings(layout, hsm));
         int?[] auditDays = [.. own.Append(shared).Select(audit => (int?)audit?["keepDays"])];
         var trailDays = Math.Max(_folders.Retention.Days, KmsSetting.FindNumber(main, KmsSetting.TrailDays) ?? TrailKeeping.DefaultDays);
         if (auditDays.Any(days => days is null))
@@ -67,7 +70,8 @@ internal sealed class TrailRetention(Layout layout)
         {
             return LimitsOf(LocalLogs.ReadAuditSettings(layout, hsm), servesKms: new KmsFiles(layout).Read()?.Cluster == hsm.Cluster);
         }
-        catch (Exception invalid) when (invalid is IOException or JsonException or InvalidOperationException or FormatException or ArgumentException or RefusalException)
+        catch (Exception invalid)
+            when (invalid is IOException or JsonException or InvalidOperationException or FormatException or ArgumentException or RefusalException)
         {
             // The HSM still runs with its earlier settings, and its log must still be sent. Other findings name the file.
             return LimitsOf(audit: null, servesKms: true);

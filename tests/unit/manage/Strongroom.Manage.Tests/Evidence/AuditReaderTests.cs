@@ -148,7 +148,12 @@ public sealed class AuditReaderTests : IDisposable
         new(_log.Hsm)
         {
             Left = segments is "" ? Day(50) : null,
-            Segments = [.. LogFiles.Segments(Place("hsm", segments)).Select(file => SegmentCopy.Of(_log.Hsm, file) with { Start = (file.Number, Day(10 * file.Number)) })],
+            Segments =
+            [
+                .. LogFiles
+                    .Segments(Place("hsm", segments))
+                    .Select(file => SegmentCopy.Of(_log.Hsm, file) with { Start = (file.Number, Day(10 * file.Number)) }),
+            ],
         };
 
     private string Place(string name, string segments)

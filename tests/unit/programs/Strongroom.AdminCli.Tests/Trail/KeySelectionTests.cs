@@ -46,7 +46,11 @@ public sealed class KeySelectionTests : IDisposable
     {
         File.WriteAllLines(Path.Combine(_folder, "2026-11-24.0001.jsonl"), Log);
         var key = new KeySelection(name).WithHistory(search => search.Read(_folder));
-        TrailSearch[] searches = [new CallFilter { Key = key }.ToSearch(), new ActivitySearch(Account, Account) { Target = name, KeysOfAlias = key.KeysOfAlias }.ToSearch()];
+        TrailSearch[] searches =
+        [
+            new CallFilter { Key = key }.ToSearch(),
+            new ActivitySearch(Account, Account) { Target = name, KeysOfAlias = key.KeysOfAlias }.ToSearch(),
+        ];
 
         Assert.All(searches, search => Assert.Equal(calls, string.Join(' ', search.Read(_folder).Select(line => LoggedCall.Parse(line).Request))));
     }

@@ -33,7 +33,9 @@ public sealed class EventLimitsTests : IDisposable
     {
         var call = Call(User("app"), "ValidationException");
         call["errorMessage"] = Text(value);
-        call["requestParameters"]!["encryptionContext"] = new JsonObject(Enumerable.Range(0, entries).Select(at => KeyValuePair.Create($"{Text(name)}{at}", (JsonNode?)Text(value))));
+        call["requestParameters"]!["encryptionContext"] = new JsonObject(
+            Enumerable.Range(0, entries).Select(at => KeyValuePair.Create($"{Text(name)}{at}", (JsonNode?)Text(value)))
+        );
         var bytes = BytesOf(call);
 
         _log.Append(bytes);
@@ -90,13 +92,21 @@ public sealed class EventLimitsTests : IDisposable
         _log.Append(BytesOf(Call(User("bob"), "AccessDeniedException")));
         _log.Append(BytesOf(Call(Session(0), null)));
         _time.Advance(TimeSpan.FromSeconds(stops ? 0 : 1));
-        await new TrailMarker(_log, (_, _) => Task.FromResult<MarkSignature?>(null), _time) { Writer = () => ("a", "") }.RunAsync(stops, CancellationToken.None);
+        await new TrailMarker(_log, (_, _) => Task.FromResult<MarkSignature?>(null), _time) { Writer = () => ("a", "") }.RunAsync(
+            stops,
+            CancellationToken.None
+        );
 
         var last = Logged[EventLimits.MaxRefusals..];
         Assert.Equal(["bob", "role/0", $"role/{EventLimits.MaxRefusals + 49}"], last.Select(logged => $"{logged["userIdentity"]!["arn"]}"));
         Assert.Equal(49, (int)last[2]["additionalEventData"]!["refusalsNotLogged"]!);
 
-        static JsonObject Session(int number) => new() { ["arn"] = $"role/{number}", ["sessionContext"] = new JsonObject { ["sessionIssuer"] = User("role") } };
+        static JsonObject Session(int number) =>
+            new()
+            {
+                ["arn"] = $"role/{number}",
+                ["sessionContext"] = new JsonObject { ["sessionIssuer"] = User("role") },
+            };
     }
 
     private static JsonObject User(string arn) => new() { ["arn"] = arn };
@@ -104,5 +114,12 @@ public sealed class EventLimitsTests : IDisposable
     private static byte[] BytesOf(JsonObject call) => Encoding.UTF8.GetBytes(call.ToJsonString());
 
     private static JsonObject Call(JsonObject caller, string? error) =>
-        new() { ["userIdentity"] = caller, ["errorCode"] = error, ["requestParameters"] = new JsonObject { ["keyId"] = Alias }, ["readOnly"] = true, ["eventType"] = "AwsApiCall" };
+        new()
+        {
+            ["userIdentity"] = caller,
+            ["errorCode"] = error,
+            ["requestParameters"] = new JsonObject { ["keyId"] = Alias },
+            ["readOnly"] = true,
+            ["eventType"] = "AwsApiCall",
+        };
 }

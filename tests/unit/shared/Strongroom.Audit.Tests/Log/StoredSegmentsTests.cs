@@ -74,7 +74,15 @@ public sealed class StoredSegmentsTests
 
     private static async Task<TestLog> OpenAsync(AuditFull? whenFull)
     {
-        var test = new TestLog(options => options with { SegmentBytes = 64 << 10, Capacity = 1 << 20, WhenFull = whenFull, HeadInterval = TimeSpan.FromMilliseconds(2) });
+        var test = new TestLog(options =>
+            options with
+            {
+                SegmentBytes = 64 << 10,
+                Capacity = 1 << 20,
+                WhenFull = whenFull,
+                HeadInterval = TimeSpan.FromMilliseconds(2),
+            }
+        );
         await test.OpenAsync();
         return test;
     }

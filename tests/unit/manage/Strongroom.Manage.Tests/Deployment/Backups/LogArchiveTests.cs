@@ -189,7 +189,8 @@ public sealed class LogArchiveTests : IDisposable, IProgress<ProgressReport>
         Assert.Contains(text, _reported, StringComparison.Ordinal);
     }
 
-    private string[] Stored(string pattern) => [.. Directory.GetFiles(Path.Combine(_folder["store"], "logs"), pattern, SearchOption.AllDirectories).Order(StringComparer.Ordinal)];
+    private string[] Stored(string pattern) =>
+        [.. Directory.GetFiles(Path.Combine(_folder["store"], "logs"), pattern, SearchOption.AllDirectories).Order(StringComparer.Ordinal)];
 
     private async Task LiveAsync(int days, long limit = 0)
     {

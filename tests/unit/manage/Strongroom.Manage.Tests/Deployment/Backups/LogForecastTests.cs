@@ -27,7 +27,8 @@ public sealed class LogForecastTests
     [InlineData(100, 100)]
     [InlineData(400, 0)]
     [InlineData(500, 100)]
-    public void Repository_grows_unless_as_much_expires(int days, double expected) => Assert.Equal(expected, LogForecast.GrowthOf(Daily(days), TimeSpan.FromDays(400), Now));
+    public void Repository_grows_unless_as_much_expires(int days, double expected) =>
+        Assert.Equal(expected, LogForecast.GrowthOf(Daily(days), TimeSpan.FromDays(400), Now));
 
     private static (DateTimeOffset End, long Bytes)[] Daily(int days) => [.. Enumerable.Range(0, days).Select(day => (Now.AddDays(day - days + 0.5), 100L))];
 }

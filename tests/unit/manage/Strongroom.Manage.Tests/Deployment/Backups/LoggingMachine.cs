@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Audit;
+using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Servers.Trail;
 using Strongroom.Trail;
@@ -42,7 +43,10 @@ internal sealed class LoggingMachine : IDisposable
     public async Task<bool> RunRoundAsync()
     {
         await _marker.RunAsync(isLast: true, CancellationToken.None);
-        new TrailKeeping(Log.Folder, written => written + Limits.Age <= _clock.Now, _ => { }) { ListStored = () => _archive!.Confirmed }.Run(Limits.Bytes, CancellationToken.None);
+        new TrailKeeping(Log.Folder, written => written + Limits.Age <= _clock.Now, _ => { }) { ListStored = () => _archive!.Confirmed }.Run(
+            Limits.Bytes,
+            CancellationToken.None
+        );
 
         // The kernel dates files by the real clock.
         foreach (var file in new DirectoryInfo(Log.Folder).GetFiles().Where(file => file.LastWriteTimeUtc < _clock.Start.UtcDateTime))
@@ -72,7 +76,11 @@ internal sealed class LoggingMachine : IDisposable
         _archive ??= new(_store, mark.Log, _clock);
         var previous = _anchor?.Chain ?? default;
         var (sequence, chain) = ((_anchor?.Sequence ?? 0) + 1, TrailLink.Next(previous, mark.Hash()));
-        var signature = _key.SignData(AuditHead.SignedBytes("cluster", mark.Log, 0, sequence, chain, _clock.Now), HashAlgorithmName.SHA384, DSASignatureFormat.Rfc3279DerSequence);
+        var signature = _key.SignData(
+            AuditHead.SignedBytes("cluster", mark.Log, 0, sequence, chain, _clock.Now),
+            HashAlgorithmName.SHA384,
+            DSASignatureFormat.Rfc3279DerSequence
+        );
         var head = new AuditHead("cluster", mark.Log, 0, sequence, chain, _clock.Now, signature);
         _anchor = head;
         return new(previous, "hsm-a", head);

@@ -95,7 +95,10 @@ public sealed class TrailReaderTests : IDisposable
         Harm(Stored, "delete *-01.0002.jsonl*");
         var (log, expired) = ((await ListAsync("b")).Logs[1], _time.Start.AddHours(20));
 
-        Assert.Matches("""^\{"gap":\{"log":"trail-\w+","cause":"expired","since":null,"until":"2026-03-01T18:00:""", Assert.Single(GapsOf(log, expired)).ToJsonLine());
+        Assert.Matches(
+            """^\{"gap":\{"log":"trail-\w+","cause":"expired","since":null,"until":"2026-03-01T18:00:""",
+            Assert.Single(GapsOf(log, expired)).ToJsonLine()
+        );
         Assert.Null(TrailVerifier.Run(log, new([_hsm]) { ExpiredBefore = expired }).Break);
     }
 
@@ -149,20 +152,30 @@ public sealed class TrailReaderTests : IDisposable
     public async Task End_of_another_log_is_named_unless_its_machine_serves(string machine, int unsent, GapCause? cause)
     {
         await WriteAsync();
-        var anchor = new WireTrailAnchor(Id, "a", "hsm-a", machine != "has left", _head!.Sequence + (ulong)unsent, (ulong)_head.Time.ToUnixTimeSeconds(), _head.Chain.ToArray());
+        var anchor = new WireTrailAnchor(
+            Id,
+            "a",
+            "hsm-a",
+            machine != "has left",
+            _head!.Sequence + (ulong)unsent,
+            (ulong)_head.Time.ToUnixTimeSeconds(),
+            _head.Chain.ToArray()
+        );
         var ends = new TrailEnds(await ListAsync("b"), machine == "is not in the backup" ? [] : [anchor], machine == "is down" ? ["hsm-a"] : []);
 
         var gap = ends.FindGaps(default).SingleOrDefault();
 
         Assert.Equal(cause, gap?.Cause);
-        
+
         // No log has begun since, so nothing shows how long the machine went on.
         Assert.Equal(machine != "serves", gap?.Until == DateTimeOffset.MaxValue);
     }
 
-    private static LogGap[] GapsOf(TrailSource log, DateTimeOffset expired = default) => [.. log.FindGaps(DateTimeOffset.MinValue, DateTimeOffset.MaxValue, expired)];
+    private static LogGap[] GapsOf(TrailSource log, DateTimeOffset expired = default) =>
+        [.. log.FindGaps(DateTimeOffset.MinValue, DateTimeOffset.MaxValue, expired)];
 
-    private Task<TrailListing> ListAsync(string machine) => TrailListing.FetchAsync(new(new Layout(_folder[machine])), () => _store, machine == "a" ? Id : null, CancellationToken.None);
+    private Task<TrailListing> ListAsync(string machine) =>
+        TrailListing.FetchAsync(new(new Layout(_folder[machine])), () => _store, machine == "a" ? Id : null, CancellationToken.None);
 
     private void Harm(string folder, string harm)
     {
@@ -213,7 +226,11 @@ public sealed class TrailReaderTests : IDisposable
     {
         var previous = _head?.Chain ?? default;
         var (sequence, chain) = ((_head?.Sequence ?? 0) + 1, TrailLink.Next(previous, mark.Hash()));
-        var signature = _key.SignData(AuditHead.SignedBytes("cluster", mark.Log, 0, sequence, chain, _time.Now), HashAlgorithmName.SHA384, DSASignatureFormat.Rfc3279DerSequence);
+        var signature = _key.SignData(
+            AuditHead.SignedBytes("cluster", mark.Log, 0, sequence, chain, _time.Now),
+            HashAlgorithmName.SHA384,
+            DSASignatureFormat.Rfc3279DerSequence
+        );
         _head = new("cluster", mark.Log, 0, sequence, chain, _time.Now, signature);
         return new(previous, "hsm-a", _head);
     }

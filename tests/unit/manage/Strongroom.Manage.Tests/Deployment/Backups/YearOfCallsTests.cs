@@ -69,7 +69,9 @@ public sealed class YearOfCallsTests : IDisposable
         var missing = AssertFoundOrNamed(found, gaps);
         Assert.All(missing, use => Assert.True(use.Day is <= 10 or (>= 170 and < 195) or (>= 250 and < 253), $"A use of day {use.Day} is lost."));
         Assert.All([0, 175, 251], day => Assert.Equal(_machines.Length, missing.Count(use => use.Day == day)));
-        Assert.All([30, 62, 110, 230, 300, 409], day => Assert.DoesNotContain(gaps, gap => gap.Overlaps(_clock.Start.AddDays(day), _clock.Start.AddDays(day + 1))));
+        Assert.All([30, 62, 110, 230, 300, 409], day =>
+            Assert.DoesNotContain(gaps, gap => gap.Overlaps(_clock.Start.AddDays(day), _clock.Start.AddDays(day + 1)))
+        );
         Assert.Equal(found, (await SearchAsync(LoggedCall.IdIn(OldKey))).Found);
         Assert.Equal(found, (await SearchAsync(Alias)).Found);
         Assert.Equal(found.Order(StringComparer.Ordinal), (await ReadVerifiedCopiesAsync()).Order(StringComparer.Ordinal));
