@@ -1,3 +1,4 @@
+using System.Globalization;
 using Strongroom.Audit.Following;
 using Strongroom.AuditReceivers;
 
@@ -32,10 +33,30 @@ internal sealed class ForwardedAuditLog : IForwardedLog
 
     public async ValueTask<IReadOnlyList<ForwardedMessage>> ReadAsync(int most, CancellationToken cancel)
     {
+        var last = _follower.Last;
         var items = await _follower.NextAsync(most, cancel);
         IsAtEnd = items.Count < most;
-        _read += (ulong)items.Count(item => item.Entry is not null);
-        return [.. items.Select(ForwardedMessage.Of)];
+        List<ForwardedMessage> messages = [];
+        foreach (var item in items)
+        {
+            var message = ForwardedMessage.Of(item);
+            if (item.Entry?.Event.Sequence is { } number)
+            {
+                // The events in between were deleted or damaged before they were read.
+                if (last > 0 && number > last + 1)
+                {
+                    var json = string.Create(CultureInfo.InvariantCulture, $$"""{"first":{{last + 1}},"last":{{number - 1}}}""");
+                    messages.Add(message with { Severity = Severity.Critical, Operation = "MissingEvents", Json = json });
+                }
+
+                last = number;
+                _read++;
+            }
+
+            messages.Add(message);
+        }
+
+        return messages;
     }
 
     public void Acknowledge()

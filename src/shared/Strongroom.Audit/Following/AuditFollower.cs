@@ -12,6 +12,8 @@ public sealed class AuditFollower(IAuditFeed feed, uint segment, ulong after) : 
     private SegmentEntries _entries = new();
     private SegmentReader? _whole; // the rest of a segment that was compressed meanwhile
     private long _offset;
+    private AuditFormatException? _damage; // of the segment that is being read
+    private bool _isDamageReported;
     private ulong _lastHead = after;
 
     /// <summary>The segment that is being read.</summary>
@@ -22,26 +24,51 @@ public sealed class AuditFollower(IAuditFeed feed, uint segment, ulong after) : 
 
     /// <summary>Returns the next items, in order.</summary>
     /// <returns>The items; empty if there are no more for now.</returns>
-    /// <exception cref="AuditFormatException">The log is damaged at this place. The next call continues with the next segment.</exception>
+    /// <exception cref="AuditFormatException">The log is damaged at this place. Later calls continue with the next segment, when this one is finished.</exception>
     public async ValueTask<IReadOnlyList<FollowedItem>> NextAsync(int most, CancellationToken cancel)
     {
-        var items = new List<FollowedItem>();
-        while (items.Count < most)
+        if (_isDamageReported && await feed.ReadAsync(Segment, _offset, cancel) is null or { IsFinished: true } && await GoOnAsync(cancel))
         {
-            if (Record() is { } record)
-            {
-                Take(record, items);
-            }
-            else if (!await TryReadOnAsync(items.Count > 0, cancel))
-            {
-                break;
-            }
+            (_damage, _isDamageReported) = (null, false);
         }
 
-        return items;
+        var items = new List<FollowedItem>();
+        _damage ??= await FillAsync(items, most, cancel);
+        if (_damage is null || items.Count > 0)
+        {
+            return items;
+        }
+
+        _isDamageReported = true;
+        throw new AuditFormatException(_damage.Message);
     }
 
     public void Dispose() => _whole?.Dispose();
+
+    // Returns the damage that has ended the reading, or null.
+    private async ValueTask<AuditFormatException?> FillAsync(List<FollowedItem> items, int most, CancellationToken cancel)
+    {
+        try
+        {
+            while (items.Count < most)
+            {
+                if (Record() is { } record)
+                {
+                    Take(record, items);
+                }
+                else if (!await TryReadOnAsync(items.Count > 0, cancel))
+                {
+                    break;
+                }
+            }
+
+            return null;
+        }
+        catch (AuditFormatException damage)
+        {
+            return damage;
+        }
+    }
 
     private AuditRecord? Record()
     {

@@ -66,7 +66,14 @@ internal sealed class ForwardedTrail(string folder, string machine, string recei
     {
         _read ??= _saved = ReadSavedPosition();
 
-        foreach (var message in TrailPart.In(folder).Where(IsAhead).SelectMany(ReadPart))
+        var parts = TrailPart.In(folder);
+        if (parts is [.., { Form: PartForm.Plain } newest] && IsBeyond(newest))
+        {
+            // Somebody has cut the log. Its new calls are before the position.
+            _read = new(newest, 0);
+        }
+
+        foreach (var message in parts.Where(IsAhead).SelectMany(ReadPart))
         {
             yield return message;
         }
@@ -84,6 +91,10 @@ internal sealed class ForwardedTrail(string folder, string machine, string recei
         return TrailPart.Parse(Path.Combine(folder, $"{name}.jsonl")) is { } part ? new(part, bytes) : null;
     }
 
+    private static int Compare(TrailPart one, TrailPart other) => (one.Day, one.Number).CompareTo((other.Day, other.Number));
+
+    private bool IsBeyond(TrailPart newest) => _read is { } read && (Compare(read.Part, newest) > 0 || OffsetIn(newest) > LocalLogs.CountWritten(newest.File));
+
     private bool IsAhead(TrailPart part)
     {
         if (_read is null)
@@ -91,7 +102,7 @@ internal sealed class ForwardedTrail(string folder, string machine, string recei
             return part.Form != PartForm.Gone;
         }
 
-        var order = (part.Day, part.Number).CompareTo((_read.Part.Day, _read.Part.Number));
+        var order = Compare(part, _read.Part);
         return order > 0 || (order == 0 && !_read.IsFinished);
     }
 

@@ -35,6 +35,7 @@ public sealed class StoredSegmentsTests
         while (test.Segments()[0].Number == 1)
         {
             await SignAsync(test);
+            Assert.True(test.Log.Admits);
         }
 
         await test.Log.DisposeAsync();

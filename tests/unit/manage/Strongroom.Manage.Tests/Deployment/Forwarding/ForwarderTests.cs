@@ -60,6 +60,20 @@ public sealed class ForwarderTests : IDisposable
         Assert.Equal("MissingCalls A MissingCalls", Received);
     }
 
+    [Theory]
+    [InlineData("0001.jsonl")]
+    [InlineData("0002.jsonl")]
+    public async Task New_calls_arrive_after_the_log_was_cut(string next)
+    {
+        Write("0002.jsonl", "A", "B");
+        await ForwardAsync();
+        File.Delete(Path.Combine(Folder, "2030-01-01.0002.jsonl"));
+        Write(next, "C");
+        await ForwardAsync();
+
+        Assert.Equal("A B C", Received);
+    }
+
     [Fact]
     public async Task Partial_success_is_reported_for_a_day_and_not_repeated()
     {
