@@ -84,8 +84,8 @@ internal sealed class TrailRetention(Layout layout)
         long segment = (int?)audit?["segmentMiB"] ?? 32;
         var age = (int?)audit?["keepDays"] is { } days ? TimeSpan.FromDays(days) : TimeSpan.MaxValue;
 
-        // The HSM makes room at three quarters of its capacity, and reserves two segments.
-        return new(age, Math.Max(0, (capacity * 3 / 4) - (2 * segment)) << 20)
+        // The HSM makes room at three quarters of its capacity, and counts its open segment too.
+        return new(age, Math.Max(0, (capacity * 3 / 4) - segment) << 20)
         {
             LosesRecords = audit?["whenFull"] is { } full ? !full.ToString().Equals("refuse", StringComparison.OrdinalIgnoreCase) : servesKms,
         };
