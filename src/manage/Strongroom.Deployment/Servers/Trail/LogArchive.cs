@@ -30,6 +30,9 @@ internal sealed class LogArchive(LogStore store, string log, TimeProvider time)
     /// <summary>The newest part of the last complete run. Empty before that run.</summary>
     public string LastSent { get; private set; } = "";
 
+    /// <summary>The path of the oldest local file that contradicts the repository, or null.</summary>
+    public string? Differing { get; private set; }
+
     /// <summary>Whether the last run has failed.</summary>
     public bool IsFailing { get; private set; }
 
@@ -42,6 +45,7 @@ internal sealed class LogArchive(LogStore store, string log, TimeProvider time)
         {
             await shipper.RunAsync(files, written => time.GetUtcNow() - written >= limits.Age, cancel);
             await ReadBackAsync(shipper, files, limits.Bytes / 2, cancel);
+            Differing = files.Select(file => file.Path).FirstOrDefault(shipper.Differs);
             LastSent = files.Count > 0 ? PartOf(files[^1].Path) : "";
         }
         catch (FileNotFoundException gone) when (files.Any(file => Path.GetFileName(file.Path) == Path.GetFileName(gone.FileName)))

@@ -17,7 +17,8 @@ internal sealed class LogExpiry(LogStore store, Func<DateTimeOffset, TimeSpan, b
         {
             var source = await ExpiringSource.ListAsync(store, name, cancel);
             var limit = TrailLink.IsLogId(LogBranch.Parse(name).Log) ? trailAge : auditAge;
-            growth += LogForecast.GrowthOf(source.Sizes, limit, now);
+            var sizes = source.Sizes;
+            growth += LogForecast.GrowthOf(sizes, limit, sizes.Select(file => file.End).Append(now).Max());
             if (limit is not { } age)
             {
                 continue;

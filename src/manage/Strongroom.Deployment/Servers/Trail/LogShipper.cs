@@ -62,8 +62,14 @@ internal sealed class LogShipper(LogStore store, string log)
     public async Task<bool> ReadBackAsync(string path, CancellationToken cancel)
     {
         var name = Path.GetFileName(path);
-        if (_differing.Contains(name) || FindWhole(name) is not { } pieces || pieces[0].Total != LocalLogs.CountWritten(path))
+        if (_differing.Contains(name) || FindWhole(name) is not { } pieces)
         {
+            return false;
+        }
+
+        if (pieces[0].Total != LocalLogs.CountWritten(path))
+        {
+            _differing.Add(name);
             return false;
         }
 
@@ -86,6 +92,9 @@ internal sealed class LogShipper(LogStore store, string log)
 
         return true;
     }
+
+    /// <summary>Whether a local file was found to contradict the repository.</summary>
+    public bool Differs(string path) => _differing.Contains(Path.GetFileName(path));
 
     private static string GrowingFormOf(string name) => name.EndsWith(".gz", StringComparison.Ordinal) ? name[..^".gz".Length] : name;
 

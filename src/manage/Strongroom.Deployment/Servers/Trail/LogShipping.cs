@@ -39,28 +39,26 @@ internal sealed class LogShipping(Layout layout, TimeProvider time)
         }
     }
 
-    public async Task SendAuditLogsAsync(CancellationToken cancel)
+    /// <summary>A failure for one HSM does not keep the others from their turn.</summary>
+    public Task SendAuditLogsAsync(CancellationToken cancel)
     {
         var deployment = DeploymentFile.Read(layout);
-        foreach (var hsm in deployment.Hsms.Where(hsm => LocalLogs.HasAuditLog(layout, hsm)))
-        {
-            var receipt = new AuditReceiptFile(layout, hsm);
-            if (Open(hsm.Hsm, hsm.Hsm, Array.Find(deployment.Clusters, cluster => cluster.Cluster == hsm.Cluster)) is not { } archive)
-            {
-                receipt.Delete();
-                continue;
-            }
+        return Task.WhenAll(
+            from hsm in deployment.Hsms
+            where LocalLogs.HasAuditLog(layout, hsm)
+            select SendAuditLogAsync(hsm, Array.Find(deployment.Clusters, cluster => cluster.Cluster == hsm.Cluster), cancel)
+        );
+    }
 
-            try
-            {
-                await archive.SendAsync(LocalLogs.ListAuditFiles(layout, hsm), _retention.ReadAuditLimits(hsm), cancel);
-            }
-            finally
-            {
-                var confirmed = archive.Confirmed.ToHashSet();
-                receipt.Write(path => confirmed.Contains(LogPiece.StemOf(Path.GetFileName(path))));
-            }
+    /// <summary>Whether the trail must free a part. After a start or an outage, it gets a little more space until a part is read back.</summary>
+    public bool IsTrailTooLarge(long bytes)
+    {
+        if (_retention.Find() is not { Bytes: var limit } || bytes <= limit)
+        {
+            return false;
         }
+
+        return bytes > limit + (limit / 20) || StoredParts is not [] || LogStore.Of(layout, new TrailAnchoring(layout).Cluster) is null;
     }
 
     /// <summary>Updates <see cref="Forecasts"/>.</summary>
@@ -86,6 +84,26 @@ internal sealed class LogShipping(Layout layout, TimeProvider time)
         }
     }
 
+    private async Task SendAuditLogAsync(HsmRecord hsm, DeployedCluster? cluster, CancellationToken cancel)
+    {
+        var receipt = new AuditReceiptFile(layout, hsm);
+        if (Open(hsm.Hsm, hsm.Hsm, cluster) is not { } archive)
+        {
+            receipt.Delete();
+            return;
+        }
+
+        try
+        {
+            await archive.SendAsync(LocalLogs.ListAuditFiles(layout, hsm), _retention.ReadAuditLimits(hsm), cancel);
+        }
+        finally
+        {
+            var confirmed = archive.Confirmed.ToHashSet();
+            receipt.Write(path => confirmed.Contains(LogPiece.StemOf(Path.GetFileName(path))));
+        }
+    }
+
     // Returns null if there is no repository.
     private LogArchive? Open(string subject, string log, DeployedCluster? cluster)
     {
@@ -106,6 +124,11 @@ internal sealed class LogShipping(Layout layout, TimeProvider time)
     private ReportedFinding? ForecastOf(string subject, string title, Func<IEnumerable<string>> list, LogLimits limits)
     {
         var archive = _archives.GetValueOrDefault(subject);
+        if (archive is { IsFailing: false, Differing: { } file })
+        {
+            return new(FindingKind.TrailJobFailing.Code, subject, $"{file} differs from its copy in the backup repository, which stays unchanged. Verify {title}");
+        }
+
         if (archive is { IsFailing: false })
         {
             return null;

@@ -56,7 +56,7 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
     {
         answers.Add(ControlRequests.SignMark, SignAsync);
         answers.Add(ControlRequests.IsExpired, IsExpired);
-        answers.Add(ControlRequests.IsTrailTooLarge, bytes => bytes > _retention.Find()?.Bytes);
+        answers.Add(ControlRequests.IsTrailTooLarge, _shipping.IsTrailTooLarge);
         answers.Add(ControlRequests.ListStoredParts, _ => _shipping.StoredParts.Take(1000).ToArray());
         answers.AddAction(ControlRequests.EndTrail, End);
     }
@@ -112,6 +112,7 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
         // The machine may stop for good.
         using var last = new CancellationTokenSource(4 * Second);
         await _lastMark.Task.WaitAsync(last.Token);
+        last.CancelAfter(4 * Second);
         await SendAsync(withAuditLogs: true, last.Token);
 
         // After a failure, only the timer starts the next attempt.

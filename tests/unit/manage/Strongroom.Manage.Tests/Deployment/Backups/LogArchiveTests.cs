@@ -118,6 +118,7 @@ public sealed class LogArchiveTests : IDisposable, IProgress<ProgressReport>
         await SendAsync();
 
         Assert.Equal(before, Stored("*.0001.jsonl*"));
+        Assert.Equal(TrailPart.In(_log.Folder)[0].File, _archive.Differing);
         Assert.Empty(_archive.Confirmed);
     }
 
