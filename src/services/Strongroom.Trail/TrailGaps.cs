@@ -97,7 +97,7 @@ internal sealed class TrailGaps(TrailSource log, DateTimeOffset expiredBefore)
             GapCause.Unreachable => (found, failure!.Message),
             GapCause.Deleted when until < expiredBefore => (GapCause.Expired, "they were deleted when their retention had ended"),
             _ when log.Outage is { } outage => (GapCause.Unreachable, $"they are not on this machine, and the store for backups can't be read: {outage}"),
-            GapCause.UsesDeleted => (found, "they were deleted to make room, and no store for backups has them"),
+            GapCause.UsesDeleted => (found, "they were deleted to make room, and no store for backups has their whole file"),
             _ => (found, "they were deleted before their retention had ended. Run `strongroom trail verify`"),
         };
         var mark = log.Newest?.Mark;

@@ -152,7 +152,7 @@ internal static class ActivityPage
 
     private static async Task<Html> NewestAsync(Visit visit, string title, string key, string show, int count)
     {
-        var timeline = new Timeline(visit, key, show);
+        var timeline = new Timeline(visit, key, show) { RecentChanges = show == "changes" ? count : null };
         var (events, _) = await timeline.ReadAsync(count, withAuditLogs: false);
         return Card(
             title,

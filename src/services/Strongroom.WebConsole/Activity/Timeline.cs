@@ -53,6 +53,9 @@ internal sealed class Timeline(Visit visit, string key, string show)
     /// <summary>Why events may be missing.</summary>
     public List<RefusedException> Gaps { get; } = [];
 
+    /// <summary>Set if a card shows only this many changes. Older gaps and deleted uses don't concern it.</summary>
+    public int? RecentChanges { get; init; }
+
     public bool HasOtherMachines { get; private set; }
 
     /// <summary>The result of the last verification of the logs of calls. Null if there was none.</summary>
@@ -114,8 +117,15 @@ internal sealed class Timeline(Visit visit, string key, string show)
         );
         Verification = found[nameof(Verification)];
         HasOtherMachines = found.Flag(nameof(HasOtherMachines));
-        Gaps.AddRange(found.Items(nameof(Gaps)).Select(gap => new RefusedException($"{gap}")));
-        return found.Items("Events").Select(TimelineEvent.OfCall);
+        var events = found.Items("Events").Select(TimelineEvent.OfCall).ToArray();
+        var gaps = found.Items(nameof(Gaps)).Select(gap => $"{gap}");
+        if (RecentChanges is { } shown)
+        {
+            gaps = CallGaps.OfChanges(found, events.Length < shown ? DateTimeOffset.MinValue : events[^shown].Time);
+        }
+
+        Gaps.AddRange(gaps.Select(gap => new RefusedException(gap)));
+        return events;
     }
 
     private async Task<IEnumerable<TimelineEvent>> AuditAsync(HsmClient admin, string cluster, int count)

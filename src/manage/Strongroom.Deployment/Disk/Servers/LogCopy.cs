@@ -32,6 +32,8 @@ internal sealed class LogCopy(string folder)
 
     public bool Has(string name) => File.Exists(PathOf(name));
 
+    public long LengthOf(string name) => Has(name) ? new FileInfo(PathOf(name)).Length : 0;
+
     /// <summary>Returns the name of the newest part whose retention has ended. Empty if there is none.</summary>
     public string FindLastExpired() => TrailPart.In(folder).TakeWhile(part => part.Form == PartForm.Gone).LastOrDefault()?.Name ?? "";
 
@@ -66,7 +68,7 @@ internal sealed class LogCopy(string folder)
     public async Task AppendAsync(string name, IEnumerable<LogPiece> pieces, Func<LogPiece, Task<byte[]>> download, CancellationToken cancel)
     {
         var path = PathOf(name);
-        if (LogPiece.From(File.Exists(path) ? new FileInfo(path).Length : 0, pieces).ToArray() is not [_, ..] missing)
+        if (LogPiece.From(LengthOf(name), pieces).ToArray() is not [_, ..] missing)
         {
             return;
         }

@@ -86,8 +86,9 @@ public sealed class DeploymentLogs
         return [.. found.SelectMany(lines => lines).Distinct().Concat(commands).OrderBy(TimeOf).TakeLast(count)];
     }
 
-    /// <summary>Returns all events that match, one log after the other.</summary>
-    public IEnumerable<string> Read(TrailSearch search) => Logs.SelectMany(log => search.Read(log)).Distinct();
+    /// <summary>Returns all events that match, one log after the other. Only a log with several branches needs memory for them, to omit repeats.</summary>
+    public IEnumerable<string> Read(TrailSearch search) =>
+        Logs.GroupBy(_listing.IdOf).SelectMany(branches => branches.Count() == 1 ? search.Read(branches.First()) : branches.SelectMany(log => search.Read(log)).Distinct());
 
     /// <summary>Returns the gaps that concern a period, oldest first. Call it after the search, so that it includes the files that were unreadable.</summary>
     /// <param name="retention">Null for the deployment's.</param>

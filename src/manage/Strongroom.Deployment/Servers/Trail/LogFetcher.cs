@@ -38,7 +38,7 @@ internal sealed class LogFetcher(LogStore store, string copies)
     private string[] ChooseFiles(ArchivedLog stored, LogCopy copy)
     {
         var expired = copy.FindLastExpired();
-        var cached = stored.Growing.Select(LogPiece.StemOf).Concat(copy.ListUnthinnedParts()).ToHashSet();
+        var cached = stored.Growing.Select(LogPiece.StemOf).Where(part => !stored.Finished.ContainsKey($"{part}.changes.gz")).Concat(copy.ListUnthinnedParts()).ToHashSet();
         return [.. stored.Finished.Keys.Concat(stored.Growing).Where(IsNeeded)];
 
         bool IsNeeded(string name)
@@ -70,7 +70,10 @@ internal sealed class LogFetcher(LogStore store, string copies)
             open[name] = await store.ListPiecesAsync(source, name, cancel);
         }
 
-        var arrived = (await ArchivedLog.ListAsync(store, source, cancel)).Finished.Keys.Except(stored.Finished.Keys).Select(LogPiece.StemOf);
+        // The listing of a year is large, and the log of a former machine never changes.
+        var hasGrown = open.Any(file => LogPiece.EndOf(file.Value) > copy.LengthOf(file.Key));
+        var again = hasGrown ? await ArchivedLog.ListAsync(store, source, cancel) : stored;
+        var arrived = again.Finished.Keys.Except(stored.Finished.Keys).Select(LogPiece.StemOf);
         if (arrived.Intersect(open.Keys.Select(LogPiece.StemOf)).FirstOrDefault() is { } finished)
         {
             throw new FileNotFoundException($"{source}/{finished} was replaced in the store while it was listed. Try again.");
