@@ -114,7 +114,7 @@ public sealed class EventLimits(TimeProvider time)
     private byte[] Admit(JsonObject refused)
     {
         var caller = CallerOf(refused["userIdentity"]);
-        var name = $"{refused["eventType"]} {caller}"; // A flood at an API must not hide refused logins.
+        var name = $"{refused["eventType"]} {refused["readOnly"]} {caller}"; // A flood of uses must not hide refused changes or logins.
         lock (_lock)
         {
             if (!_callers.TryGetValue(name, out var refusals))

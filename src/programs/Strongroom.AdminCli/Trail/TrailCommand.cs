@@ -45,11 +45,12 @@ internal static class TrailCommand
         var aliases = new KeyAliases(parsed.Layout());
         var filter = await CallFilterOptions.ReadAsync(parsed, aliases, cancel);
         var logs = await DeploymentLogs.FetchAsync(parsed.Layout(), TimeSpan.FromSeconds(3), cancel);
+        filter = CallFilterOptions.WithHistory(filter, logs.Read);
         var newest = logs.ReadNewest(filter.ToSearch(), filter.Takes, parsed.GetValue(Lines), cancel);
 
         // A full list says nothing about the time before its oldest call.
         var since = newest.Count > 0 && newest.Count == parsed.GetValue(Lines) ? DeploymentLogs.TimeOf(newest[0]) : filter.Since;
-        var gaps = logs.GapsIn(since, filter.Until);
+        var gaps = logs.GapsIn(since, filter.Until).Union(filter.Key?.GapsInHistory(logs) ?? []).ToArray();
         var status = gaps.Any(gap => gap.Cause == GapCause.Damaged) ? 1 : 0;
         foreach (var gap in gaps)
         {
@@ -100,11 +101,22 @@ internal static class TrailCommand
         }
 
         var filter = await CallFilterOptions.ReadAsync(parsed, new KeyAliases(parsed.Layout()), cancel);
+        if (filter.Key is { } key && KeySelection.IsAlias(key.Name))
+        {
+            filter = CallFilterOptions.WithHistory(filter, (await DeploymentLogs.FetchAsync(parsed.Layout(), TimeSpan.Zero, cancel)).Read);
+        }
+
         await LogTail.FollowAsync(() => TrailPart.In(folders.Own)[^1].File, Show, TimeProvider.System, cancel);
         return 0;
 
         void Show(string line)
         {
+            // The alias can move meanwhile. A move on another machine shows in the next call that uses the alias.
+            if (filter.Key is not null && LoggedCall.TryParse(line) is { } call)
+            {
+                filter = filter with { Key = filter.Key.After(call) };
+            }
+
             if (TrailLines.IsEvent(System.Text.Encoding.UTF8.GetBytes(line)) && filter.Takes(line))
             {
                 Screen.Line(line);

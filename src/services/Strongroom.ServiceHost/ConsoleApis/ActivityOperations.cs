@@ -19,21 +19,23 @@ internal sealed class ActivityOperations(Layout layout, ConsoleFiles files, Time
     public async Task<JsonObject> LookUpAsync(AwsCall call, CancellationToken cancel)
     {
         var limit = Math.Min(int.Parse(call.Input.Text("Limit"), CultureInfo.InvariantCulture), MaxEvents);
+        var logs = await DeploymentLogs.FetchAsync(layout, Patience, cancel);
+        var present = Wanted("KeyIds").Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        var key = new KeySelection(Wanted("Key")) { KeysOfAlias = present, Account = call.Caller.AccountId }.WithHistory(logs.Read);
         var search = new ActivitySearch(call.Caller.AccountId, call.Rights.FirstAccount ?? "")
         {
             User = Wanted("User"),
             IsKnownUser = call.Rights.FindUser(call.Caller.AccountId, Wanted("User")) is not null,
             Target = Wanted("Key"),
-            KeysOfAlias = Wanted("KeyIds").Split(' ', StringSplitOptions.RemoveEmptyEntries),
+            KeysOfAlias = key.KeysOfAlias,
             Operation = Wanted("Action"),
             Request = Wanted("Request"),
             Show = Wanted("Show"),
             Since = Moment("From") ?? DateTimeOffset.MinValue,
             Until = Moment("Until") ?? DateTimeOffset.MaxValue,
         };
-        var logs = await DeploymentLogs.FetchAsync(layout, Patience, cancel);
         var events = logs.ReadNewest(search.ToSearch(), search.Takes, limit, cancel);
-        var gaps = logs.GapsIn(search.Since, search.Until);
+        var gaps = logs.GapsIn(search.Since, search.Until).Union(key.GapsInHistory(logs)).ToArray();
         return new JsonObject
         {
             ["Events"] = Members.Array(events.Select(line => JsonNode.Parse(line)!)),

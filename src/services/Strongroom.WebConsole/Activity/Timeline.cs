@@ -107,7 +107,7 @@ internal sealed class Timeline(Visit visit, string key, string show)
                 ["Limit"] = count.ToString(CultureInfo.InvariantCulture),
                 ["User"] = visit["user"].OrNull(),
                 ["Key"] = key.OrNull(),
-                ["KeyIds"] = string.Join(' ', KeysOfAlias.Select(arn => arn.ShortName()).Distinct()).OrNull(),
+                ["KeyIds"] = string.Join(' ', KeysOfAlias).OrNull(),
                 ["Action"] = visit["operation"].OrNull(),
                 ["Request"] = visit["request"].OrNull(),
                 ["Show"] = show,

@@ -43,6 +43,29 @@ public sealed partial class TrailListTests(QuickstartDeployment deployment)
     }
 
     [Fact]
+    public void Moved_alias_finds_the_old_key_and_an_oversized_call_is_cut()
+    {
+        const string Moves = """
+            import boto3, os
+            kms = boto3.client("kms", endpoint_url=os.environ["AWS_ENDPOINT_URL"])
+            old, new = (kms.create_key()["KeyMetadata"]["KeyId"] for _ in range(2))
+            kms.create_alias(AliasName="alias/moved", TargetKeyId=old)
+            encrypted = kms.encrypt(KeyId="alias/moved", Plaintext=b"x")["CiphertextBlob"]
+            kms.decrypt(CiphertextBlob=encrypted)
+            kms.update_alias(AliasName="alias/moved", TargetKeyId=new)
+            kms.decrypt(CiphertextBlob=encrypted)
+            try:
+                kms.encrypt(KeyId="alias/moved", Plaintext=b"x", EncryptionContext={"large": "x" * 100_000})
+            except kms.exceptions.ClientError:
+                pass
+            """;
+        Programs.Run("/usr/bin/python3", ["-c", Moves], deployment.Variables).MustSucceed();
+
+        Assert.Equal(["Decrypt", "Decrypt"], Operations("--key", "alias/moved", "--operation", "Decrypt"));
+        Assert.InRange(deployment.Strongroom("trail", "list", "--json", "--key", "alias/moved", "--failures").MustSucceed().Output.Length, 500, 5000);
+    }
+
+    [Fact]
     public void Audit_list_names_keys_by_label()
     {
         var cli = new CloudHsmCli.CommandLine(deployment);

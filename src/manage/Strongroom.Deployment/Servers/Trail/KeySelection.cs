@@ -1,3 +1,4 @@
+using Strongroom.Audit;
 using Strongroom.Trail;
 
 namespace Strongroom.Deployment.Servers.Trail;
@@ -39,6 +40,7 @@ public sealed record KeySelection(string Name)
         var alias = LoggedCall.ResourceOf(Name);
         var changes = new TrailSearch(line => line.Contains(alias, StringComparison.Ordinal))
         {
+            NeedsOnlyChanges = true,
             Terms =
             [
                 [.. AliasChanges.Select(TrailTerms.Of)],
@@ -47,12 +49,24 @@ public sealed record KeySelection(string Name)
         return read(changes).Select(LoggedCall.TryParse).OfType<LoggedCall>().Aggregate(this, (known, call) => known.After(call));
     }
 
-    /// <summary>Adds the keys of a call that has changed the alias. The event of UpdateAlias has both the new and the old key.</summary>
+    /// <summary>Returns the gaps that can hide a change of the alias, whichever period is searched.</summary>
+    public IEnumerable<LogGap> GapsInHistory(DeploymentLogs logs)
+    {
+        LogGap[] all = IsAlias(Name) ? logs.GapsIn(DateTimeOffset.MinValue, DateTimeOffset.MaxValue) : [];
+        return all.Where(gap => gap.Cause is GapCause.Unreachable or GapCause.Damaged or GapCause.Deleted or GapCause.Lost);
+    }
+
+    /// <summary>Adds the keys of a call that has changed or used the alias. The event of UpdateAlias has both the new and the old key.</summary>
     public KeySelection After(LoggedCall call)
     {
-        var isChange =
-            IsAlias(Name) && call.Error.Length == 0 && AliasChanges.Contains(call.Operation) && call.OtherNames.Any(named => IsSame(Name, named, call));
-        return isChange ? this with { KeysOfAlias = [.. KeysOfAlias.Union(call.Keys)] } : this;
+        if (!IsAlias(Name) || call.Error.Length > 0)
+        {
+            return this;
+        }
+
+        var isChange = AliasChanges.Contains(call.Operation) && call.OtherNames.Any(named => IsSame(Name, named, call));
+        var isUse = call.Keys.Count == 1 && IsSame(Name, call.NamedKey, call);
+        return isChange || isUse ? this with { KeysOfAlias = [.. KeysOfAlias.Union(call.Keys)] } : this;
     }
 
     private static (string? Region, string? Account)? PlaceOf(string name) =>

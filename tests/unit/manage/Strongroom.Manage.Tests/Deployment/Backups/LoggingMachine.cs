@@ -11,8 +11,8 @@ namespace Strongroom.Manage.Tests.Deployment.Backups;
 /// <summary>A machine's trail, with the background work of its servers as single steps. A key of the test signs in place of an HSM.</summary>
 internal sealed class LoggingMachine : IDisposable
 {
-    /// <summary>About two weeks of calls.</summary>
-    public static readonly LogLimits Limits = new(TimeSpan.FromDays(TrailKeeping.DefaultDays), 12 << 10);
+    /// <summary>About a month of calls.</summary>
+    public static readonly LogLimits Limits = new(TimeSpan.FromDays(TrailKeeping.DefaultDays), 7 << 10);
 
     private readonly LogStore _store;
     private readonly TestClock _clock;

@@ -14,6 +14,8 @@ namespace Strongroom.Manage.Tests.Deployment.Backups;
 [SystemTest(Needs.Computing)]
 public sealed class YearOfCallsTests : IDisposable
 {
+    private const int DaysPerRound = 5;
+
     private const string Alias = "alias/orders",
         Keys = "arn:aws:kms:xx-central-1:111111111111:key/",
         OldKey = Keys + "aaaaaaaa-12ab-34cd-56ef-1234567890ab",
@@ -52,24 +54,24 @@ public sealed class YearOfCallsTests : IDisposable
     public async Task Each_use_of_a_key_is_found_or_is_in_a_named_gap()
     {
         await LiveUntilAsync(60);
-        await LiveUntilAsync(64, hasRepository: false); // The disks can bridge this outage.
+        await LiveUntilAsync(70, hasRepository: false); // The disks can bridge this outage.
         await LiveUntilAsync(100);
         Call(_machines[1], "UpdateAlias", NewKey, OldKey);
         await LiveUntilAsync(120);
         Replace(1); // Only the repository now knows that the alias has moved.
         await LiveUntilAsync(170);
-        await LiveUntilAsync(200, hasRepository: false); // This one is too long.
+        await LiveUntilAsync(230, hasRepository: false); // This one is too long.
         await LiveUntilAsync(250);
-        await LiveUntilAsync(253, hasRepository: false);
+        await LiveUntilAsync(260, hasRepository: false);
         Replace(0); // The site is lost during an outage, and restored on empty disks.
         Replace(1);
         await LiveUntilAsync(TrailKeeping.DefaultDays + 10);
 
         var (found, gaps) = await SearchAsync(OldKey);
         var missing = AssertFoundOrNamed(found, gaps);
-        Assert.All(missing, use => Assert.True(use.Day is <= 10 or (>= 170 and < 195) or (>= 250 and < 253), $"A use of day {use.Day} is lost."));
-        Assert.All([0, 175, 251], day => Assert.Equal(_machines.Length, missing.Count(use => use.Day == day)));
-        Assert.All([30, 62, 110, 230, 300, 409], day =>
+        Assert.All(missing, use => Assert.True(use.Day is <= 10 or (>= 170 and < 215) or (>= 250 and < 260), $"A use of day {use.Day} is lost."));
+        Assert.All([0, 175, 255], day => Assert.Equal(_machines.Length, missing.Count(use => use.Day == day)));
+        Assert.All([30, 65, 105, 235, 300, 400], day =>
             Assert.DoesNotContain(gaps, gap => gap.Overlaps(_clock.Start.AddDays(day), _clock.Start.AddDays(day + 1)))
         );
         Assert.Equal(found, (await SearchAsync(LoggedCall.IdIn(OldKey))).Found);
@@ -98,7 +100,7 @@ public sealed class YearOfCallsTests : IDisposable
             Directory.Move(_folder[from], _folder[to]);
         }
 
-        for (; Day < end; _clock.Advance(TimeSpan.FromDays(1)))
+        for (; Day < end; _clock.Advance(TimeSpan.FromDays(DaysPerRound)))
         {
             foreach (var machine in _machines)
             {
