@@ -52,8 +52,8 @@ public sealed partial record FindingKind
     public static FindingKind KeyFileMissing { get; } =
         Fault(
             "key-file-missing",
-            "A running part has lost a file that its next start needs.",
-            "Don't restart this machine. Put back a copy of the file, or replace the machine: docs/operate/machines.md"
+            "A file that the next start needs is missing or invalid.",
+            "Don't restart this machine. Correct the file, put back a copy, or replace the machine: docs/operate/machines.md"
         );
     public static FindingKind ProcedureUnfinished { get; } =
         Warning("procedure-unfinished", "A set-up, join or restore has stopped halfway.", "Repeat the command, as `strongroom status` prints it.");
@@ -298,7 +298,7 @@ public sealed partial record FindingKind
         Fault(
             "machine-key-damaged",
             "This machine can't prove its identity to the others.",
-            "Don't restart this machine. Put back a copy of the file, or replace the machine: docs/operate/machines.md"
+            "Don't restart this machine. Correct the file, put back a copy, or replace the machine: docs/operate/machines.md"
         );
     public static FindingKind StoreForked { get; } =
         Fault("store-forked", "The store lacks acknowledged changes.", "Keep all disks, and follow the steps that `strongroom status` prints.", isShared: true);
