@@ -16,16 +16,20 @@ public sealed class AuditReader(IReadOnlyList<HsmHistory> hsms, AuditArchive arc
 {
     private List<HsmClient> _clients = [];
     private LogSearch[] _searches = [];
-    private EntryFilter _covered = new();
+    private EntryFilter _filter = new();
 
     /// <summary>The gaps of the last search, oldest first.</summary>
     public IReadOnlyList<LogGap> Gaps =>
         [
             .. _searches
                 .SelectMany(search => search.Gaps)
-                .Where(gap => gap.Overlaps(_covered.From ?? DateTimeOffset.MinValue, _covered.Until ?? DateTimeOffset.MaxValue))
+                .Where(gap => gap.Overlaps(_filter.From ?? DateTimeOffset.MinValue, _filter.Until ?? DateTimeOffset.MaxValue))
                 .OrderBy(gap => gap.Until),
         ];
+
+    /// <summary>Returns the gaps that matter to the result of <see cref="ReadNewestAsync"/>. If it has enough events, an earlier gap changes nothing.</summary>
+    public IReadOnlyList<LogGap> GapsAmong(IReadOnlyList<AuditEntry> newest, int count) =>
+        [.. Gaps.Where(gap => newest.Count < count || newest.Any(entry => entry.Event.Time <= gap.Until))];
 
     /// <summary>Asks the cluster for its HSMs, and each HSM for its segments.</summary>
     /// <exception cref="HsmRefusedException">The user may not read audit logs.</exception>
@@ -59,7 +63,7 @@ public sealed class AuditReader(IReadOnlyList<HsmHistory> hsms, AuditArchive arc
     public IAsyncEnumerable<AuditEntry> ReadAsync(EntryFilter filter, Func<string, ulong>? firstOf, CancellationToken cancel) =>
         EventOrder.MergeAsync(Begin(filter, firstOf).Select(search => search.OldestAsync(cancel)), cancel);
 
-    /// <summary>Returns the newest matching events, oldest first. If there are enough, a gap before them does not count.</summary>
+    /// <summary>Returns the newest matching events, oldest first.</summary>
     /// <param name="takes">A further condition.</param>
     /// <param name="firstOf">As for <see cref="ReadAsync"/>.</param>
     public async Task<List<AuditEntry>> ReadNewestAsync(
@@ -76,13 +80,7 @@ public sealed class AuditReader(IReadOnlyList<HsmHistory> hsms, AuditArchive arc
             found.Add((await search.NewestAsync(count, takes, cancel)).ToAsyncEnumerable());
         }
 
-        var newest = await EventOrder.MergeAsync(found, cancel).TakeLast(count).ToListAsync(cancel);
-        if (newest.Count == count)
-        {
-            _covered = filter with { From = newest.Min(entry => entry.Event.Time) };
-        }
-
-        return newest;
+        return await EventOrder.MergeAsync(found, cancel).TakeLast(count).ToListAsync(cancel);
     }
 
     /// <summary>Finds only the logs that are missing or have lost their beginning, without reading events.</summary>
@@ -108,7 +106,7 @@ public sealed class AuditReader(IReadOnlyList<HsmHistory> hsms, AuditArchive arc
 
     private LogSearch[] Begin(EntryFilter filter, Func<string, ulong>? firstOf)
     {
-        _covered = filter;
+        _filter = filter;
         return _searches = [.. hsms.Select(hsm => new LogSearch(hsm, ArchiveOf(hsm), filter, firstOf?.Invoke(hsm.Hsm) ?? 0))];
     }
 

@@ -138,7 +138,7 @@ internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryF
         }
         else if (_segments.Count == 0)
         {
-            Note(CauseOfAbsence, null, history.Left, "the HSM has left the cluster, and no copy of its log was found");
+            Note(CauseOfAbsence, null, history.Left, "the HSM has left the cluster, and no copy of its log can be read from here");
         }
         else if (!_outline.EndsWithErasure && !(last >= history.Left))
         {

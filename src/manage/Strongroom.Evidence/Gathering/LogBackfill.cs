@@ -98,7 +98,7 @@ internal sealed class LogBackfill(AuditArchive archive, DateTimeOffset? since)
         try
         {
             await fetch(file);
-            return true;
+            return file.Length > 0;
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
         {

@@ -44,6 +44,7 @@ internal static class ListEventsCommand
         var (page, next) = last
             ? (await reader.ReadNewestAsync(filter, _ => true, count, position.Of, call.Cancel), null)
             : await ReadPageAsync(reader.ReadAsync(filter, position.Of, call.Cancel), count, position);
+        var gaps = last ? reader.GapsAmong(page, count) : reader.Gaps;
         var answer = new JsonObject
         {
             ["events"] =
@@ -58,8 +59,8 @@ internal static class ListEventsCommand
         }
 
         // Every old cluster lacks the beginning of its logs. So a gap changes the exit status only if the user has asked for a period.
-        call.IsIncomplete |= filter.From is not null && reader.Gaps.Count > 0;
-        return logs.Complete(answer, reader.Gaps);
+        call.IsIncomplete |= filter.From is not null && gaps.Count > 0;
+        return logs.Complete(answer, gaps);
     }
 
     private static async Task<(List<AuditEntry> Page, string? NextToken)> ReadPageAsync(IAsyncEnumerable<AuditEntry> entries, int count, ListPosition position)

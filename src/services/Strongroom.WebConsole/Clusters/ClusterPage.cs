@@ -154,7 +154,7 @@ internal static class ClusterPage
                 $"Remove {id}?",
                 cluster.Change("change", "DeleteHsm", id),
                 Hint(effect),
-                Hint("Activity will no longer show this HSM's events. Its audit log stays on its machine, in DIR/audit-of-lost-hsms. To export it first, run:"),
+                Hint("Activity may no longer show this HSM's events. Its audit log stays on its machine, in DIR/audit-of-lost-hsms. To export it first, run:"),
                 Code("cloudhsm-cli audit export --path audit-logs")
             ),
         ];

@@ -127,6 +127,7 @@ public sealed class EvidenceTests(AuditedDeployment deployment) : IClassFixture<
                 strongroom restore --without-kms --dir {test.Dir} --backup cluster.backup --ceremony "$DIR/ceremony" --root-key "$DIR/hsms/$hsm/root.key"
                 strongroom store accept --dir {test.Dir} --as-password-file "$DIR/customer/admin.password"
                 (. {test.Dir}/env; admin audit export --path restore-test)
+                (. {test.Dir}/env; admin audit list --operation sign) | jq -e --arg hsm "$hsm" 'any(.data.uncovered[]; .log == $hsm)'
                 evidence --out tested --restore-test restore-test
                 python3 tested/verify-logs.py
                 """

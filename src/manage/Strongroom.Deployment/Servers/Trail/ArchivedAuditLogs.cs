@@ -37,7 +37,13 @@ public static class ArchivedAuditLogs
 
     internal static async Task AddAsync(AuditArchive archive, LogStore store, CancellationToken cancel)
     {
-        var branches = (await store.ListSourcesAsync(cancel)).Select(LogBranch.Parse).Where(branch => !TrailLink.IsLogId(branch.Log));
+        var sources = await store.ListSourcesAsync(cancel);
+        if (sources.Length == 0)
+        {
+            await store.ReadClockAsync(cancel); // fails for a folder that is not mounted
+        }
+
+        var branches = sources.Select(LogBranch.Parse).Where(branch => !TrailLink.IsLogId(branch.Log));
         foreach (var log in branches.OrderByDescending(branch => branch.Number).GroupBy(branch => branch.Log))
         {
             // An earlier branch has other events under the same numbers. Only its segments before the later branch belong to the same log.
@@ -91,8 +97,13 @@ public static class ArchivedAuditLogs
         var fullest = pieces.GroupBy(piece => piece.Total).MaxBy(LogPiece.EndOf)?.ToArray() ?? [];
         foreach (var piece in LogPiece.From(0, fullest).TakeWhile(piece => piece.Offset < neededBytes))
         {
+            if (await store.TryGetAsync(branch.Source, piece, cancel) is not { } content)
+            {
+                return; // The piece is damaged. The reader notices that the file ends too early.
+            }
+
             to.Position = piece.Offset;
-            await to.WriteAsync(await store.GetAsync(branch.Source, piece, cancel), cancel);
+            await to.WriteAsync(content, cancel);
         }
     }
 }

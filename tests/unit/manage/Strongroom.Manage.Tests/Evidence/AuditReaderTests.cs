@@ -87,7 +87,9 @@ public sealed class AuditReaderTests : IDisposable
     {
         await using var reader = new AuditReader([History("3 4")], new());
 
-        Assert.Equal(("34", ""), (Numbers(await reader.ReadNewestAsync(new(), _ => true, 2, null, Cancel)), GapsOf(reader)));
+        Assert.Empty(reader.GapsAmong(await reader.ReadNewestAsync(new(), _ => true, 2, null, Cancel), 2));
+        Assert.Equal("Deleted -30", GapsOf(reader));
+        Assert.Single(reader.GapsAmong(await reader.ReadNewestAsync(new(), _ => true, 3, null, Cancel), 3));
     }
 
     [Theory]
