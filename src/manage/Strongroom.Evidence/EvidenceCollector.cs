@@ -4,7 +4,7 @@ using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Rules;
-using Strongroom.Deployment.Servers.Trail;
+using Strongroom.Deployment.Servers.Trail.Reading;
 using Strongroom.Evidence.Output;
 using Strongroom.Evidence.Sections;
 

@@ -12,7 +12,7 @@ using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Servers.ControlPlane;
-using Strongroom.Deployment.Servers.Trail;
+using Strongroom.Deployment.Servers.Trail.Delivering;
 using Strongroom.Deployment.Servers.XksServing;
 using Strongroom.Files;
 using Strongroom.Kmip;

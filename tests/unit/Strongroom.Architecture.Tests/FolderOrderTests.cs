@@ -112,6 +112,9 @@ public sealed partial class FolderOrderTests
             "Machines/Recovering",
             "Processes/UserSeparation",
             "Servers/Trail",
+            "Servers/Trail/Archiving",
+            "Servers/Trail/Reading",
+            "Servers/Trail/Delivering",
             "Health/Rules",
         ],
     };

@@ -36,7 +36,11 @@ public sealed class ReferenceTests
         ("manage", "Evidence", "Trail Audit Wire Client AuditClient Aws Kms Deployment"),
         ("services", "CloudHsmApi", "Wire Client Aws Deployment"),
         ("services", "WebConsole", "Audit Crypto Metrics Wire Client AuditClient Aws Deployment"),
-        ("services", "ServiceHost", "Audit Crypto Tls Trail Metrics Store Store.Etcd Wire Client Aws Kmip Kms Vault Xks Deployment Migration CloudHsmApi WebConsole"),
+        (
+            "services",
+            "ServiceHost",
+            "Audit Crypto Tls Trail Metrics Store Store.Etcd Wire Client Aws Kmip Kms Vault Xks Deployment Migration CloudHsmApi WebConsole"
+        ),
         ("programs", "CloudHsmCli", "Audit KeyFiles Wire Client AuditClient"),
         (
             "programs",

@@ -12,7 +12,7 @@ internal static class ReportBuilder
         Layout layout,
         PresentState state,
         LogHistory history,
-        Deployment.Servers.Trail.DeploymentLogs? logs,
+        Deployment.Servers.Trail.Reading.DeploymentLogs? logs,
         KeyRuleFile rules,
         FindingList findings,
         List<string> gaps

@@ -4,7 +4,7 @@ using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.Retention;
 using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Disk.Backups;
-using Strongroom.Deployment.Servers.Trail;
+using Strongroom.Deployment.Servers.Trail.Archiving;
 using Strongroom.Trail;
 
 namespace Strongroom.AdminCli.Backups;

@@ -4,7 +4,7 @@ using Strongroom.Audit.Exports;
 using Strongroom.AuditClient;
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters.KeyRules;
-using Strongroom.Deployment.Servers.Trail;
+using Strongroom.Deployment.Servers.Trail.Reading;
 
 namespace Strongroom.AdminCli.Trail;
 

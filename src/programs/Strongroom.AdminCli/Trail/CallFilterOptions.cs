@@ -1,5 +1,5 @@
 using Strongroom.Aws.ApiModels;
-using Strongroom.Deployment.Servers.Trail;
+using Strongroom.Deployment.Servers.Trail.Reading;
 using Strongroom.Trail;
 
 namespace Strongroom.AdminCli.Trail;

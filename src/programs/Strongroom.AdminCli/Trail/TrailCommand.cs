@@ -1,7 +1,7 @@
 using Strongroom.Audit;
 using Strongroom.Deployment.Disk.Processes;
 using Strongroom.Deployment.Disk.Servers;
-using Strongroom.Deployment.Servers.Trail;
+using Strongroom.Deployment.Servers.Trail.Reading;
 using Strongroom.Trail;
 
 namespace Strongroom.AdminCli.Trail;

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
-using Strongroom.Deployment.Servers.Trail;
+using Strongroom.Deployment.Servers.Trail.Reading;
 using Strongroom.WebConsole;
 
 namespace Strongroom.ServiceHost.ConsoleApis;

@@ -16,7 +16,7 @@ using Strongroom.Deployment.Machines.Port;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Processes.UserSeparation;
 using Strongroom.Deployment.Servers.ControlPlane;
-using Strongroom.Deployment.Servers.Trail;
+using Strongroom.Deployment.Servers.Trail.Delivering;
 using Strongroom.Files;
 using Strongroom.ServiceHost.ConsoleApis;
 using Strongroom.ServiceHost.Monitoring;

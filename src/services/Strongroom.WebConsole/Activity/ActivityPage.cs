@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text;
-using Strongroom.Deployment.Servers.Trail;
+using Strongroom.Deployment.Servers.Trail.Reading;
 
 namespace Strongroom.WebConsole.Activity;
 
@@ -80,7 +80,9 @@ internal static class ActivityPage
                 : Form.Download($"Export {name} anyway", Address(visit, "activity/export", ("format", format), ("incomplete", "yes")));
 
         static Html MeaningOfAlias(string arn) =>
-            Hint($"In {arn.Split(':')[3]}, this alias now means the key {Link(To("key", ("id", arn), ("region", arn.Split(':')[3])), arn.ShortName())}. Calls with its earlier keys are shown too.");
+            Hint(
+                $"In {arn.Split(':')[3]}, this alias now means the key {Link(To("key", ("id", arn), ("region", arn.Split(':')[3])), arn.ShortName())}. Calls with its earlier keys are shown too."
+            );
     }
 
     /// <summary>The newest uses and changes of a KMS key.</summary>
@@ -187,7 +189,9 @@ internal static class ActivityPage
         var timeline = new Timeline(visit, keys is [] ? text : alias, showsAll ? "all" : show) { KeysOfAlias = [.. keys.Distinct()] };
         if (isHidden || (alias == text && keys is []))
         {
-            timeline.Gaps.Add(new RefusedException($"The key of {alias} can't be looked up, so calls that used its id may be missing. Search for the key's id."));
+            timeline.Gaps.Add(
+                new RefusedException($"The key of {alias} can't be looked up, so calls that used its id may be missing. Search for the key's id.")
+            );
         }
 
         return timeline;

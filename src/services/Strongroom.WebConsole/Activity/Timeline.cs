@@ -4,7 +4,7 @@ using Strongroom.Audit.Exports;
 using Strongroom.Audit.Reading;
 using Strongroom.AuditClient;
 using Strongroom.Client;
-using Strongroom.Deployment.Servers.Trail;
+using Strongroom.Deployment.Servers.Trail.Reading;
 using Strongroom.WebConsole.Clusters;
 using Strongroom.Wire;
 

@@ -1,7 +1,7 @@
 using System.IO.Compression;
 using System.Text.Json.Nodes;
 using Strongroom.Audit;
-using Strongroom.Deployment.Servers.Trail;
+using Strongroom.Deployment.Servers.Trail.Archiving;
 using Strongroom.Trail;
 
 namespace Strongroom.Deployment.Disk.Servers;

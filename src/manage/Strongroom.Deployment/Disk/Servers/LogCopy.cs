@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Servers.Trail;
+using Strongroom.Deployment.Servers.Trail.Archiving;
 using Strongroom.Trail;
 
 namespace Strongroom.Deployment.Disk.Servers;

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Strongroom.Deployment.Servers.Trail.Reading;
 
 namespace Strongroom.Deployment.Servers.Trail;
 

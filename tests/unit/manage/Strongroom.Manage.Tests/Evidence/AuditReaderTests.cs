@@ -2,7 +2,8 @@ using Strongroom.Audit;
 using Strongroom.Audit.Reading;
 using Strongroom.AuditClient;
 using Strongroom.Deployment.Backups.Repositories;
-using Strongroom.Deployment.Servers.Trail;
+using Strongroom.Deployment.Servers.Trail.Archiving;
+using Strongroom.Deployment.Servers.Trail.Reading;
 using Strongroom.Evidence.Gathering;
 using static Strongroom.Manage.Tests.Evidence.WrittenLog;
 

@@ -1,5 +1,5 @@
 using Strongroom.Audit;
-using Strongroom.Deployment.Servers.Trail;
+using Strongroom.Deployment.Servers.Trail.Reading;
 
 namespace Strongroom.AdminCli.Tests.Trail;
 

@@ -2,7 +2,7 @@ using System.Globalization;
 using Strongroom.AdminCli.Terminal;
 using Strongroom.AdminCli.Trail;
 using Strongroom.Deployment;
-using Strongroom.Deployment.Servers.Trail;
+using Strongroom.Deployment.Servers.Trail.Reading;
 using Strongroom.Files;
 
 namespace Strongroom.AdminCli.Tests.Trail;

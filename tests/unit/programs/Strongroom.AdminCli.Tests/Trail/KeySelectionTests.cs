@@ -1,4 +1,4 @@
-using Strongroom.Deployment.Servers.Trail;
+using Strongroom.Deployment.Servers.Trail.Reading;
 using Strongroom.Trail;
 
 namespace Strongroom.AdminCli.Tests.Trail;

@@ -2,7 +2,7 @@ using Strongroom.Audit;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Procedures.Reporting;
-using Strongroom.Deployment.Servers.Trail;
+using Strongroom.Deployment.Servers.Trail.Archiving;
 using Strongroom.Files;
 using Strongroom.Trail;
 

@@ -2,7 +2,8 @@ using System.Text;
 using Strongroom.Audit;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Disk.Servers;
-using Strongroom.Deployment.Servers.Trail;
+using Strongroom.Deployment.Servers.Trail.Archiving;
+using Strongroom.Deployment.Servers.Trail.Reading;
 using Strongroom.Trail;
 
 namespace Strongroom.Manage.Tests.Deployment.Backups;

@@ -1,4 +1,5 @@
 using Strongroom.Deployment.Servers.Trail;
+using Strongroom.Deployment.Servers.Trail.Archiving;
 
 namespace Strongroom.Manage.Tests.Deployment.Backups;
 

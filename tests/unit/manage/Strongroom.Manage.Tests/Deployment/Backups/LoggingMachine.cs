@@ -4,6 +4,7 @@ using Strongroom.Audit;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Servers.Trail;
+using Strongroom.Deployment.Servers.Trail.Archiving;
 using Strongroom.Trail;
 
 namespace Strongroom.Manage.Tests.Deployment.Backups;

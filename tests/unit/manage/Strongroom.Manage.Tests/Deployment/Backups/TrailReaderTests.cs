@@ -6,7 +6,8 @@ using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Disk.Servers;
-using Strongroom.Deployment.Servers.Trail;
+using Strongroom.Deployment.Servers.Trail.Archiving;
+using Strongroom.Deployment.Servers.Trail.Reading;
 using Strongroom.Trail;
 using Strongroom.Wire;
 

@@ -5,7 +5,8 @@ using System.Text.Json.Nodes;
 using Strongroom.Audit;
 using Strongroom.Aws.Logging;
 using Strongroom.Deployment.Backups.Repositories;
-using Strongroom.Deployment.Servers.Trail;
+using Strongroom.Deployment.Servers.Trail.Archiving;
+using Strongroom.Deployment.Servers.Trail.Reading;
 using Strongroom.Trail;
 
 namespace Strongroom.Manage.Tests.Deployment.Backups;

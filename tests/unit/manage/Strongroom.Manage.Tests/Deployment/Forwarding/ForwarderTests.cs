@@ -3,7 +3,7 @@ using System.Net;
 using System.Text;
 using System.Text.Json.Nodes;
 using Strongroom.AuditReceivers;
-using Strongroom.Deployment.Servers.Trail;
+using Strongroom.Deployment.Servers.Trail.Delivering;
 
 namespace Strongroom.Manage.Tests.Deployment.Forwarding;
 

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 using Strongroom.Aws.Clients;
 using Strongroom.Deployment.Disk.Clients;
 
-namespace Strongroom.Deployment.Servers.Trail;
+namespace Strongroom.Deployment.Servers.Trail.Reading;
 
 /// <summary>Asks the KMS for the aliases in the account and region of DIR/env. Its records are encrypted, so nothing else knows them.</summary>
 public sealed class KeyAliases(Layout layout)

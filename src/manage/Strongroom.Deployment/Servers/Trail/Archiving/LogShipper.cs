@@ -2,7 +2,7 @@ using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Trail;
 
-namespace Strongroom.Deployment.Servers.Trail;
+namespace Strongroom.Deployment.Servers.Trail.Archiving;
 
 /// <summary>
 /// Sends what is new in one log's files to the repository, and reads files back. It never replaces stored records by fewer or by other ones. After a

@@ -6,7 +6,7 @@ using Strongroom.Deployment.Backups.Uploads;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Disk.Servers;
 
-namespace Strongroom.Deployment.Servers.Trail;
+namespace Strongroom.Deployment.Servers.Trail.Archiving;
 
 /// <summary>
 /// A cluster's logs in the store for backups. logs/CLUSTER has a folder for each HSM and each log of calls, with the pieces of its finished files. The many

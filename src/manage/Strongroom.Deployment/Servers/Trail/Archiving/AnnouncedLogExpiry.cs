@@ -1,7 +1,7 @@
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Procedures.Reporting;
 
-namespace Strongroom.Deployment.Servers.Trail;
+namespace Strongroom.Deployment.Servers.Trail.Archiving;
 
 /// <summary>
 /// Deletes the old logs that a deployment may not delete itself. Only the deployment knows its retention, so nothing goes without its notice. A thief can

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using Strongroom.Deployment.Disk.Servers;
 
-namespace Strongroom.Deployment.Servers.Trail;
+namespace Strongroom.Deployment.Servers.Trail.Archiving;
 
 /// <summary>
 /// One copy of a log in the repository. A disk that went back writes other records at the same places. So its log goes into a new branch, named LOG.2

@@ -1,6 +1,6 @@
 using Strongroom.Deployment.Disk.Servers;
 
-namespace Strongroom.Deployment.Servers.Trail;
+namespace Strongroom.Deployment.Servers.Trail.Archiving;
 
 /// <summary>Keeps one log in the repository, and knows which local parts the machine can free without a loss. One loop sends.</summary>
 internal sealed class LogArchive(LogStore store, string log, TimeProvider time)

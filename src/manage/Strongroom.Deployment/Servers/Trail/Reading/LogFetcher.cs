@@ -1,6 +1,7 @@
 using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Servers.Trail.Archiving;
 
-namespace Strongroom.Deployment.Servers.Trail;
+namespace Strongroom.Deployment.Servers.Trail.Reading;
 
 /// <summary>Copies a log from the store for backups to this machine. It downloads only what is new.</summary>
 internal sealed class LogFetcher(LogStore store, string copies)
@@ -38,7 +39,11 @@ internal sealed class LogFetcher(LogStore store, string copies)
     private string[] ChooseFiles(ArchivedLog stored, LogCopy copy)
     {
         var expired = copy.FindLastExpired();
-        var cached = stored.Growing.Select(LogPiece.StemOf).Where(part => !stored.Finished.ContainsKey($"{part}.changes.gz")).Concat(copy.ListUnthinnedParts()).ToHashSet();
+        var cached = stored
+            .Growing.Select(LogPiece.StemOf)
+            .Where(part => !stored.Finished.ContainsKey($"{part}.changes.gz"))
+            .Concat(copy.ListUnthinnedParts())
+            .ToHashSet();
         return [.. stored.Finished.Keys.Concat(stored.Growing).Where(IsNeeded)];
 
         bool IsNeeded(string name)

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Strongroom.Deployment.Backups.Repositories;
 
-namespace Strongroom.Deployment.Servers.Trail;
+namespace Strongroom.Deployment.Servers.Trail.Archiving;
 
 /// <summary>A piece of a log's file. Its name in the store is FILE~OFFSET~LENGTH~TOTAL.</summary>
 /// <param name="Total">The length of a file that never changes; 0 for a file that can grow.</param>

@@ -5,7 +5,7 @@ using Strongroom.Aws;
 using Strongroom.Aws.Logging;
 using Strongroom.Trail;
 
-namespace Strongroom.Deployment.Servers.Trail;
+namespace Strongroom.Deployment.Servers.Trail.Reading;
 
 /// <summary>Selects calls for the console. Each name that the console shows finds its calls. Empty members match all calls.</summary>
 /// <param name="account">The reader's account. It sees its own calls, and other accounts' calls about its keys.</param>

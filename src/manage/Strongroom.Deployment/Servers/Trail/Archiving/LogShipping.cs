@@ -4,7 +4,7 @@ using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Trail;
 
-namespace Strongroom.Deployment.Servers.Trail;
+namespace Strongroom.Deployment.Servers.Trail.Archiving;
 
 /// <summary>Sends this machine's trail and the audit logs of its HSMs to the repository. One loop sends, and any thread can read the properties.</summary>
 internal sealed class LogShipping(Layout layout, TimeProvider time)
@@ -126,7 +126,11 @@ internal sealed class LogShipping(Layout layout, TimeProvider time)
         var archive = _archives.GetValueOrDefault(subject);
         if (archive is { IsFailing: false, Differing: { } file })
         {
-            return new(FindingKind.TrailJobFailing.Code, subject, $"{file} differs from its copy in the backup repository, which stays unchanged. Verify {title}");
+            return new(
+                FindingKind.TrailJobFailing.Code,
+                subject,
+                $"{file} differs from its copy in the backup repository, which stays unchanged. Verify {title}"
+            );
         }
 
         if (archive is { IsFailing: false })

@@ -4,9 +4,10 @@ using Strongroom.Aws.Logging;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Servers.ControlPlane;
+using Strongroom.Deployment.Servers.Trail.Reading;
 using Strongroom.Trail;
 
-namespace Strongroom.Deployment.Servers.Trail;
+namespace Strongroom.Deployment.Servers.Trail.Delivering;
 
 /// <summary>The servers' background work for this machine's log of calls: they mark, compress and delete its parts.</summary>
 /// <param name="time">The clock of the log. Pauses use the real one.</param>

@@ -1,8 +1,9 @@
 using Strongroom.Audit;
 using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Servers.Trail.Archiving;
 using Strongroom.Trail;
 
-namespace Strongroom.Deployment.Servers.Trail;
+namespace Strongroom.Deployment.Servers.Trail.Reading;
 
 /// <summary>The logs of calls that this machine and the repository have at one time.</summary>
 internal sealed class TrailListing

@@ -1,7 +1,7 @@
 using Strongroom.Audit;
 using Strongroom.Deployment.Backups.Repositories;
 
-namespace Strongroom.Deployment.Servers.Trail;
+namespace Strongroom.Deployment.Servers.Trail.Archiving;
 
 /// <summary>Deletes a cluster's logs in the repository when their days are over, also those of other and of lost machines.</summary>
 /// <param name="hasPassed">Whether this machine knows that a duration has passed since a date. The repository's clock must agree.</param>

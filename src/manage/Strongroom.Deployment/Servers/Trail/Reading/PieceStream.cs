@@ -1,4 +1,6 @@
-namespace Strongroom.Deployment.Servers.Trail;
+using Strongroom.Deployment.Servers.Trail.Archiving;
+
+namespace Strongroom.Deployment.Servers.Trail.Reading;
 
 /// <summary>Reads a file of the repository. It downloads a piece only when a read needs it, and keeps one piece in memory.</summary>
 /// <param name="pieces">They continue each other from the file's beginning.</param>

@@ -4,7 +4,7 @@ using Strongroom.AuditReceivers;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Findings;
 
-namespace Strongroom.Deployment.Servers.Trail;
+namespace Strongroom.Deployment.Servers.Trail.Delivering;
 
 /// <summary>Runs a forwarder for each receiver of the log of calls. One loop changes them, and any thread can read the findings.</summary>
 internal sealed class TrailReceivers(Layout layout, ILogger log, TimeProvider time)

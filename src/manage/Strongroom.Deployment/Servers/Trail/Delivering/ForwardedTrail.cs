@@ -2,9 +2,10 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Strongroom.AuditReceivers;
 using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Servers.Trail.Reading;
 using Strongroom.Trail;
 
-namespace Strongroom.Deployment.Servers.Trail;
+namespace Strongroom.Deployment.Servers.Trail.Delivering;
 
 /// <summary>The log of calls for one receiver, with its signed heads. A record tells the receiver about calls that can't be read.</summary>
 internal sealed class ForwardedTrail(string folder, string machine, string receiver, TimeProvider time) : IForwardedLog

@@ -1,8 +1,9 @@
 using Strongroom.Audit;
 using Strongroom.Audit.Reading;
 using Strongroom.Deployment.Disk.Hsms;
+using Strongroom.Deployment.Servers.Trail.Archiving;
 
-namespace Strongroom.Deployment.Servers.Trail;
+namespace Strongroom.Deployment.Servers.Trail.Reading;
 
 /// <summary>Lists the audit logs in the backup repository, and those that this machine has kept of removed HSMs. It downloads a segment only when that is read.</summary>
 public static class ArchivedAuditLogs

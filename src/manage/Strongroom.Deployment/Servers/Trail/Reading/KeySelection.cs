@@ -1,7 +1,7 @@
 using Strongroom.Audit;
 using Strongroom.Trail;
 
-namespace Strongroom.Deployment.Servers.Trail;
+namespace Strongroom.Deployment.Servers.Trail.Reading;
 
 /// <summary>Decides whether a call is about a key. Commands and the console use it, so that each name of a key finds the same calls.</summary>
 /// <param name="Name">A key or KMIP object, by id, beginning of the id, ARN, alias or ARN of an alias.</param>

@@ -1,6 +1,6 @@
 using Strongroom.Deployment.Health.Findings;
 
-namespace Strongroom.Deployment.Servers.Trail;
+namespace Strongroom.Deployment.Servers.Trail.Archiving;
 
 /// <summary>Expires the logs of this machine's clusters in their repositories, and watches the space there. One loop runs it.</summary>
 internal sealed class RepositoryKeeping(Layout layout, TimeProvider time)

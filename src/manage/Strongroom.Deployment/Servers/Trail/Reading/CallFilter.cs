@@ -1,6 +1,6 @@
 using Strongroom.Trail;
 
-namespace Strongroom.Deployment.Servers.Trail;
+namespace Strongroom.Deployment.Servers.Trail.Reading;
 
 /// <summary>Selects calls from the logs. A call must match every member that is set.</summary>
 public sealed record CallFilter

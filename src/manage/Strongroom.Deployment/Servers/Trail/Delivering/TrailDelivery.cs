@@ -2,9 +2,11 @@ using Microsoft.Extensions.Logging;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Servers.ControlPlane;
+using Strongroom.Deployment.Servers.Trail.Archiving;
+using Strongroom.Deployment.Servers.Trail.Reading;
 using Strongroom.Trail;
 
-namespace Strongroom.Deployment.Servers.Trail;
+namespace Strongroom.Deployment.Servers.Trail.Delivering;
 
 /// <summary>
 /// The control plane's work for this machine's log of calls: it has marks signed, and sends the log to the store and to receivers. Each job has its own loop,

@@ -3,7 +3,7 @@ using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Trail;
 using Strongroom.Wire;
 
-namespace Strongroom.Deployment.Servers.Trail;
+namespace Strongroom.Deployment.Servers.Trail.Reading;
 
 /// <summary>Compares the end of each log of calls with the cluster's anchor, and names the calls that can be missing after it.</summary>
 /// <param name="anchors">Null if no HSM can tell.</param>

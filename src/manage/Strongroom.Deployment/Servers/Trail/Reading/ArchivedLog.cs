@@ -1,6 +1,7 @@
+using Strongroom.Deployment.Servers.Trail.Archiving;
 using Strongroom.Trail;
 
-namespace Strongroom.Deployment.Servers.Trail;
+namespace Strongroom.Deployment.Servers.Trail.Reading;
 
 /// <summary>One listing of a log's files in the repository. Its streams read them from there, and block meanwhile. Not thread-safe.</summary>
 internal sealed class ArchivedLog : ITrailArchive

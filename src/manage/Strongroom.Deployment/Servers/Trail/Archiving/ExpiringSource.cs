@@ -1,6 +1,6 @@
 using Strongroom.Trail;
 
-namespace Strongroom.Deployment.Servers.Trail;
+namespace Strongroom.Deployment.Servers.Trail.Archiving;
 
 /// <summary>One listed source of the repository, whose oldest parts can be deleted. This needs no key.</summary>
 internal sealed class ExpiringSource(LogStore store, string source, List<LogPiece> pieces, string[] growing)

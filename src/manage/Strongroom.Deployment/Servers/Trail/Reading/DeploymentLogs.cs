@@ -1,10 +1,11 @@
 using System.Globalization;
 using Strongroom.Audit;
 using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Servers.Trail.Archiving;
 using Strongroom.Trail;
 using Strongroom.Wire;
 
-namespace Strongroom.Deployment.Servers.Trail;
+namespace Strongroom.Deployment.Servers.Trail.Reading;
 
 /// <summary>
 /// The one reader of the trail. It reads the logs of all present and former machines, from local files and the repository, and names the periods that it
@@ -88,7 +89,8 @@ public sealed class DeploymentLogs
 
     /// <summary>Returns all events that match, one log after the other. Only a log with several branches needs memory for them, to omit repeats.</summary>
     public IEnumerable<string> Read(TrailSearch search) =>
-        Logs.GroupBy(_listing.IdOf).SelectMany(branches => branches.Count() == 1 ? search.Read(branches.First()) : branches.SelectMany(log => search.Read(log)).Distinct());
+        Logs.GroupBy(_listing.IdOf)
+            .SelectMany(branches => branches.Count() == 1 ? search.Read(branches.First()) : branches.SelectMany(log => search.Read(log)).Distinct());
 
     /// <summary>Returns the gaps that concern a period, oldest first. Call it after the search, so that it includes the files that were unreadable.</summary>
     /// <param name="retention">Null for the deployment's.</param>

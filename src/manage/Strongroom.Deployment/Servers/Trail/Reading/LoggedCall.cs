@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
-namespace Strongroom.Deployment.Servers.Trail;
+namespace Strongroom.Deployment.Servers.Trail.Reading;
 
 /// <summary>The parts of a CloudTrail event by which calls are selected and shown. Missing parts are empty.</summary>
 /// <param name="Time">When the server answered.</param>

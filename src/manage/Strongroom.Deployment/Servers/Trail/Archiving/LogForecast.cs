@@ -1,6 +1,6 @@
 using Strongroom.Trail;
 
-namespace Strongroom.Deployment.Servers.Trail;
+namespace Strongroom.Deployment.Servers.Trail.Archiving;
 
 /// <summary>Says weeks ahead when a lack of space will cost records, at the rate of the last week.</summary>
 internal static class LogForecast

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Strongroom.Deployment.Health.Findings;
 
-namespace Strongroom.Deployment.Servers.Trail;
+namespace Strongroom.Deployment.Servers.Trail.Delivering;
 
 /// <summary>Runs steps of the background work for the log of calls, and remembers their failures. Thread-safe.</summary>
 internal sealed class TrailJobs(ILogger log)
