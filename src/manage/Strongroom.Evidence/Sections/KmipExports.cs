@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Strongroom.Deployment.Servers.Trail;
+using Strongroom.Deployment.Servers.Trail.Reading;
 
 namespace Strongroom.Evidence.Sections;
 

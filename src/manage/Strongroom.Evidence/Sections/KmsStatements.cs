@@ -1,7 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Strongroom.Deployment.Servers.Kms;
-using Strongroom.Deployment.Servers.Trail;
 using Strongroom.Deployment.Servers.Trail.Reading;
 using Strongroom.Trail;
 

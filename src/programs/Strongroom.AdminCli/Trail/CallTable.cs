@@ -1,5 +1,4 @@
 using System.Globalization;
-using Strongroom.Deployment.Servers.Trail;
 using Strongroom.Deployment.Servers.Trail.Reading;
 
 namespace Strongroom.AdminCli.Trail;

@@ -1,5 +1,5 @@
 using System.Globalization;
-using Strongroom.Deployment.Servers.Trail;
+using Strongroom.Deployment.Servers.Trail.Reading;
 
 namespace Strongroom.WebConsole.Activity;
 

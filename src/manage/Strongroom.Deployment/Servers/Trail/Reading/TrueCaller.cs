@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
-using Strongroom.Deployment.Servers.Trail.Reading;
 
-namespace Strongroom.Deployment.Servers.Trail;
+namespace Strongroom.Deployment.Servers.Trail.Reading;
 
 /// <summary>Names who made a call. A session's name proves nothing, because the caller chooses it. Users of different accounts can have the same name.</summary>
 /// <param name="Arn">The ARN of the user or of the role's session. A caller without an ARN has another name here.</param>
