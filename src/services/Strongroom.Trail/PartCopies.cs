@@ -14,6 +14,9 @@ internal sealed class PartCopies(TrailPart local, ITrailArchive? archive)
 
     public TrailPart Local => local;
 
+    /// <summary>The lines that reached the repository while the part grew, or null.</summary>
+    public TrailPart? StoredPrefix => Existing(_stored, PartForm.Plain).FirstOrDefault();
+
     /// <summary>The parts with this name in the log's earlier branches.</summary>
     public PartCopies[] Earlier { get; init; } = [];
 

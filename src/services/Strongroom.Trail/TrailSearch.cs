@@ -55,7 +55,29 @@ public sealed class TrailSearch(Func<string, bool> matches)
 
     private IEnumerable<PartCopies> PartsOf(TrailSource log) => log.Parts.Where(part => CanHaveCalls(part.Local, Since));
 
+    // A part that was thinned during an outage still has its earlier uses in the repository.
     private List<string> NewestIn(PartCopies copies, TrailPart part, int count, CancellationToken cancel)
+    {
+        var found = NewestInForm(copies, part, count, cancel);
+        var needsUses = !NeedsOnlyChanges && part.Day.DayNumber - 1 <= DateOnly.FromDateTime(Until.UtcDateTime).DayNumber;
+        if (part.Form != PartForm.Changes || !needsUses || copies.StoredPrefix is not { } prefix)
+        {
+            return found;
+        }
+
+        try
+        {
+            using var lines = prefix.Open();
+            string[] earlier = [.. Matching(TrailLines.FromEnd(lines), cancel)];
+            return [.. found.Except(earlier).Concat(earlier).Take(count)];
+        }
+        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException or InvalidDataException)
+        {
+            return found; // The uses of the whole part are already a gap.
+        }
+    }
+
+    private List<string> NewestInForm(PartCopies copies, TrailPart part, int count, CancellationToken cancel)
     {
         cancel.ThrowIfCancellationRequested();
         if (part.Form == PartForm.Gone)

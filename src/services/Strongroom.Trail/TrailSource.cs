@@ -12,7 +12,7 @@ public sealed class TrailSource(string folder, ITrailArchive? archive = null)
 
     public string Folder => folder;
 
-    /// <summary>Why the repository could not be listed. Null if it was, or if there is none.</summary>
+    /// <summary>Why the repository's files could not all be listed. Null if they were, or if there is no repository.</summary>
     public string? Outage { get; init; }
 
     /// <summary>The copies that this log had before its disk went back, oldest first. They share its oldest parts.</summary>

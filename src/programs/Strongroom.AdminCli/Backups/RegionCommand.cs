@@ -117,6 +117,11 @@ internal static class RegionCommand
             }
         }
 
+        if (regions.HasUncopiedLogs(region))
+        {
+            Screen.Progress.Warning("The machines copy the older logs in the background. Keep the former repository and its key until `strongroom trail verify` succeeds on each machine.");
+        }
+
         if (IsInside(key, record.Store))
         {
             Screen.Progress.Warning($"{key} is in the store, so anyone who can read the store can read the keys. Move it elsewhere.");

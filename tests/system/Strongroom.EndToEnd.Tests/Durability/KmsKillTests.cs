@@ -58,6 +58,11 @@ public sealed class KmsKillTests : IDisposable
         wait $maker
         /usr/bin/python3 checker.py
         "$strongroom" trail verify
+        # An orderly stop signs the last calls before the HSM ends.
+        /usr/bin/python3 checker.py >/dev/null
+        "$strongroom" stop >/dev/null
+        "$strongroom" trail verify --json >verdict || true
+        grep -Eq '"unsigned_calls": ?0' verdict || { cat verdict >&2; exit 1; }
 
         """;
 

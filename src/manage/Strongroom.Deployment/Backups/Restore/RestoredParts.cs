@@ -109,13 +109,14 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
         {
             progress.Warning(
                 $"The backup's own settings for the store don't work here, so those of this command replace them. {unusable.Message}\n"
+                    + $"Older logs are now read from {source.Store}. If that is a copy without the folder logs, copy that folder too.\n"
                     + "If these credentials can delete, choose others with `strongroom backup region store`."
             );
         }
 
         if (key is not null)
         {
-            regions.Replace(region, source, key);
+            regions.Replace(region, source, key, hasLogs: true);
         }
     }
 

@@ -79,6 +79,9 @@ public sealed class RegionFiles(Layout layout)
     /// <exception cref="RefusalException">The region's record can't be read.</exception>
     public RegionRecord? Read(string region) => ReadFile(RecordFile(region));
 
+    /// <summary>Whether logs must still be copied to a region's store from a former one.</summary>
+    public bool HasUncopiedLogs(string region) => FormerLogFiles.In(layout, region) is not [];
+
     /// <summary>The region that gets a cluster's automatic backups.</summary>
     public string RegionOf(DeployedCluster cluster)
     {
@@ -87,12 +90,18 @@ public sealed class RegionFiles(Layout layout)
     }
 
     /// <summary>Sets a region's store on this machine. Call <see cref="FormerStores.CopyToAsync"/> afterwards.</summary>
-    internal void Replace(string region, RegionRecord record, string key)
+    /// <param name="hasLogs">Whether the store is the former one under another name, or a copy of it.</param>
+    internal void Replace(string region, RegionRecord record, string key, bool hasLogs = false)
     {
         Directory.CreateDirectory(layout.RegionBackups(region), PrivateFile.OwnerOnlyDirectory);
         if (ReadIfIntact(region) is { } former && former != record)
         {
             new FormerStoreFiles(layout, region).Add(former);
+        }
+
+        if (!hasLogs)
+        {
+            NoteFormerLogs(region, record, key);
         }
 
         PrivateFile.Write(KeyFile(region), key + "\n");
@@ -266,6 +275,22 @@ public sealed class RegionFiles(Layout layout)
         catch (RefusalException damaged) when (damaged.Problem != Problem.NewerFormat)
         {
             return null;
+        }
+    }
+
+    // A region without a store of its own has had its logs in the deployment's store.
+    private void NoteFormerLogs(string region, RegionRecord record, string key)
+    {
+        try
+        {
+            if (TargetOf(region) is { } target && Read(target) is { } former)
+            {
+                FormerLogFiles.Add(layout, region, (former, ReadKeyText(target)), (record, key));
+            }
+        }
+        catch (Exception damaged) when (damaged is RefusalException or FileNotFoundException)
+        {
+            // A damaged file must not prevent its replacement.
         }
     }
 }

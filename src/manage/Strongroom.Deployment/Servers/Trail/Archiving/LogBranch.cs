@@ -27,7 +27,14 @@ internal readonly record struct LogBranch(string Log, int Number)
     /// <summary>Returns the branch that the files of a log continue.</summary>
     public static async Task<LogBranch> ChooseAsync(LogStore store, string log, IEnumerable<string> files, CancellationToken cancel)
     {
-        var newest = Newest(log, await store.ListSourcesAsync(cancel));
+        var sources = await store.ListSourcesAsync(cancel);
+        var newest = Newest(log, sources);
+        if (!sources.Contains(newest.Source))
+        {
+            // The earlier branches keep their numbers when they are copied here.
+            newest = Newest(log, await LogTransfer.ListFormerSourcesAsync(store, cancel));
+        }
+
         var own = files.Where(HasRecords).ToDictionary(file => Path.GetFileName(file));
         foreach (var piece in await newest.ListEndsAsync(store, cancel))
         {

@@ -23,6 +23,12 @@ internal sealed class LogStore(RegionRecord record, byte[] regionKey, string clu
 
     public string Cluster => cluster;
 
+    /// <summary>The former repositories whose logs are not copied to this one yet.</summary>
+    public FormerLogFiles[] Former { get; init; } = [];
+
+    /// <summary>A clause that says why older logs can be missing here, or null.</summary>
+    public string? Uncopied => Former is [] ? null : "the logs from before the change of the repository or its key are not copied yet. Wait, or run `strongroom status`";
+
     /// <summary>Null for a bucket.</summary>
     public long? FreeBytes => record.Bucket is null ? Folders.FreeBytes : null;
 
@@ -39,10 +45,17 @@ internal sealed class LogStore(RegionRecord record, byte[] regionKey, string clu
             return null;
         }
 
-        return new(regions.Read(region)!, regions.ReadKey(region), cluster.Cluster);
+        return new(regions.Read(region)!, regions.ReadKey(region), cluster.Cluster) { Former = FormerLogFiles.In(layout, region) };
     }
 
-    public bool IsSameAs(LogStore other) => record == other.Record && cluster == other.Cluster && regionKey.AsSpan().SequenceEqual(other.RegionKey);
+    public bool IsSameAs(LogStore other) => record == other.Record && cluster == other.Cluster &&  regionKey.AsSpan().SequenceEqual(other.RegionKey);
+
+    /// <summary>Returns this cluster's logs in one of the <see cref="Former"/> repositories.</summary>
+    public LogStore OpenFormer(FormerLogFiles files)
+    {
+        var former = files.Read();
+        return new(former.Record, former.Key, cluster);
+    }
 
     /// <summary>Returns the date of the newest backup or notice. The repository's own clock has certainly reached it.</summary>
     public async Task<DateTimeOffset> ReadClockAsync(CancellationToken cancel)

@@ -40,6 +40,7 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
             ("expiring logs in the store", ExpireAsync),
             ("sending logs to the store", ShipAsync),
             ("fetching other logs", FetchAsync),
+            ("copying logs from a former store", CopyFormerAsync),
             ("forwarding calls", ForwardAsync),
         ];
 
@@ -101,6 +102,25 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
             {
                 timer = new(TimeSpan.FromHours(1));
                 await _jobs.TryAsync(Job, _repository.RunAsync, cancel);
+            }
+        }
+    }
+
+    private Task CopyFormerAsync(CancellationToken stop)
+    {
+        const string Job = "copying logs from the former store for backups";
+        var (former, retry) = (new FormerLogs(layout), new PollTimer(TimeSpan.Zero));
+        return Background.RepeatAfterPauseAsync(2 * Second, TimeProvider.System, StepAsync, stop);
+
+        async Task StepAsync(CancellationToken cancel)
+        {
+            if (retry.IsOver || !_jobs.Fails(Job))
+            {
+                var start = TimeProvider.System.GetTimestamp();
+                await _jobs.TryAsync(Job, former.CopyAsync, cancel);
+
+                // Each attempt reads the copied pieces again, so a long one gets a long pause.
+                retry = new(ShipEvery + TimeProvider.System.GetElapsedTime(start));
             }
         }
     }

@@ -8,6 +8,7 @@ internal sealed class ArchivedLog : ITrailArchive
 {
     private readonly LogStore _store;
     private readonly string _source;
+    private readonly ReadAhead _pieces;
     private readonly CancellationToken _cancel;
 
     // After an outage has begun, each further file would wait for its own timeout.
@@ -19,6 +20,8 @@ internal sealed class ArchivedLog : ITrailArchive
         Finished = pieces.GroupBy(piece => piece.File, (_, same) => LogPiece.Whole(same)).OfType<LogPiece[]>().ToDictionary(chain => chain[0].File);
         Growing = [.. growing.Where(name => !Finished.ContainsKey(name) && !Finished.ContainsKey($"{name}.gz"))];
         Names = Finished.Keys.Concat(growing).ToHashSet();
+        var indexes = Finished.Keys.Where(name => name.EndsWith(".jsonl.index", StringComparison.Ordinal)).Order(StringComparer.Ordinal);
+        _pieces = new([.. indexes.SelectMany(name => Finished[name])], piece => store.TryGetAsync(source, piece, cancel));
     }
 
     /// <summary>The pieces of each file that never changes, if all of them have arrived.</summary>
@@ -54,7 +57,7 @@ internal sealed class ArchivedLog : ITrailArchive
         }
 
         return new PieceStream(pieces, piece =>
-            Ask(() => _store.TryGetAsync(_source, piece, _cancel))
+            Ask(() => _pieces.GetAsync(piece))
             ?? throw new InvalidDataException($"{Location}/{piece.Name} is damaged, or was written with another region key")
         );
     }

@@ -183,6 +183,11 @@ public sealed class DeploymentLogs
             );
         }
 
+        if (_listing.Uncopied is { } uncopied)
+        {
+            yield return new("", GapCause.Unreachable, $"Calls may be missing: {uncopied}.");
+        }
+
         // Only the repository knows all logs from before a restore.
         var cause = HasOtherMachines ? _ends.Failure ?? Unanchored : _listing.Outage;
         var mayHaveOthers = HasOtherMachines || Logs.Length > 1 || _anchors is not [var only] || only.Log != _listing.Own;

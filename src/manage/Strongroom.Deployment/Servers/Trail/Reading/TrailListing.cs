@@ -23,6 +23,9 @@ internal sealed class TrailListing
     /// <summary>Why the repository could not be listed, or null.</summary>
     public string? Outage { get; private set; }
 
+    /// <summary>Why the repository can still lack older logs, or null.</summary>
+    public string? Uncopied { get; private set; }
+
     /// <summary>This machine's log is first.</summary>
     public TrailSource[] Logs { get; private set; } = [];
 
@@ -70,6 +73,7 @@ internal sealed class TrailListing
             return;
         }
 
+        Uncopied = store.Uncopied;
         var sources = await store.ListSourcesAsync(cancel);
         if (sources is [])
         {
@@ -107,7 +111,7 @@ internal sealed class TrailListing
         {
             var archive = _archives.GetValueOrDefault(folder == _folders.Own ? _written ?? "" : Path.GetFileName(folder));
             logs.Add(
-                new(folder, archive) { Outage = archive is null ? Outage : null, EarlierBranches = [.. logs.Where(log => IdOf(log) == BranchOf(folder).Log)] }
+                new(folder, archive) { Outage = archive is null ? Outage ?? Uncopied : Uncopied, EarlierBranches = [.. logs.Where(log => IdOf(log) == BranchOf(folder).Log)] }
             );
         }
 

@@ -190,6 +190,30 @@ public sealed class LogArchiveTests : IDisposable, IProgress<ProgressReport>
         Assert.Contains(text, _reported, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task Refused_deletion_leaves_a_notice()
+    {
+        await LiveAsync(days: 4);
+        BackUp(_clock.Now.AddDays(398));
+        var piece = Assert.Single(Stored("2100-01-01.0001.jsonl.gz~*"));
+
+        await new LogExpiry(_store, (_, _) => Protect()).RunAsync(Age, auditAge: null, None);
+
+        Assert.Equal(new LogNotice("cluster", Source, "2100-01-02.0001"), Assert.Single(await LogNotice.ListAsync(_store.Record, None)));
+
+        // This runs after the listing. Even root can't delete a folder as a file.
+        bool Protect()
+        {
+            if (File.Exists(piece))
+            {
+                File.Delete(piece);
+                Directory.CreateDirectory(piece);
+            }
+
+            return true;
+        }
+    }
+
     private string[] Stored(string pattern) =>
         [.. Directory.GetFiles(Path.Combine(_folder["store"], "logs"), pattern, SearchOption.AllDirectories).Order(StringComparer.Ordinal)];
 

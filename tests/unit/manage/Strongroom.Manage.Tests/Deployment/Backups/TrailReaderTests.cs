@@ -172,6 +172,104 @@ public sealed class TrailReaderTests : IDisposable
         Assert.Equal(machine != "serves", gap?.Until == DateTimeOffset.MaxValue);
     }
 
+    [Theory]
+    [InlineData("next", 0)]
+    [InlineData("next", 1)]
+    [InlineData("store", 1)]
+    public async Task Logs_follow_a_change_of_the_repository_or_its_key(string place, byte key)
+    {
+        await WriteAsync();
+        Harm(Own, "thin");
+        var next = Change(place, key);
+        await new LogShipper(next(), Id).RunAsync(LocalLogs.ListCallFiles(Own), _ => false, CancellationToken.None);
+        var waiting = await TrailListing.FetchAsync(new(new Layout(_folder["a"])), next, Id, CancellationToken.None);
+        Assert.NotNull(waiting.Uncopied);
+        Assert.DoesNotContain(GapsOf(waiting.Logs[0]), gap => gap.Cause == GapCause.UsesDeleted);
+
+        var former = new FormerLogs(new Layout(_folder["a"]), () => [next()]);
+        await former.CopyAsync(CancellationToken.None);
+        await former.CopyAsync(CancellationToken.None);
+
+        var log = (await TrailListing.FetchAsync(new(new Layout(_folder["b"])), next, null, CancellationToken.None)).BranchesOf(Id)[^1];
+        Assert.Equal(Calls, TrailSearch.All.Read(log).Count());
+        Assert.Empty(GapsOf(log));
+        Assert.Empty(next().Former);
+    }
+
+    [Fact]
+    public async Task Former_repository_that_is_away_is_reported_and_remembered()
+    {
+        await WriteAsync();
+        var next = Change("next", 1);
+        Harm(Stored, "unmount");
+        var former = new FormerLogs(new Layout(_folder["a"]), () => [next()]);
+        await former.CopyAsync(CancellationToken.None);
+
+        var failure = await Assert.ThrowsAsync<IOException>(() => former.CopyAsync(CancellationToken.None));
+
+        Assert.Contains(Assert.Single(next().Former).Folder, failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Log_keeps_its_branch_in_a_new_repository()
+    {
+        await WriteAsync();
+        await _store.AddFolderAsync([$"{Id}.2"], isListed: false, CancellationToken.None);
+
+        Assert.Equal(2, (await LogBranch.ChooseAsync(Change("next", 0)(), Id, [], CancellationToken.None)).Number);
+    }
+
+    [Fact]
+    public async Task Cache_keeps_the_last_whole_copy_of_a_part()
+    {
+        await WriteAsync();
+        await new LogFetcher(_store, _folder["b/other-logs"]).FetchAsync(Id, CancellationToken.None);
+        Harm(Own, "thin");
+        Harm(Stored, "delete *.jsonl.gz*");
+        await new LogShipper(_store, Id).RunAsync(LocalLogs.ListCallFiles(Own), _ => false, CancellationToken.None);
+        File.Copy(Path.Combine(Own, "2026-03-02.0001.changes.gz"), Path.Combine(Cache, "2026-03-02.0001.changes.gz"));
+
+        (await ListAsync("b")).Trim(maxBytes: 1);
+
+        Assert.Equal(Calls, TrailSearch.All.Read((await ListAsync("b")).Logs[1]).Count());
+    }
+
+    [Fact]
+    public async Task Search_reads_the_stored_prefix_of_a_thinned_part()
+    {
+        await WriteAsync();
+        const string Name = "2026-03-01.0001.jsonl";
+        using var reader = new StreamReader(TrailPart.In(Own)[0].Open());
+        var text = await reader.ReadToEndAsync(CancellationToken.None);
+        var prefix = Encoding.UTF8.GetBytes(text[..(text.TrimEnd().LastIndexOf('\n') + 1)]);
+        await _store.AddFolderAsync([Id, Name], isListed: false, CancellationToken.None);
+        await _store.PutAsync(Id, new(Name, 0, prefix.Length, 0), prefix, CancellationToken.None);
+        Harm(Own, "thin");
+        Harm(Stored, $"delete {Name}.gz*");
+
+        var log = (await ListAsync("a")).Logs[0];
+
+        Assert.Equal(_written, TrailSearch.All.Read(log).Select(DeploymentLogs.TimeOf));
+        Assert.Equal(GapCause.UsesDeleted, Assert.Single(GapsOf(log)).Cause);
+    }
+
+    [Theory]
+    [InlineData(0, 1)]
+    [InlineData(19, -1)]
+    public async Task Indexes_are_read_ahead_from_the_second_one(int first, int step)
+    {
+        LogPiece[] row = [.. Enumerable.Range(0, 20).Select(length => new LogPiece("index", 0, length, length))];
+        var downloads = 0;
+        var ahead = new ReadAhead(row, piece => { downloads++; return Task.FromResult<byte[]?>(new byte[piece.Length]); });
+
+        for (var read = 0; read <= ReadAhead.MaxPieces; read++)
+        {
+            var wanted = row[first + (read * step)];
+            Assert.Equal(new byte[wanted.Length], await ahead.GetAsync(wanted));
+            Assert.Equal(read == 0 ? 1 : 1 + ReadAhead.MaxPieces, downloads);
+        }
+    }
+
     private static LogGap[] GapsOf(TrailSource log, DateTimeOffset expired = default) =>
         [.. log.FindGaps(DateTimeOffset.MinValue, DateTimeOffset.MaxValue, expired)];
 
@@ -234,5 +332,16 @@ public sealed class TrailReaderTests : IDisposable
         );
         _head = new("cluster", mark.Log, 0, sequence, chain, _time.Now, signature);
         return new(previous, "hsm-a", _head);
+    }
+
+    // Gives the machine a another repository or key. The result opens it.
+    private Func<LogStore> Change(string place, byte fill)
+    {
+        const string Region = "xx-west-1";
+        var (layout, record, key) = (new Layout(_folder["a"]), _store.Record with { Store = _folder[place] }, Enumerable.Repeat(fill, 32).ToArray());
+        FolderRegionStore.Mark(record.Store);
+        new RegionFiles(layout).Replace(Region, _store.Record, new string('0', 64));
+        new RegionFiles(layout).Replace(Region, record, Convert.ToHexString(key));
+        return () => new(record, key, "cluster") { Former = FormerLogFiles.In(layout, Region) };
     }
 }

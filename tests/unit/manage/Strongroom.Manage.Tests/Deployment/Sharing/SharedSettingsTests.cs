@@ -8,6 +8,7 @@ using Strongroom.Deployment.Clusters.Settings.Merging;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Servers.Trail;
 using Strongroom.Files;
 using Strongroom.WebConsole;
 
@@ -33,6 +34,7 @@ public sealed class SharedSettingsTests(TestHsm hsm) : TwoMachines(hsm)
         Assert.All([A, B], machine => Assert.Equal(A["second"], StoreOf(machine)));
         Assert.Equal(File.ReadAllText(A["second.key"]), File.ReadAllText(new RegionFiles(B.Layout).KeyFile(Region)));
         Assert.Single(Directory.GetFiles(B[$"regions/{Region}"], "former-*"));
+        Assert.Equal(A["first"], Assert.Single(FormerLogFiles.In(B.Layout, Region)).Read().Record.Store);
     }
 
     [Theory]
@@ -288,6 +290,23 @@ public sealed class SharedSettingsTests(TestHsm hsm) : TwoMachines(hsm)
         new ConsoleFiles(B.Layout).Delete();
         UpdateBoth();
         Assert.False(new ConsoleFiles(A.Layout).Exist);
+    }
+
+    [Theory]
+    [InlineData(null, null)]
+    [InlineData(30, 400)]
+    [InlineData(600, 600)]
+    public void Repository_keeps_audit_logs_for_the_shared_days_and_at_least_as_long_as_the_trail(int? keepDays, int? kept)
+    {
+        A.EditHsm(keepDays is null ? "" : $$""" "audit": {"keepDays": {{keepDays}} } """);
+        UpdateBoth();
+        B.EditHsm(""" "audit": {"keepDays": 1} """);
+
+        var (trail, audit) = new TrailRetention(B.Layout).FindInRepository(TestHsm.Cluster)!.Value;
+
+        Assert.Equal((400, kept), (trail.Days, audit?.Days));
+        B.IsCutOff = true;
+        Assert.Null(new TrailRetention(B.Layout).FindInRepository(TestHsm.Cluster));
     }
 
     private static Task SetStoreAsync(SharingMachine machine, string name) =>

@@ -1,0 +1,47 @@
+using System.Text.Json;
+using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Backups.Uploads;
+
+namespace Strongroom.Deployment.Disk.Backups;
+
+/// <summary>A folder DIR/regions/REGION/former-logs-…. It has the settings and the key of a former repository until its logs are copied.</summary>
+internal sealed record FormerLogFiles(string Folder)
+{
+    private const string Prefix = "former-logs-";
+
+    private string RecordFile => Path.Combine(Folder, "region.json");
+
+    private string KeyFile => Path.Combine(Folder, "region.key");
+
+    public static FormerLogFiles[] In(Layout layout, string region) =>
+        [.. Directory.GetDirectories(Path.Combine(layout.Regions, region), Prefix + "*").Select(folder => new FormerLogFiles(folder)).Where(files => File.Exists(files.RecordFile))];
+
+    /// <summary>Call this before a region gets the next repository or key. It does nothing if the logs stay readable.</summary>
+    public static void Add(Layout layout, string region, (RegionRecord Record, string Key) former, (RegionRecord Record, string Key) next)
+    {
+        var isRenamed = former.Record.Bucket is null && !FolderRegionStore.Exists(former.Record) && Directory.Exists(Path.Combine(next.Record.Store, "logs"));
+        var isSamePlace = isRenamed || (former.Record.Store, former.Record.S3Endpoint) == (next.Record.Store, next.Record.S3Endpoint);
+        if (isSamePlace && former.Key.Equals(next.Key, StringComparison.OrdinalIgnoreCase))
+        {
+            return;
+        }
+
+        var files = new FormerLogFiles(Path.Combine(layout.Regions, region, Prefix + ResourceName.Draw()));
+        Directory.CreateDirectory(files.Folder, PrivateFile.OwnerOnlyDirectory);
+        PrivateFile.Write(files.KeyFile, former.Key + "\n");
+        PrivateFile.Write(files.RecordFile, JsonSerializer.Serialize(isSamePlace ? next.Record : former.Record, RegionJson.Default.RegionRecord) + "\n");
+    }
+
+    /// <exception cref="RefusalException">A file is damaged.</exception>
+    public (RegionRecord Record, byte[] Key) Read()
+    {
+        var record = RegionFiles.ReadFile(RecordFile) ?? throw new FileNotFoundException($"{RecordFile} was deleted.");
+        return (record, Convert.FromHexString(RegionKeyFile.Parse(File.ReadAllText(KeyFile), KeyFile)));
+    }
+
+    public void Delete()
+    {
+        File.Delete(RecordFile);
+        Directory.Delete(Folder, recursive: true);
+    }
+}

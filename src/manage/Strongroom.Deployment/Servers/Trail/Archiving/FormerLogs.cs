@@ -1,0 +1,53 @@
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Backups;
+
+namespace Strongroom.Deployment.Servers.Trail.Archiving;
+
+/// <summary>Runs a <see cref="LogTransfer"/> for each former repository of this machine, and then forgets that repository's key. One loop calls it.</summary>
+/// <param name="listStores">Returns the present repository of each cluster.</param>
+internal sealed class FormerLogs(Layout layout, Func<LogStore[]> listStores)
+{
+    private FormerLogFiles[] _seen = [];
+
+    public FormerLogs(Layout layout)
+        : this(layout, () => [.. DeploymentFile.Read(layout).Clusters.Select(cluster => LogStore.Of(layout, cluster)).OfType<LogStore>()]) { }
+
+    /// <summary>A change waits for the second call that sees it. Until then, its command may still be writing the new settings.</summary>
+    /// <exception cref="IOException">Some logs were not copied.</exception>
+    public async Task CopyAsync(CancellationToken cancel)
+    {
+        var before = _seen;
+        _seen = [.. new RegionFiles(layout).Stored.SelectMany(region => FormerLogFiles.In(layout, region))];
+        string? failure = null;
+        foreach (var files in _seen.Intersect(before))
+        {
+            try
+            {
+                await CopyFromAsync(files, cancel);
+            }
+            catch (Exception failed) when (failed is IOException or UnauthorizedAccessException or RefusalException)
+            {
+                failure = $"{failed.Message.TrimEnd('.')}. The machine keeps trying. To go on without these logs, delete {files.Folder}";
+            }
+        }
+
+        if (failure is not null)
+        {
+            throw new IOException(failure);
+        }
+    }
+
+    private async Task CopyFromAsync(FormerLogFiles files, CancellationToken cancel)
+    {
+        foreach (var present in listStores().Where(store => store.Former.Contains(files)))
+        {
+            var former = present.OpenFormer(files);
+            if (!former.IsSameAs(present))
+            {
+                await new LogTransfer(former, present).RunAsync(cancel);
+            }
+        }
+
+        files.Delete();
+    }
+}

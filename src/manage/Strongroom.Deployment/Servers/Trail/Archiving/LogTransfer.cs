@@ -1,0 +1,93 @@
+namespace Strongroom.Deployment.Servers.Trail.Archiving;
+
+/// <summary>
+/// Copies a cluster's logs from a former repository, and encrypts them with the present region key. Both can be the same place. It deletes nothing, and a
+/// piece's name determines its content. So it can be repeated, and all machines can run it while they send new records.
+/// </summary>
+internal sealed class LogTransfer(LogStore former, LogStore present)
+{
+    /// <summary>Returns the sources in the former repositories that answer.</summary>
+    public static async Task<List<string>> ListFormerSourcesAsync(LogStore store, CancellationToken cancel)
+    {
+        List<string> sources = [];
+        foreach (var files in store.Former)
+        {
+            try
+            {
+                sources.AddRange(await store.OpenFormer(files).ListSourcesAsync(cancel));
+            }
+            catch (Exception failed) when (failed is IOException or UnauthorizedAccessException or RefusalException)
+            {
+                // New records must not wait for it. The transfer reports the failure.
+            }
+        }
+
+        return sources;
+    }
+
+    /// <exception cref="IOException">Some logs were not copied.</exception>
+    public async Task RunAsync(CancellationToken cancel)
+    {
+        await former.ReadClockAsync(cancel); // Fails if the folder is only an empty mount point.
+        var sources = await former.ListSourcesAsync(cancel);
+        string? conflict = null;
+
+        // The newest branch is first, so that its machine never continues an earlier one.
+        foreach (var branches in sources.Select(LogBranch.Parse).OrderByDescending(branch => branch.Number).GroupBy(branch => branch.Log))
+        {
+            var listed = await present.ListSourcesAsync(cancel);
+            var written = LogBranch.Newest(branches.Key, listed);
+            if (listed.Contains(written.Source) && written.Number < branches.First().Number)
+            {
+                conflict = written.Source;
+                continue;
+            }
+
+            foreach (var branch in branches)
+            {
+                await present.AddFolderAsync([branch.Source], listed.Contains(branch.Source), cancel);
+                await CopySourceAsync(branch.Source, cancel);
+            }
+        }
+
+        if (conflict is not null)
+        {
+            throw new IOException($"{conflict} can have different records in the two repositories, because its disk once went back. Keep {former.Record.Store} and its key.");
+        }
+    }
+
+    private async Task CopySourceAsync(string source, CancellationToken cancel)
+    {
+        var (pieces, growing) = await former.ListFilesAsync(source, cancel);
+        var arrived = await present.ListFilesAsync(source, cancel);
+        await CopyPiecesAsync(source, pieces, arrived.Pieces, cancel);
+
+        var finished = (await present.ListFilesAsync(source, cancel)).Pieces.ToLookup(piece => piece.File);
+        foreach (var name in growing.Where(file => LogPiece.Whole(finished[file]) is null && LogPiece.Whole(finished[$"{file}.gz"]) is null).Order(StringComparer.Ordinal))
+        {
+            await present.AddFolderAsync([source, name], arrived.Growing.Contains(name), cancel);
+            await CopyPiecesAsync(source, await former.ListPiecesAsync(source, name, cancel), await present.ListPiecesAsync(source, name, cancel), cancel);
+        }
+    }
+
+    private async Task CopyPiecesAsync(string source, List<LogPiece> pieces, List<LogPiece> arrived, CancellationToken cancel)
+    {
+        var names = arrived.Select(piece => piece.Name).ToHashSet();
+
+        // By their names, a part's lines come before its marks.
+        foreach (var piece in pieces.OrderBy(one => one.File, StringComparer.Ordinal).ThenBy(one => one.Offset))
+        {
+            if (names.Contains(piece.Name) && await present.TryGetAsync(source, piece, cancel) is not null)
+            {
+                continue;
+            }
+
+            // A damaged original must not hold up the others. Readers name its gap.
+            if (await former.TryGetAsync(source, piece, cancel) is { } content)
+            {
+                await present.PutAsync(source, piece, content, cancel);
+                await present.GetAsync(source, piece, cancel);
+            }
+        }
+    }
+}

@@ -1,0 +1,38 @@
+using Strongroom.Deployment.Servers.Trail.Archiving;
+
+namespace Strongroom.Deployment.Servers.Trail.Reading;
+
+/// <summary>Downloads several pieces at once when a reader walks through them in either direction. Not thread-safe.</summary>
+/// <param name="row">The pieces in their order. Other pieces are downloaded singly.</param>
+internal sealed class ReadAhead(LogPiece[] row, Func<LogPiece, Task<byte[]?>> download)
+{
+    public const int MaxPieces = 8;
+
+    private readonly Dictionary<LogPiece, int> _places = row.Index().ToDictionary(one => one.Item, one => one.Index);
+    private Dictionary<int, Task<byte[]?>> _fetched = [];
+    private int? _last;
+
+    public async Task<byte[]?> GetAsync(LogPiece piece)
+    {
+        if (!_places.TryGetValue(piece, out var at))
+        {
+            return await download(piece);
+        }
+
+        var step = at - (_last ?? at);
+        _last = at;
+        if (!_fetched.ContainsKey(at))
+        {
+            await FetchAsync(at, step);
+        }
+
+        return await _fetched[at];
+    }
+
+    // A failure matters only if the reader asks for that piece.
+    private async Task FetchAsync(int first, int step)
+    {
+        _fetched = Enumerable.Range(0, Math.Abs(step) == 1 ? MaxPieces : 1).Select(ahead => first + (ahead * step)).Where(at => at >= 0 && at < row.Length).ToDictionary(at => at, at => download(row[at]));
+        await Task.WhenAll(_fetched.Values.Cast<Task>()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+}
