@@ -103,7 +103,12 @@ internal static class TrailCommand
         var filter = await CallFilterOptions.ReadAsync(parsed, new KeyAliases(parsed.Layout()), cancel);
         if (filter.Key is { } key && KeySelection.IsAlias(key.Name))
         {
-            filter = CallFilterOptions.WithHistory(filter, (await DeploymentLogs.FetchAsync(parsed.Layout(), TimeSpan.Zero, cancel)).Read);
+            var logs = await DeploymentLogs.FetchAsync(parsed.Layout(), TimeSpan.Zero, cancel);
+            filter = CallFilterOptions.WithHistory(filter, logs.Read);
+            foreach (var gap in key.GapsInHistory(logs))
+            {
+                Screen.Warning(gap.ToJsonLine());
+            }
         }
 
         await LogTail.FollowAsync(() => TrailPart.In(folders.Own)[^1].File, Show, TimeProvider.System, cancel);

@@ -95,7 +95,7 @@ internal static class ActivityPage
         var timeline = await OpenAsync(visit);
         var isJson = visit["format"] == "json";
         HashSet<string> named = [];
-        var (first, hasMore) = await ReadAsync();
+        var (first, hasMore) = await ReadAsync(isFirst: true);
         var name = named.Count == 0 ? "activity" : "activity-incomplete";
         string[] headings = ["time", "source", "user", "operation", "target", "error", "address", "request id", "role assumed by", "account"];
         var file = isJson ? new Download($"{name}.jsonl", "application/jsonl", first) : new($"{name}.csv", "text/csv", [.. Csv.Of(headings, []), .. first]);
@@ -105,16 +105,17 @@ internal static class ActivityPage
         {
             while (hasMore)
             {
-                (var page, hasMore) = await ReadAsync();
+                (var page, hasMore) = await ReadAsync(isFirst: false);
                 yield return page;
             }
         }
 
         // An auditor could mistake an incomplete export for a complete one. So the person must ask for it, and each gap gets a row.
-        async Task<(byte[], bool)> ReadAsync()
+        // A gap on a later page gets only its row, because the search did not show it and offered no choice.
+        async Task<(byte[], bool)> ReadAsync(bool isFirst)
         {
             var (events, isCut) = await timeline.ReadAsync(ExportPageSize, withAuditLogs: true);
-            if (timeline.Gaps is [var first, ..] && !visit.IsSet("incomplete"))
+            if (timeline.Gaps is [var first, ..] && (isFirst || timeline.HasFailed) && !visit.IsSet("incomplete"))
             {
                 throw new RefusedException(
                     $"{first.Message} To export the other events, search again and press \"Export CSV anyway\".",

@@ -57,6 +57,9 @@ internal sealed class Timeline(Visit visit, string key, string show)
     /// <summary>Set if a card shows only this many changes. Older gaps and deleted uses don't concern it.</summary>
     public int? RecentChanges { get; init; }
 
+    /// <summary>Whether a whole request for events has failed, so that the next page can't continue it.</summary>
+    public bool HasFailed { get; private set; }
+
     public bool HasOtherMachines { get; private set; }
 
     /// <summary>The result of the last verification of the logs of calls. Null if there was none.</summary>
@@ -94,6 +97,7 @@ internal sealed class Timeline(Visit visit, string key, string show)
         catch (Exception failed)
             when (failed is RefusedException or HsmRefusedException or HsmUnreachableException or AuditFormatException or System.Net.Sockets.SocketException)
         {
+            HasFailed = true;
             Gaps.Add(failed as RefusedException ?? new RefusedException($"The audit log of {log} is missing here: {failed.Message}"));
         }
     }
