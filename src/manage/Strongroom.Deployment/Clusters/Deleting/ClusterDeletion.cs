@@ -5,6 +5,7 @@ using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines.Etcd.Configuration;
 using Strongroom.Deployment.Processes.Supervision;
+using Strongroom.Deployment.Servers.Trail.Archiving;
 
 namespace Strongroom.Deployment.Clusters.Deleting;
 
@@ -35,6 +36,7 @@ public sealed class ClusterDeletion(Layout layout, TimeProvider? time = null)
             if (cluster.Etcd is null && ClusterStore.UsesEtcd(folder) && ResourceName.IsOf(Path.GetFileName(folder), "hsm-"))
             {
                 KeptAuditLogs.Keep(layout, HsmId.Parse(Path.GetFileName(folder))); // the cluster may continue on other machines
+                await new EndedAuditLogs(layout).TrySendKeptAsync(cluster.Cluster, Path.GetFileName(folder), cancel);
             }
 
             ClusterFolder.Delete(folder);

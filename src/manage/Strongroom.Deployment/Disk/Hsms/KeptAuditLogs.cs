@@ -28,25 +28,32 @@ internal static class KeptAuditLogs
         DiskSync.DirectoryOf(kept);
     }
 
-    /// <summary>Returns the segments of a cluster's removed HSMs. Of several HSMs with the same id, it takes the last one.</summary>
-    public static List<SegmentCopy> ListSegments(Layout layout, string cluster)
+    /// <summary>Returns the segments of a cluster's removed HSMs.</summary>
+    public static List<SegmentCopy> ListSegments(Layout layout, string cluster) =>
+        [.. ListFolders(layout, cluster).SelectMany(log => SegmentsIn(log.Value).Select(file => SegmentCopy.Of(log.Key, file)))];
+
+    /// <summary>Returns the folder for the id of each removed HSM. Of several HSMs with the same id, it takes the last one.</summary>
+    public static Dictionary<string, string> ListFolders(Layout layout, string cluster)
     {
         var kept = Path.GetDirectoryName(layout.LostAudit(HsmId.New()))!;
-        List<SegmentCopy> copies = [];
-        HashSet<string> hsms = [];
+        Dictionary<string, string> folders = [];
         foreach (var folder in (Directory.Exists(kept) ? Directory.GetDirectories(kept) : []).OrderDescending(StringComparer.Ordinal))
         {
-            // An HSM creates the file of its next segment in advance.
-            var files = LogFiles.Segments(folder).Where(file => new FileInfo(file.Path).Length > 0).ToArray();
-            var opening = files.Select(ReadOpening).FirstOrDefault(one => one is not null);
-            if (opening?.Cluster == cluster && hsms.Add(opening.Hsm))
+            var opening = SegmentsIn(folder).Select(ReadOpening).FirstOrDefault(one => one is not null);
+            if (opening?.Cluster == cluster)
             {
-                copies.AddRange(files.Select(file => SegmentCopy.Of(opening.Hsm, file)));
+                folders.TryAdd(opening.Hsm, folder);
             }
         }
 
-        return copies;
+        return folders;
     }
+
+    /// <summary>Whether the newest segment has its closing record.</summary>
+    public static bool IsClosed(string folder) => SegmentsIn(folder) is [.., var last] && SegmentScan.Of(LogFiles.Open(last)).IsClosed;
+
+    // An HSM creates the file of its next segment in advance, and deletes it when it stops.
+    private static SegmentFile[] SegmentsIn(string folder) => [.. LogFiles.Segments(folder).Where(file => new FileInfo(file.Path) is { Exists: true, Length: > 0 })];
 
     private static OpeningRecord? ReadOpening(SegmentFile file)
     {

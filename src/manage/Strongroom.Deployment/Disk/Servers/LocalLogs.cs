@@ -28,9 +28,10 @@ internal static class LocalLogs
     public static bool HasAuditLog(Layout layout, HsmRecord hsm) => File.Exists(Path.Combine(AuditFolder(layout, hsm), LogFiles.Certificates));
 
     /// <summary>Lists an HSM's audit log, in the form of <see cref="ListCallFiles"/>.</summary>
-    public static List<(string, long?)> ListAuditFiles(Layout layout, HsmRecord hsm)
+    public static List<(string, long?)> ListAuditFiles(Layout layout, HsmRecord hsm) => ListAuditFiles(AuditFolder(layout, hsm));
+
+    public static List<(string, long?)> ListAuditFiles(string folder)
     {
-        var folder = AuditFolder(layout, hsm);
         var segments = LogFiles.Segments(folder).Select(segment => (segment.Path, segment.Compressed ? (long?)null : CountWritten(segment.Path)));
         return [(Path.Combine(folder, LogFiles.Certificates), null), .. segments];
     }
@@ -68,7 +69,7 @@ internal static class LocalLogs
         return buffer[..await content.ReadAtLeastAsync(buffer.AsMemory(0, piece.Length), piece.Length, throwOnEndOfStream: false, cancel)];
     }
 
-    private static string AuditFolder(Layout layout, HsmRecord hsm) => Path.Combine(layout.Hsm(hsm.Id), "audit");
+    public static string AuditFolder(Layout layout, HsmRecord hsm) => Path.Combine(layout.Hsm(hsm.Id), "audit");
 
     private static (string, long?)[] ListContent(TrailPart part) =>
         part.Form switch

@@ -4,6 +4,7 @@ using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Processes.Supervision;
+using Strongroom.Deployment.Servers.Trail.Archiving;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
@@ -80,7 +81,9 @@ public sealed class HsmMembership(Layout layout, TimeProvider time)
     public async Task<ReadOnlyMemory<byte>> LeaveAsync(HsmRecord hsm, CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(hsm);
-        return await EraseAsync(hsm, cancel) ?? throw new RefusalException($"{hsm.Hsm} does not serve, so nobody can prove that its keys are destroyed.");
+        var receipt = await EraseAsync(hsm, cancel) ?? throw new RefusalException($"{hsm.Hsm} does not serve, so nobody can prove that its keys are destroyed.");
+        await new EndedAuditLogs(layout).TrySendErasedAsync(hsm, cancel);
+        return receipt;
     }
 
     /// <summary>Stops an HSM that is not a member of the cluster, and deletes its directory. Its audit log is kept.</summary>
@@ -96,6 +99,7 @@ public sealed class HsmMembership(Layout layout, TimeProvider time)
         }
 
         ClientFiles.FollowHsms(layout, cluster);
+        await new EndedAuditLogs(layout).TrySendKeptAsync(cluster.Cluster, hsm, cancel);
     }
 
     // Connects to a member that stays in the cluster.

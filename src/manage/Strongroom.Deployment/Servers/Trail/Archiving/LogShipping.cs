@@ -13,6 +13,7 @@ internal sealed class LogShipping(Layout layout, TimeProvider time)
 
     private readonly TrailFolders _folders = new(layout);
     private readonly TrailRetention _retention = new(layout);
+    private readonly EndedAuditLogs _ended = new(layout);
 
     // By the HSM's id, or by OfTrail.
     private readonly ConcurrentDictionary<string, LogArchive> _archives = [];
@@ -43,11 +44,11 @@ internal sealed class LogShipping(Layout layout, TimeProvider time)
     public Task SendAuditLogsAsync(CancellationToken cancel)
     {
         var deployment = DeploymentFile.Read(layout);
-        return Task.WhenAll(
+        var present =
             from hsm in deployment.Hsms
             where LocalLogs.HasAuditLog(layout, hsm)
-            select SendAuditLogAsync(hsm, Array.Find(deployment.Clusters, cluster => cluster.Cluster == hsm.Cluster), cancel)
-        );
+            select SendAuditLogAsync(hsm, Array.Find(deployment.Clusters, cluster => cluster.Cluster == hsm.Cluster), cancel);
+        return Task.WhenAll(present.Append(_ended.SendAllAsync(time.GetUtcNow(), cancel)));
     }
 
     /// <summary>Whether the trail must free a part. After a start or an outage, it gets a little more space until a part is read back.</summary>

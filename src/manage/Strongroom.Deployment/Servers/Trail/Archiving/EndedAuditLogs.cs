@@ -1,0 +1,94 @@
+using Strongroom.Deployment.Disk.Hsms;
+using Strongroom.Deployment.Disk.Servers;
+
+namespace Strongroom.Deployment.Servers.Trail.Archiving;
+
+/// <summary>
+/// Sends the logs of erased and removed HSMs to the repository. A removal tries at once, because the machine may be switched off next. It does not fail with
+/// the repository: the control plane tries again, and reports failures. Not thread-safe.
+/// </summary>
+internal sealed class EndedAuditLogs(Layout layout)
+{
+    // Another machine can be waiting for the receipt.
+    private static readonly TimeSpan ClosesWithin = TimeSpan.FromSeconds(3), SendWithin = TimeSpan.FromSeconds(8);
+
+    // The repository that has the whole log, by the log's folder.
+    private readonly Dictionary<string, LogStore> _sent = [];
+
+    /// <summary>Sends the log of an HSM that was just erased. The HSM signs and closes its log after it has answered.</summary>
+    public Task TrySendErasedAsync(HsmRecord hsm, CancellationToken cancel) =>
+        TryAsync(hsm.Cluster, async (store, limit) =>
+        {
+            var (folder, poll) = (LocalLogs.AuditFolder(layout, hsm), new PollTimer(ClosesWithin));
+            while (!KeptAuditLogs.IsClosed(folder) && !poll.IsOver)
+            {
+                await poll.PauseAsync(limit);
+            }
+
+            await SendAsync(store, hsm.Hsm, folder, _ => false, limit);
+        }, cancel);
+
+    /// <summary>Sends a log that was just moved to the kept logs.</summary>
+    public Task TrySendKeptAsync(string cluster, string hsm, CancellationToken cancel) =>
+        TryAsync(cluster, async (store, limit) =>
+        {
+            if (KeptAuditLogs.ListFolders(layout, cluster).TryGetValue(hsm, out var folder))
+            {
+                await SendAsync(store, hsm, folder, _ => false, limit);
+            }
+        }, cancel);
+
+    /// <summary>Sends each kept log that this object has not sent yet.</summary>
+    public async Task SendAllAsync(DateTimeOffset now, CancellationToken cancel)
+    {
+        foreach (var cluster in DeploymentFile.Read(layout).Clusters)
+        {
+            if (LogStore.Of(layout, cluster) is not { } store)
+            {
+                continue;
+            }
+
+            foreach (var (hsm, folder) in KeptAuditLogs.ListFolders(layout, cluster.Cluster))
+            {
+                if (_sent.GetValueOrDefault(folder)?.IsSameAs(store) != true && new TrailRetention(layout).FindInRepository(cluster.Cluster) is { } ages)
+                {
+                    await SendAsync(store, hsm, folder, written => now - written >= ages.Audit, cancel);
+                    _sent[folder] = store;
+                }
+            }
+        }
+    }
+
+    internal static async Task SendAsync(LogStore store, string hsm, string folder, Func<DateTimeOffset, bool> isExpired, CancellationToken cancel)
+    {
+        var files = LocalLogs.ListAuditFiles(folder);
+        if (isExpired(LocalLogs.EndOf(files[^1].Item1)))
+        {
+            return;
+        }
+
+        // A new HSM can be given the id of a removed one. A new branch would hide the new HSM's log.
+        var newest = LogBranch.Newest(hsm, await store.ListSourcesAsync(cancel));
+        if (await LogBranch.ChooseAsync(store, hsm, files.Select(file => file.Item1), cancel) == newest)
+        {
+            await new LogShipper(store, hsm).RunAsync(files, isExpired, cancel);
+        }
+    }
+
+    private async Task TryAsync(string cluster, Func<LogStore, CancellationToken, Task> send, CancellationToken cancel)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        limit.CancelAfter(SendWithin);
+        try
+        {
+            if (LogStore.Of(layout, Array.Find(DeploymentFile.Read(layout).Clusters, known => known.Cluster == cluster)) is { } store)
+            {
+                await send(store, limit.Token);
+            }
+        }
+        catch (Exception failed) when (failed is IOException or UnauthorizedAccessException or RefusalException or OperationCanceledException)
+        {
+            // The log stays on this machine, and the removal must go on.
+        }
+    }
+}
