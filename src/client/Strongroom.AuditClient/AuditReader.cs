@@ -23,6 +23,7 @@ public sealed class AuditReader(IReadOnlyList<HsmHistory> hsms, AuditArchive arc
         [
             .. _searches
                 .SelectMany(search => search.Gaps)
+                .Concat(FindUnknownLogs())
                 .Where(gap => gap.Overlaps(_filter.From ?? DateTimeOffset.MinValue, _filter.Until ?? DateTimeOffset.MaxValue))
                 .OrderBy(gap => gap.Until),
         ];
@@ -126,4 +127,7 @@ public sealed class AuditReader(IReadOnlyList<HsmHistory> hsms, AuditArchive arc
             return new(place.Hsm) { Silence = unknown.Message };
         }
     }
+
+    private LogGap[] FindUnknownLogs() =>
+        archive.HasFailed ? [new("", GapCause.Unreachable, $"The events of former HSMs may be missing. {archive.Unreachable}")] : [];
 }

@@ -42,7 +42,7 @@ public sealed class AuditSource(HsmClient client) : IAuditFeed
     /// <param name="segment">The segment as the HSM listed it.</param>
     /// <param name="to">The file to overwrite. Afterwards it is positioned at its start.</param>
     /// <returns>Whether the copy is compressed.</returns>
-    public async Task<bool> CopyAsync(WireAuditSegment segment, FileStream to, CancellationToken cancel)
+    public async Task<bool> CopyAsync(WireAuditSegment segment, Stream to, CancellationToken cancel)
     {
         var compressed = segment.Compressed;
         for (var attempt = 1; ; attempt++)
@@ -113,7 +113,7 @@ public sealed class AuditSource(HsmClient client) : IAuditFeed
         return next.Number == 0 ? null : (uint)next.Number;
     }
 
-    private async Task CopyAsync(WireAuditSegment segment, bool compressed, FileStream to, CancellationToken cancel)
+    private async Task CopyAsync(WireAuditSegment segment, bool compressed, Stream to, CancellationToken cancel)
     {
         to.SetLength(0);
         ReadAuditReply part;

@@ -65,7 +65,7 @@ public sealed record HsmHistory(string Hsm)
         return former;
     }
 
-    private async Task CopyAsync(AuditSource source, WireAuditSegment segment, FileStream to, CancellationToken cancel)
+    private async Task CopyAsync(AuditSource source, WireAuditSegment segment, Stream to, CancellationToken cancel)
     {
         if (Silence is not null)
         {

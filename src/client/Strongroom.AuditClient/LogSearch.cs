@@ -20,8 +20,6 @@ internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryF
     /// <summary>Can include gaps outside the filter's period.</summary>
     public IEnumerable<LogGap> Gaps => _gaps.Concat(_outline.Losses(history.Left));
 
-    private GapCause CauseOfAbsence => archive.Unreachable is null ? GapCause.Deleted : GapCause.Unreachable;
-
     public async IAsyncEnumerable<AuditEntry> OldestAsync([EnumeratorCancellation] CancellationToken cancel)
     {
         foreach (var index in await PlanAsync(cancel))
@@ -45,13 +43,13 @@ internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryF
             return [];
         }
 
-        var wanted = await _segments.SelectAsync(first, filter.From, filter.Until, cancel);
+        var wanted = await _segments.SelectAsync(first, filter.From, filter.Until, history.Left, cancel);
         if (wanted is [0, ..] && _segments[0][0].Number > 1)
         {
             var start = await _segments.StartAsync(0, cancel);
             if (!(start?.Sequence <= first))
             {
-                Note(CauseOfAbsence, null, start?.Time, "the HSM no longer has them");
+                NoteAbsent( null, start?.Time, "the HSM no longer has them");
             }
         }
 
@@ -61,6 +59,7 @@ internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryF
     private async IAsyncEnumerable<AuditEntry> ReadAsync(int index, [EnumeratorCancellation] CancellationToken cancel)
     {
         EventRecord? last = null;
+        var isOnlyShort = false;
         var (isWhole, isNewest) = (false, index == _segments.Count - 1);
         _segments.Failure = null;
         foreach (var copy in _segments[index].TakeWhile(_ => !isWhole))
@@ -77,13 +76,15 @@ internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryF
                 }
             }
 
+            // An earlier export has only the beginning of the segment that was open then.
+            isOnlyShort = archive.Unreachable is not null && copy.Start is null && !scan.IsBroken && _segments.Failure is null;
             var isOpenInHsm = history.Segments is [.., var open] && copy == open;
             isWhole = scan.IsClosed || (isOpenInHsm && !scan.IsBroken && _segments.Failure is null);
         }
 
         if (!isNewest)
         {
-            await NoteHoleAsync(index, last, isWhole, cancel);
+            await NoteHoleAsync(index, last, isWhole, isOnlyShort, cancel);
         }
         else if (!isWhole && (history.Segments.Count > 0 || _segments.Failure is not null))
         {
@@ -95,7 +96,7 @@ internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryF
         }
     }
 
-    private async Task NoteHoleAsync(int index, EventRecord? last, bool isWhole, CancellationToken cancel)
+    private async Task NoteHoleAsync(int index, EventRecord? last, bool isWhole, bool isOnlyShort, CancellationToken cancel)
     {
         if (isWhole && _segments[index + 1][0].Number == _segments[index][0].Number + 1)
         {
@@ -111,9 +112,9 @@ internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryF
             return;
         }
 
-        if (isWhole)
+        if (isWhole || isOnlyShort)
         {
-            Note(CauseOfAbsence, end?.Time, next?.Time, "the HSM no longer has them");
+            NoteAbsent( end?.Time, next?.Time, "the HSM no longer has them");
             return;
         }
 
@@ -138,7 +139,7 @@ internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryF
         }
         else if (_segments.Count == 0)
         {
-            Note(CauseOfAbsence, null, history.Left, "the HSM has left the cluster, and no copy of its log can be read from here");
+            NoteAbsent( null, history.Left, "the HSM has left the cluster, and no copy of its log can be read from here");
         }
         else if (!_outline.EndsWithErasure && !(last >= history.Left))
         {
@@ -148,4 +149,15 @@ internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryF
 
     private void Note(GapCause cause, DateTimeOffset? since, DateTimeOffset? until, string reason) =>
         _gaps.Add(LogGap.Of(history.Hsm, cause, $"The events of {history.Hsm}", since, until, $"{reason.TrimEnd('.')}. {archive.Unreachable}".TrimEnd()));
+
+    private void NoteAbsent(DateTimeOffset? since, DateTimeOffset? until, string reason)
+    {
+        if (until <= archive.ExpiredBefore)
+        {
+            Note(GapCause.Expired, since, until, "their retention has ended");
+            return;
+        }
+
+        Note(archive.Unreachable is null ? GapCause.Deleted : GapCause.Unreachable, since, until, reason);
+    }
 }

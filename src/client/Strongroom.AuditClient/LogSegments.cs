@@ -23,24 +23,34 @@ internal sealed class LogSegments(IEnumerable<SegmentCopy> copies)
     public SegmentCopy[] this[int index] => _segments[index];
 
     /// <summary>Returns the indexes of the segments that can have events from a number on and in a period, or report the loss of such events.</summary>
-    public async Task<int[]> SelectAsync(ulong first, DateTimeOffset? since, DateTimeOffset? until, CancellationToken cancel)
+    public async Task<int[]> SelectAsync(ulong first, DateTimeOffset? since, DateTimeOffset? until, DateTimeOffset? left, CancellationToken cancel)
     {
-        bool IsEarly((ulong Sequence, DateTimeOffset Time)? start) => start?.Sequence <= first || start?.Time < since;
-        bool IsLate((ulong Sequence, DateTimeOffset Time)? start) => start?.Time - ClockMargin > until;
-
-        // An HSM lists the starts of its segments. Each other start costs a download, so these segments are bisected.
+        // An HSM lists the starts of its segments. Each other start costs a download, which a search for recent events avoids.
         var unlisted = _segments.TakeWhile(segment => segment[0].Start is null).Count();
-        if (unlisted < Count && IsEarly(_segments[unlisted][0].Start))
+        var endOfUnlisted = ListedStart(unlisted)?.Time ?? left;
+        var from = first == 0 ? 0 : Math.Max(0, await BisectAsync(Count, start => !(start?.Sequence <= first), cancel) - 1);
+        if (since - endOfUnlisted > ClockMargin)
         {
-            return [.. Listed()];
+            from = Math.Max(from, Math.Min(unlisted, Count - 1));
         }
 
-        var from = since is null && first == 0 ? 0 : await BisectAsync(unlisted, start => !IsEarly(start), cancel) - 1;
-        var to = until is null ? unlisted : await BisectAsync(unlisted, IsLate, cancel);
-        return [.. Enumerable.Range(0, unlisted).Where(index => index >= from && index <= to), .. Listed()];
+        // A clock can be set back, so times can't be bisected.
+        var needsStarts = since is not null || endOfUnlisted - until > ClockMargin;
+        var times = new DateTimeOffset?[Count];
+        for (var index = from; index < Count; index++)
+        {
+            times[index] = (needsStarts ? await StartAsync(index, cancel) : ListedStart(index))?.Time;
+        }
 
-        IEnumerable<int> Listed() =>
-            Enumerable.Range(unlisted, Count - unlisted).Where(index => !IsEarly(ListedStart(index + 1)) && !IsLate(ListedStart(index - 1)));
+        return [.. Enumerable.Range(from, Count - from).Where(IsWanted)];
+
+        bool IsWanted(int index)
+        {
+            var (before, own, next, later) = (times.ElementAtOrDefault(index - 1), times[index], times.ElementAtOrDefault(index + 1), times.ElementAtOrDefault(index + 2));
+            var isEarly = next < since && later < since;
+            var isLate = before - until > ClockMargin && own - until > ClockMargin && next is not null;
+            return next < own || !(isEarly || isLate);
+        }
     }
 
     /// <summary>Returns the number of a segment's first event, and when it was opened. Null if no copy can be read.</summary>

@@ -1,7 +1,6 @@
 using System.Globalization;
 using Strongroom.Audit;
 using Strongroom.Audit.Exports;
-using Strongroom.Audit.Reading;
 using Strongroom.AuditClient;
 using Strongroom.Client;
 using Strongroom.Deployment.Servers.Trail.Reading;
@@ -142,12 +141,7 @@ internal sealed class Timeline(Visit visit, string key, string show)
             return [];
         }
 
-        var archive = await ArchivedAuditLogs.ListAsync(visit.Site.Layout, cluster, visit.Cancel);
-        if (archive.Certificates.Count == 0)
-        {
-            // If the servers have a user of their own, the region key is hidden from the console.
-            archive.Unreachable = AuditArchive.OfClient().Unreachable;
-        }
+        var archive = await AuditArchiveRelay.AskAsync(visit.Site.Control, cluster, visit.Cancel);
 
         await using var reader = await AuditReader.OpenAsync(admin, archive, AnswerWithin, visit.Cancel);
         var filter = new EntryFilter(Key: handle, Failures: show == "refused", From: _from, Until: _until);

@@ -70,6 +70,12 @@ public static class ControlRequests
     /// <summary>Returns the oldest local parts of the log that were read back from the repository.</summary>
     public static ControlRequest<string, string[]> ListStoredParts { get; } = new(nameof(ListStoredParts));
 
+    /// <summary>Lists a cluster's audit segments in the repository and in the logs of removed HSMs.</summary>
+    public static ControlRequest<string, AuditCopies> ListAuditCopies { get; } = new(nameof(ListAuditCopies));
+
+    /// <summary>Returns bytes of a listed segment. They are fewer than requested only at its end.</summary>
+    public static ControlRequest<AuditCopyRange, byte[]> ReadAuditCopy { get; } = new(nameof(ReadAuditCopy));
+
     public static ControlRequest<ForwardedCall, JsonObject> LookUpEvents { get; } = new(nameof(LookUpEvents));
 
     public static ControlRequest<string, JsonObject> VerifyTrail { get; } = new(nameof(VerifyTrail));
@@ -121,6 +127,13 @@ public sealed record KmsPlace(string? Store, string? MembersFile, bool IsForTest
 
 public sealed record HsmLoad(string Hsm, ulong Operations, ulong UptimeSeconds);
 
+/// <param name="Index">Its position among the copies of the same segment.</param>
+public sealed record AuditCopy(string Hsm, uint Number, int Index);
+
+public sealed record AuditCopies(AuditCopy[] Copies, string? Failure, DateTimeOffset? ExpiredBefore);
+
+public sealed record AuditCopyRange(string Cluster, AuditCopy Copy, int Offset, int Length);
+
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata, RespectRequiredConstructorParameters = true)]
 [JsonSerializable(typeof(bool))]
 [JsonSerializable(typeof(long))]
@@ -130,6 +143,9 @@ public sealed record HsmLoad(string Hsm, ulong Operations, ulong UptimeSeconds);
 [JsonSerializable(typeof(Dictionary<string, string[]>))]
 [JsonSerializable(typeof(Dictionary<string, string>))]
 [JsonSerializable(typeof(JsonObject))]
+[JsonSerializable(typeof(byte[]))]
+[JsonSerializable(typeof(AuditCopies))]
+[JsonSerializable(typeof(AuditCopyRange))]
 [JsonSerializable(typeof(ClusterAccess))]
 [JsonSerializable(typeof(ClusterZones))]
 [JsonSerializable(typeof(ControlState))]

@@ -2,6 +2,7 @@ using Strongroom.Audit;
 using Strongroom.Audit.Reading;
 using Strongroom.AuditClient;
 using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Servers.ControlPlane;
 using Strongroom.Deployment.Servers.Trail.Archiving;
 using Strongroom.Deployment.Servers.Trail.Reading;
 using Strongroom.Evidence.Gathering;
@@ -138,6 +139,41 @@ public sealed class AuditReaderTests : IDisposable
         var log = CopiedLog.Verify(_log.Hsm, folder, isRestoreTest: false, [], beginsInArchive);
         Assert.True(log.Report.IsIntact, log.Report.ToString());
         Assert.Equal(signed, Numbers(log.SignedEntries()));
+    }
+
+    [Theory]
+    [InlineData(29, false, "Deleted -30")]
+    [InlineData(30, false, "Expired -30")]
+    [InlineData(30, true, "Expired -30, Unreachable -")]
+    public async Task Console_gets_events_and_causes_from_the_control_plane(int expiredBefore, bool hasFailed, string gaps)
+    {
+        await StoreAsync(_log.Hsm, "3");
+        var (archive, answers) = (await ListAsync(), new ControlAnswers());
+        archive.ExpiredBefore = Day(expiredBefore);
+        archive.Unreachable = hasFailed ? "A place can't be read." : null;
+        AuditArchiveRelay.AddTo(answers, (_, _) => Task.FromResult(archive));
+        var control = new ControlPlaneClient(new(_folder.Path), answers);
+        await using var reader = new AuditReader([History("4")], await AuditArchiveRelay.AskAsync(control, "cluster", Cancel));
+
+        Assert.Equal(("34", gaps), (Numbers(await reader.ReadAsync(new(), null, Cancel).ToListAsync(Cancel)), GapsOf(reader)));
+        await Assert.ThrowsAsync<IOException>(() => control.AskAsync(ControlRequests.ReadAuditCopy, new AuditCopyRange("cluster", new(_log.Hsm, 9, 0), 0, 1), Cancel));
+    }
+
+    [Theory]
+    [InlineData(2, 4, "5")]
+    [InlineData(30, 45, "34")]
+    public async Task Search_finds_events_after_the_clock_was_set_back(int since, int until, string events)
+    {
+        for (var day = 3; day < 8; day++)
+        {
+            _log.NextSegment(day);
+            _log.Add(day + 0.5, AuditOperation.Sign, detail: "the event");
+        }
+
+        await StoreAsync(_log.Hsm, "1 2 3 4 5 6 7 8 9");
+        await using var reader = new AuditReader([History("")], await ListAsync());
+
+        Assert.Equal(events, Numbers(await reader.ReadAsync(new(From: Day(since), Until: Day(until)), null, Cancel).ToListAsync(Cancel)));
     }
 
     private static string Numbers(IEnumerable<AuditEntry> entries) => string.Concat(entries.Select(entry => entry.Event.Sequence));

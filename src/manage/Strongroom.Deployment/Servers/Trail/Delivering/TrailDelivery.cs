@@ -62,6 +62,7 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
         answers.Add(ControlRequests.IsTrailTooLarge, _shipping.IsTrailTooLarge);
         answers.Add(ControlRequests.ListStoredParts, _ => _shipping.StoredParts.Take(1000).ToArray());
         answers.AddAction(ControlRequests.EndTrail, End);
+        AuditArchiveRelay.AddTo(answers, (cluster, cancel) => ArchivedAuditLogs.ListAsync(layout, cluster, cancel));
     }
 
     /// <summary>Says that the log gets no more marks, so that its end is sent.</summary>

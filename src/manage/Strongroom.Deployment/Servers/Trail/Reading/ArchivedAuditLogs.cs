@@ -23,7 +23,9 @@ public static class ArchivedAuditLogs
 
         try
         {
-            if (LogStore.Of(layout, Array.Find(DeploymentFile.Read(layout).Clusters, known => known.Cluster == cluster)) is { } store)
+            var store = LogStore.Of(layout, Array.Find(DeploymentFile.Read(layout).Clusters, known => known.Cluster == cluster));
+            archive.ExpiredBefore = TimeProvider.System.GetUtcNow() - FindRetention(layout, cluster, hasRepository: store is not null);
+            if (store is not null)
             {
                 await AddAsync(archive, store, cancel);
             }
@@ -33,6 +35,7 @@ public static class ArchivedAuditLogs
             archive.Unreachable = $"The backup repository can't be read: {failed.Message}";
         }
 
+        archive.HasFailed = archive.Unreachable is not null;
         return archive;
     }
 
@@ -106,5 +109,16 @@ public static class ArchivedAuditLogs
             to.Position = piece.Offset;
             await to.WriteAsync(content, cancel);
         }
+    }
+
+    private static TimeSpan? FindRetention(Layout layout, string cluster, bool hasRepository)
+    {
+        var retention = new TrailRetention(layout);
+        var age = hasRepository
+            ? retention.FindInRepository(cluster)?.Audit
+            : DeploymentFile.Read(layout).Hsms.Where(hsm => hsm.Cluster == cluster).Max(hsm => (TimeSpan?)retention.ReadAuditLimits(hsm).Age);
+
+        // No log is older than this, and a longer time might not fit into a date.
+        return age < TimeProvider.System.GetUtcNow() - DateTimeOffset.UnixEpoch ? age : null;
     }
 }

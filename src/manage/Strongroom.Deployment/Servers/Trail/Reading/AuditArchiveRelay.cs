@@ -1,0 +1,93 @@
+using System.Collections.Concurrent;
+using Strongroom.Audit.Reading;
+using Strongroom.Deployment.Servers.ControlPlane;
+
+namespace Strongroom.Deployment.Servers.Trail.Reading;
+
+/// <summary>Gives the console the copies of audit logs through the control plane, because the servers' user must not have the region key.</summary>
+public static class AuditArchiveRelay
+{
+    // A segment of the default size needs one request.
+    private const int MaxLength = 40 << 20;
+
+    // A segment is read into memory, so only one is read at a time.
+    private static readonly SemaphoreSlim Turn = new(1);
+
+    /// <summary>If the control plane does not answer, the archive says so.</summary>
+    public static async Task<AuditArchive> AskAsync(ControlPlaneClient control, string cluster, CancellationToken cancel)
+    {
+        AuditCopies listed;
+        try
+        {
+            listed = await control.AskAsync(ControlRequests.ListAuditCopies, cluster, cancel);
+        }
+        catch (Exception failed) when (failed is RefusalException or IOException)
+        {
+            listed = new([], failed.Message, null);
+        }
+
+        var archive = new AuditArchive { Unreachable = listed.Failure, HasFailed = listed.Failure is not null, ExpiredBefore = listed.ExpiredBefore };
+        archive.Segments.AddRange(listed.Copies.Select(copy => new SegmentCopy(copy.Hsm, copy.Number, (to, needed, stop) => CopyAsync(control, cluster, copy, to, needed, stop))));
+        return archive;
+    }
+
+    /// <param name="list">Gets the id of a cluster, which may not exist.</param>
+    internal static void AddTo(ControlAnswers answers, Func<string, CancellationToken, Task<AuditArchive>> list)
+    {
+        var listings = new ConcurrentDictionary<string, Dictionary<AuditCopy, SegmentCopy>>();
+        answers.Add(ControlRequests.ListAuditCopies, ListAsync);
+        answers.Add(ControlRequests.ReadAuditCopy, (range, cancel) => ReadAsync(listings.GetValueOrDefault(range.Cluster)?.GetValueOrDefault(range.Copy), range, cancel));
+
+        async Task<AuditCopies> ListAsync(string cluster, CancellationToken cancel)
+        {
+            var archive = await list(cluster, cancel);
+            var copies = archive.Segments.GroupBy(copy => (copy.Hsm, copy.Number)).SelectMany(same => same.Index())
+                .ToDictionary(one => new AuditCopy(one.Item.Hsm, one.Item.Number, one.Index), one => one.Item);
+            if (copies.Count > 0)
+            {
+                listings[cluster] = copies;
+            }
+
+            return new([.. copies.Keys.OrderBy(copy => copy.Index)], archive.Unreachable, archive.ExpiredBefore);
+        }
+    }
+
+    private static async Task<byte[]> ReadAsync(SegmentCopy? copy, AuditCopyRange range, CancellationToken cancel)
+    {
+        if (copy is null || range is not { Offset: >= 0, Length: > 0 and <= MaxLength })
+        {
+            throw new IOException("The control plane has not listed this part of an audit log. Search again.");
+        }
+
+        await Turn.WaitAsync(cancel);
+        try
+        {
+            using var content = new MemoryStream();
+            await copy.CopyAsync(content, (long)range.Offset + range.Length, cancel);
+            var start = (int)Math.Min(range.Offset, content.Length);
+            return content.GetBuffer().AsSpan(start, (int)Math.Min(range.Length, content.Length - start)).ToArray();
+        }
+        finally
+        {
+            Turn.Release();
+        }
+    }
+
+    private static async Task CopyAsync(ControlPlaneClient control, string cluster, AuditCopy copy, Stream to, long neededBytes, CancellationToken cancel)
+    {
+        try
+        {
+            byte[] part;
+            do
+            {
+                var range = new AuditCopyRange(cluster, copy, (int)to.Position, (int)Math.Min(MaxLength, neededBytes - to.Position));
+                part = await control.AskAsync(ControlRequests.ReadAuditCopy, range, cancel);
+                await to.WriteAsync(part, cancel);
+            } while (part.Length == MaxLength && to.Position < neededBytes);
+        }
+        catch (RefusalException failed)
+        {
+            throw new IOException(failed.Message, failed);
+        }
+    }
+}
