@@ -52,7 +52,8 @@ public sealed class EvidenceCollector(Layout layout, string cluster, TimeProvide
         var state = await PresentState.ReadAsync(admin, cluster, Kms, gaps, time, cancel);
         var calls = new KmsFiles(layout).Read()?.Cluster == cluster ? await FetchCallsAsync(cancel) : null;
         var period = Period.Parse(Since, Until, state.Time);
-        var backfill = new LogBackfill(await ArchivedAuditLogs.ListAsync(layout, cluster, cancel), period.Since);
+        var archive = await ArchivedAuditLogs.ListAsync(layout, cluster, cancel);
+        var backfill = new LogBackfill(archive, period.Since);
         var logs = await LogCopies.GatherAsync(admin, state.Hsms, stored, backfill, folder.Draft, gaps, cancel);
         var seal = EvidenceSeal.Find(admin, logs);
         if (seal is null)
@@ -60,7 +61,7 @@ public sealed class EvidenceCollector(Layout layout, string cluster, TimeProvide
             gaps.Add("No audit log proves the login of this command, so the folder is not signed.");
         }
 
-        var history = new LogHistory(logs, period) { UnreadCopies = backfill.Failures.FirstOrDefault() };
+        var history = new LogHistory(logs, period) { UnreadCopies = backfill.Failures.FirstOrDefault(), ExpiredBefore = archive.ExpiredBefore };
         var report = ReportBuilder.Build(layout, state, history, calls, Rules, findings, gaps);
         Write(folder, report, admin, seal);
         return (report, folder.Path);

@@ -42,7 +42,7 @@ internal sealed record CopiedLog(string Hsm, string Folder, bool IsRestoreTest, 
             yield break;
         }
 
-        foreach (var entry in SegmentEntries.Of(Folder).TakeWhile(entry => entry.Event.Sequence <= last))
+        foreach (var entry in SegmentEntries.Of(Folder).TakeWhile(entry => entry.Event.Sequence <= last).Where(IsOutsideHoles))
         {
             yield return entry;
             if (entry.Event.Sequence == last)
@@ -51,4 +51,6 @@ internal sealed record CopiedLog(string Hsm, string Folder, bool IsRestoreTest, 
             }
         }
     }
+
+    private bool IsOutsideHoles(AuditEntry entry) => !Report.Holes.Any(hole => hole.Contains(entry.Event.Sequence));
 }

@@ -4,8 +4,8 @@ using Strongroom.Audit.Records;
 namespace Strongroom.Evidence.Gathering;
 
 /// <summary>
-/// Extends the copy of a log backwards with segments from the archive. It stops at the first segment that does not lead to the next one, because a
-/// verifier accepts no entry after a hole.
+/// Extends the copy of a log backwards with segments from the archive. It leaves out a segment that does not lead to the next one, and
+/// continues before that hole.
 /// </summary>
 /// <param name="since">The start of the period. Null: the beginning of the logs.</param>
 internal sealed class LogBackfill(AuditArchive archive, DateTimeOffset? since)
@@ -39,13 +39,13 @@ internal sealed class LogBackfill(AuditArchive archive, DateTimeOffset? since)
                 break;
             }
 
-            var (opening, added) = await CompleteAsync(folder, files.GetValueOrDefault(number), copies[number], next, cancel);
-            if (opening is null && next is not null)
+            var (opening, added) = await CompleteAsync(folder, files.GetValueOrDefault(number), copies[number], scan => Fits(scan, next), cancel);
+            if (opening is null && next?.Time < since)
             {
                 break;
             }
 
-            (next, bytes) = (opening, bytes + added);
+            (next, bytes) = (opening ?? next, bytes + added);
         }
 
         return next?.Segment < oldest;
@@ -56,7 +56,7 @@ internal sealed class LogBackfill(AuditArchive archive, DateTimeOffset? since)
         string folder,
         SegmentFile? file,
         IEnumerable<SegmentCopy> copies,
-        OpeningRecord? next,
+        Func<SegmentScan, bool> fits,
         CancellationToken cancel
     )
     {
@@ -66,7 +66,7 @@ internal sealed class LogBackfill(AuditArchive archive, DateTimeOffset? since)
         {
             await TryFetchAsync(draft, to => copy.CopyAsync(to, long.MaxValue, cancel));
             var scan = SegmentScan.Of(SegmentReader.Open(draft));
-            if (scan.Records > best.Records && (next is null || scan.Chain == next.Before))
+            if (scan.Records > best.Records && fits(scan))
             {
                 (best, added) = (scan, new FileInfo(draft).Length);
                 Replace(folder, copy.Number, draft);
@@ -106,4 +106,8 @@ internal sealed class LogBackfill(AuditArchive archive, DateTimeOffset? since)
             return false;
         }
     }
+
+    // A verifier accepts no entry after a damaged record.
+    private static bool Fits(SegmentScan scan, OpeningRecord? next) =>
+        next is null || scan.Chain == next.Before || (scan.Opening?.Segment + 1 < next.Segment && !scan.IsBroken);
 }

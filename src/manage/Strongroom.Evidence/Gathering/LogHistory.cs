@@ -41,6 +41,9 @@ internal sealed class LogHistory
     /// <summary>Why copies of logs could not be read. Null if all could.</summary>
     public string? UnreadCopies { get; init; }
 
+    /// <summary>The retention of earlier entries has ended. Null if there is no limit.</summary>
+    public DateTimeOffset? ExpiredBefore { get; init; }
+
     /// <summary>The sections add the periods that the audit logs or the trails do not cover.</summary>
     public List<LogGap> Uncovered { get; } = [];
 

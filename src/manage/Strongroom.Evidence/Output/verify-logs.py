@@ -116,6 +116,7 @@ def check_log(log, work):
         fail(f"the root has not certified {log.name}")
     openssl("x509", "-in", log / "hsm.crt", "-noout", "-pubkey", "-out", work / "hsm.pub")
     chain, head, mark, found, signed, last = None, None, None, [], [], 0
+    signed_left_out = len(left_out)
     for record in records(log):
         kind, fields = record[2], Fields(record)
         if kind == OPENING:
@@ -125,12 +126,18 @@ def check_log(log, work):
             if chain is None and first > 1:
                 print(f"Note: the log of {log.name} begins with entry {first}.")
             if chain not in (None, before):
-                fail(f"a part of the log of {log.name} is missing after entry {last}")
+                if f"the copy of {log.name} has a gap before event {first}:" not in json.dumps(evidence["sections"]):
+                    fail(f"a part of the log of {log.name} is missing after entry {last}")
+                print(f"Note: the log of {log.name} has a gap before entry {first}.")
+                if head:  # Later heads do not cover the records before a gap.
+                    check_signature(log, head, work)
+                found, mark = [], None
+                del left_out[signed_left_out:]
             chain, subjects = before, {}
         if chain is None:
             fail(f"the log of {log.name} does not begin with an opening record")
         if kind == MARK:
-            mark = (chain, len(found))
+            mark = (chain, len(found), len(left_out))
         chain = hashlib.sha256(chain + record[:-16]).digest()
         if chain[:16] != record[-16:]:
             fail(f"the log of {log.name} was changed after entry {last}")
@@ -150,6 +157,7 @@ def check_log(log, work):
             text = f"strongroom audit head v1\0{evidence['cluster']}\0{log.name}\0".encode()
             head = (text + struct.pack(">IQq", reboot, sequence, time) + mark[0], fields.take(f"{length}s")[0], sequence, time)
             signed += found[:mark[1]]
+            signed_left_out = mark[2]
             found, mark = found[mark[1]:], None
     if head is None:
         fail(f"the log of {log.name} is not signed")

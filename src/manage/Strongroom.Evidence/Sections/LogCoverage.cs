@@ -39,7 +39,13 @@ internal sealed partial class LogCoverage(LogHistory history)
 
         if (history.FirstEntries.GetValueOrDefault(log.Hsm)?.Event is { Sequence: > 1 } first && !(first.Time <= _period.Since))
         {
-            yield return Missing(log.Hsm, GapCause.Deleted, $"The entries of {log.Hsm} before {Period.Text(first.Time)} were deleted", null, first.Time);
+            var cause = first.Time <= history.ExpiredBefore ? GapCause.Expired : GapCause.Deleted;
+            yield return Missing(log.Hsm, cause, $"The entries of {log.Hsm} before {Period.Text(first.Time)} were deleted", null, first.Time);
+        }
+
+        foreach (var hole in log.Report.Holes.Where(one => Overlaps(one.Before?.Time, one.After.Time)))
+        {
+            yield return Missing(log.Hsm, GapCause.Deleted, $"The entries {hole.First} to {hole.Last} of {log.Hsm} are missing", hole.Before?.Time, hole.After.Time);
         }
 
         if (log.Report.IsIntact && !log.IsCurrent && !EndsWithErasure(log) && MissingEnd(log) is { } gap)

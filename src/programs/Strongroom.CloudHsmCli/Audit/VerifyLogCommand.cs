@@ -13,6 +13,7 @@ namespace Strongroom.CloudHsmCli.Audit;
 internal static class VerifyLogCommand
 {
     private const string LiveAnchor = "live";
+    private const string FillGaps = "to fill gaps from the backup repository, run `strongroom evidence` on a machine of the cluster";
 
     private static readonly Option<string> Directory = CommonOptions.Path("the folder of the export, or of a log");
     private static readonly Option<string?> Certificate = new("--certificate")
@@ -155,6 +156,6 @@ internal static class VerifyLogCommand
             ["hsm"] = report.CompleteUpTo?.Hsm,
             ["hsm_key_sha256"] = keySha256,
             ["last_event"] = report.LastSequence,
-            ["notes"] = new JsonArray([.. report.Notes.Select(note => JsonValue.Create(note))]),
+            ["notes"] = new JsonArray([.. report.Notes.Concat(report.Holes.Take(1).Select(_ => FillGaps)).Select(note => JsonValue.Create(note))]),
         };
 }

@@ -32,6 +32,10 @@ internal sealed class AnchorCheck(IReadOnlyList<X509Certificate2> certificates, 
             {
                 state.Fault(fault);
             }
+            else if (IsInHole(anchor, state))
+            {
+                state.Notes.Add(Invariant($"the anchor (event {anchor.Sequence}) is in a gap of this copy"));
+            }
             else
             {
                 state.Notes.Add(Note(anchor, state));
@@ -58,7 +62,7 @@ internal sealed class AnchorCheck(IReadOnlyList<X509Certificate2> certificates, 
             );
         }
 
-        return _met.Contains(anchor) || WasRemoved(anchor, state) || WasLost(anchor, state)
+        return _met.Contains(anchor) || IsInHole(anchor, state) || WasRemoved(anchor, state) || WasLost(anchor, state)
             ? null
             : Invariant($"the anchor was signed for another log: the events up to {anchor.Sequence} are different");
     }
@@ -72,4 +76,6 @@ internal sealed class AnchorCheck(IReadOnlyList<X509Certificate2> certificates, 
     private static bool WasRemoved(AuditHead anchor, VerifierState state) => state.Missing is not null && anchor.Sequence < state.Missing.Through;
 
     private static bool WasLost(AuditHead anchor, VerifierState state) => state.Lost.Any(range => anchor.Sequence >= range.From && anchor.Sequence <= range.To);
+
+    private static bool IsInHole(AuditHead anchor, VerifierState state) => state.Holes.Exists(hole => hole.Contains(anchor.Sequence));
 }

@@ -22,6 +22,7 @@ internal sealed class HeadCheck(VerifierState state, IReadOnlyList<X509Certifica
         }
 
         state.Mark = state.ChainKnown ? mark : null;
+        state.Cuts.Mark();
     }
 
     /// <summary>Processes a head. The HSM must have signed it for the same hash chain that was read.</summary>
@@ -43,6 +44,7 @@ internal sealed class HeadCheck(VerifierState state, IReadOnlyList<X509Certifica
         else if (state.Findings.Count == 0 && state.Mark is not null)
         {
             state.Good = head;
+            state.Cuts.Sign();
         }
 
         state.Mark = null;

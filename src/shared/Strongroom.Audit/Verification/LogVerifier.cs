@@ -32,14 +32,28 @@ public sealed class LogVerifier
     /// <summary>Verifies the segments of an HSM's log.</summary>
     /// <param name="certificates">The HSM's identity certificates. A head is valid if one of them has signed it.</param>
     /// <param name="anchors">Heads from other places. Each must itself be signed.</param>
-    public static VerificationReport Verify(string directory, IReadOnlyList<X509Certificate2> certificates, params IReadOnlyList<AuditHead> anchors) =>
-        Run(new LogVerifier(certificates, anchors), directory);
+    public static VerificationReport Verify(string directory, IReadOnlyList<X509Certificate2> certificates, params IReadOnlyList<AuditHead> anchors) 
+    {
+        var strict = new LogVerifier(certificates, anchors);
+        var report = Run(strict, directory);
+        if (report.IsIntact || !strict._state.Cuts.HasAny)
+        {
+            return report;
+        }
 
-    /// <summary>Like <see cref="Verify"/>, but the folder may begin with any segment. The caller must tell its user where the log begins.</summary>
+        // A repeated export lacks the segments that the HSM has moved to the repository in between. Only later records show that.
+        var lenient = new LogVerifier(certificates, anchors);
+        lenient._state.AllowsHoles = true;
+        var withHoles = Run(lenient, directory);
+        return withHoles.Holes.All(lenient._state.Cuts.IsInRepository) ? withHoles : report;
+    }
+
+    /// <summary>Like <see cref="Verify"/>, but the folder may lack any segments. The caller must tell its user where the log begins.</summary>
     public static VerificationReport VerifyFromAnySegment(string directory, IReadOnlyList<X509Certificate2> certificates, IReadOnlyList<AuditHead> anchors)
     {
         var verifier = new LogVerifier(certificates, anchors);
         verifier._state.CutMet = true;
+        verifier._state.AllowsHoles = true;
         return Run(verifier, directory);
     }
 
@@ -190,6 +204,7 @@ public sealed class LogVerifier
                 _heads.Take(head);
                 break;
             case CutRecord cut:
+                _state.Cuts.Take(cut);
                 _state.CutMet |=
                     _state.Missing is not null
                     && (cut.Segment, cut.Through, cut.Chain) == (_state.Missing.Segment, _state.Missing.Through, _state.Missing.Chain);
@@ -235,7 +250,7 @@ public sealed class LogVerifier
             _gaps.Unexplained();
         }
 
-        if (_state.Missing is not null && !_state.CutMet)
+        if (_state.Missing is not null && !_state.CutMet && !_state.Cuts.IsDeleted(_state.Missing.Segment))
         {
             _state.Findings.Insert(
                 0,
@@ -250,7 +265,7 @@ public sealed class LogVerifier
         }
 
         _anchors.Judge(_state);
-        return new VerificationReport(_state.Good, _state.Expected - 1, _state.Findings, _state.Notes) { HasLostEvents = _state.Lost.Count > 0 };
+        return new VerificationReport(_state.Good, _state.Expected - 1, _state.Findings, _state.Notes) { HasLostEvents = _state.Lost.Count > 0, Holes = _state.Holes };
     }
 
     private static string Name(AuditRecord read) => read.GetType().Name.Replace("Record", " record", StringComparison.Ordinal).ToLowerInvariant();

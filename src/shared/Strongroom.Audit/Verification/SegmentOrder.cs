@@ -63,6 +63,13 @@ internal sealed class SegmentOrder(VerifierState state, IReadOnlyList<X509Certif
             state.Fault("a segment belongs to another HSM's log");
         }
 
+        var isAfterHole = opening.Segment != before.Segment + 1 || (!state.Closed && opening.Before != state.Chain);
+        if (isAfterHole && state is { AllowsHoles: true, Break: null } && opening.FirstSequence >= state.Expected)
+        {
+            NoteHole(new(state.Good, opening));
+            return;
+        }
+
         if (opening.Segment != before.Segment + 1)
         {
             state.Fault(
@@ -96,5 +103,14 @@ internal sealed class SegmentOrder(VerifierState state, IReadOnlyList<X509Certif
         }
 
         gaps.NoteGap(opening);
+    }
+
+    // The evidence's verify-logs.py looks for the beginning of this note.
+    private void NoteHole(LogHole hole)
+    {
+        state.Holes.Add(hole);
+        state.Notes.Add(Invariant($"the copy of {hole.After.Hsm} has a gap before event {hole.After.FirstSequence}: it does not prove events {hole.First} to {hole.Last}"));
+        state.Cuts.ForgetUnsigned();
+        state.Expected = hole.After.FirstSequence;
     }
 }

@@ -14,6 +14,9 @@ public sealed record VerificationReport(AuditHead? CompleteUpTo, ulong LastSeque
     /// <summary>Whether the HSM itself has logged that events were lost.</summary>
     public bool HasLostEvents { get; init; }
 
+    /// <summary>The events before <see cref="CompleteUpTo"/> that this copy lacks without a fault. The caller must show them.</summary>
+    public IReadOnlyList<LogHole> Holes { get; init; } = [];
+
     /// <summary>Whether nothing was changed, removed or inserted.</summary>
     public bool IsIntact => Findings.Count == 0;
 

@@ -35,6 +35,13 @@ internal sealed class VerifierState
     /// <summary>Whether the cut record for <see cref="Missing"/> was read.</summary>
     public bool CutMet { get; set; }
 
+    public CutCheck Cuts { get; } = new();
+
+    /// <summary>Whether missing segments are added to <see cref="Holes"/> instead of the findings.</summary>
+    public bool AllowsHoles { get; set; }
+
+    public List<LogHole> Holes { get; } = [];
+
     /// <summary>The place from which the last segment does not match the hash chain.</summary>
     public Break? Break { get; set; }
 

@@ -122,9 +122,9 @@ public sealed class AuditReaderTests : IDisposable
     [InlineData("4", "1 2 3", 0, "1234")]
     [InlineData("4", "1 2 3", 25, "234")]
     [InlineData("4", "2 3", 0, "234")]
-    [InlineData("4", "1 3", 0, "34")]
-    [InlineData("4", "1 2- 3", 0, "34")]
-    [InlineData("4", "1 2! 3", 0, "34")]
+    [InlineData("4", "1 3", 0, "134")]
+    [InlineData("4", "1 2- 3", 0, "134")]
+    [InlineData("4", "1 2! 3", 0, "134")]
     [InlineData("1 2- 4", "2 3", 35, "1234")]
     [InlineData("1 2-", "2 3 4", 0, "1234")]
     [InlineData("", "2 3 4", 0, "234")]
@@ -174,6 +174,30 @@ public sealed class AuditReaderTests : IDisposable
         await using var reader = new AuditReader([History("")], await ListAsync());
 
         Assert.Equal(events, Numbers(await reader.ReadAsync(new(From: Day(since), Until: Day(until)), null, Cancel).ToListAsync(Cancel)));
+    }
+
+    [Theory]
+    [InlineData("1 4", 3u, StoredReceipt.CutReason, true, "14")]
+    [InlineData("2 3 4", 3u, "too old", true, "234")]
+    [InlineData("2 3 4", 3u, "too old", false, null)]
+    [InlineData("1 4", 3u, StoredReceipt.CutReason, false, null)]
+    [InlineData("1 4", 2u, StoredReceipt.CutReason, true, null)]
+    [InlineData("1! 4", 3u, StoredReceipt.CutReason, true, null)]
+    [InlineData("1 4", 3u, "too old", true, null)]
+    public void Only_a_signed_cut_explains_missing_segments(string present, uint cut, string reason, bool isSigned, string? proven)
+    {
+        _log.NoteCut(cut, reason);
+        if (isSigned)
+        {
+            _log.Sign(42);
+        }
+
+        var folder = Place("export", present);
+        File.Copy(Path.Combine(_log.Folder, LogFiles.Certificates), Path.Combine(folder, LogFiles.Certificates));
+        var log = CopiedLog.Verify(_log.Hsm, folder, isRestoreTest: false, []);
+
+        Assert.Equal(proven, log.Report.IsIntact ? Numbers(log.SignedEntries()) : null);
+        Assert.Equal(proven == "14" ? 1 : 0, log.Report.Holes.Count);
     }
 
     private static string Numbers(IEnumerable<AuditEntry> entries) => string.Concat(entries.Select(entry => entry.Event.Sequence));

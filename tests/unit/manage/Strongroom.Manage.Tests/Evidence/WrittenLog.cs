@@ -75,6 +75,9 @@ internal sealed class WrittenLog : IDisposable
         Append(RecordWriter.Cut(_record, new CutRecord(1, _sequence, ((OpeningRecord)RecordReader.Read(reader.Record)).Before, Day(0), "too old")));
     }
 
+    /// <summary>Only states that segments were deleted. Their files stay.</summary>
+    public void NoteCut(uint segment, string reason) => Append(RecordWriter.Cut(_record, new CutRecord(segment, segment, default, Day(0), reason)));
+
     public void Sign(double day = 0)
     {
         var marked = _chain;

@@ -1,0 +1,29 @@
+using Strongroom.Audit.Records;
+
+namespace Strongroom.Audit.Verification;
+
+/// <summary>Tracks the newest segments whose deletion the HSM has signed. Anyone can append a record, so a cut counts only after its head.</summary>
+internal sealed class CutCheck
+{
+    private (uint Deleted, uint Moved) _read, _marked, _signed;
+
+    /// <summary>Whether there is any cut record, signed or not.</summary>
+    public bool HasAny { get; private set; }
+
+    public void Take(CutRecord cut)
+    {
+        HasAny = true;
+        _read = (cut.Segment, cut.Reason == StoredReceipt.CutReason ? cut.Segment : _read.Moved);
+    }
+
+    public void Mark() => _marked = _read;
+
+    public void Sign() => _signed = _marked;
+
+    /// <summary>Call this at a hole, because later heads do not cover the records before it.</summary>
+    public void ForgetUnsigned() => _read = _marked = _signed;
+
+    public bool IsDeleted(uint segment) => segment <= _signed.Deleted;
+
+    public bool IsInRepository(LogHole hole) => hole.After.Segment - 1 <= _signed.Moved;
+}

@@ -1,0 +1,15 @@
+using Strongroom.Audit.Records;
+
+namespace Strongroom.Audit.Verification;
+
+/// <summary>Events that a copy of a log lacks. They begin after the last signed head, because no later signature covers the records before a hole.</summary>
+/// <param name="Before">The last head before the hole. Null if there is none.</param>
+/// <param name="After">The first record after the hole.</param>
+public sealed record LogHole(AuditHead? Before, OpeningRecord After)
+{
+    public ulong First => (Before?.Sequence ?? 0) + 1;
+
+    public ulong Last => After.FirstSequence - 1;
+
+    public bool Contains(ulong sequence) => sequence >= First && sequence <= Last;
+}
