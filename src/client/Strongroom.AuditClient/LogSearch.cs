@@ -49,7 +49,7 @@ internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryF
             var start = await _segments.StartAsync(0, cancel);
             if (!(start?.Sequence <= first))
             {
-                NoteAbsent( null, start?.Time, "the HSM no longer has them");
+                NoteAbsent(null, start?.Time, "the HSM no longer has them");
             }
         }
 
@@ -114,7 +114,7 @@ internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryF
 
         if (isWhole || isOnlyShort)
         {
-            NoteAbsent( end?.Time, next?.Time, "the HSM no longer has them");
+            NoteAbsent(end?.Time, next?.Time, "the HSM no longer has them");
             return;
         }
 
@@ -139,7 +139,7 @@ internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryF
         }
         else if (_segments.Count == 0)
         {
-            NoteAbsent( null, history.Left, "the HSM has left the cluster, and no copy of its log can be read from here");
+            NoteAbsent(null, history.Left, "the HSM has left the cluster, and no copy of its log can be read from here");
         }
         else if (!_outline.EndsWithErasure && !(last >= history.Left))
         {

@@ -45,7 +45,13 @@ internal sealed partial class LogCoverage(LogHistory history)
 
         foreach (var hole in log.Report.Holes.Where(one => Overlaps(one.Before?.Time, one.After.Time)))
         {
-            yield return Missing(log.Hsm, GapCause.Deleted, $"The entries {hole.First} to {hole.Last} of {log.Hsm} are missing", hole.Before?.Time, hole.After.Time);
+            yield return Missing(
+                log.Hsm,
+                GapCause.Deleted,
+                $"The entries {hole.First} to {hole.Last} of {log.Hsm} are missing",
+                hole.Before?.Time,
+                hole.After.Time
+            );
         }
 
         if (log.Report.IsIntact && !log.IsCurrent && !EndsWithErasure(log) && MissingEnd(log) is { } gap)

@@ -119,7 +119,9 @@ internal static class RegionCommand
 
         if (regions.HasUncopiedLogs(region))
         {
-            Screen.Progress.Warning("The machines copy the older logs in the background. Keep the former repository and its key until `strongroom trail verify` succeeds on each machine.");
+            Screen.Progress.Warning(
+                "The machines copy the older logs in the background. Keep the former repository and its key until `strongroom trail verify` succeeds on each machine."
+            );
         }
 
         if (IsInside(key, record.Store))

@@ -32,7 +32,7 @@ public sealed class LogVerifier
     /// <summary>Verifies the segments of an HSM's log.</summary>
     /// <param name="certificates">The HSM's identity certificates. A head is valid if one of them has signed it.</param>
     /// <param name="anchors">Heads from other places. Each must itself be signed.</param>
-    public static VerificationReport Verify(string directory, IReadOnlyList<X509Certificate2> certificates, params IReadOnlyList<AuditHead> anchors) 
+    public static VerificationReport Verify(string directory, IReadOnlyList<X509Certificate2> certificates, params IReadOnlyList<AuditHead> anchors)
     {
         var strict = new LogVerifier(certificates, anchors);
         var report = Run(strict, directory);
@@ -265,7 +265,11 @@ public sealed class LogVerifier
         }
 
         _anchors.Judge(_state);
-        return new VerificationReport(_state.Good, _state.Expected - 1, _state.Findings, _state.Notes) { HasLostEvents = _state.Lost.Count > 0, Holes = _state.Holes };
+        return new VerificationReport(_state.Good, _state.Expected - 1, _state.Findings, _state.Notes)
+        {
+            HasLostEvents = _state.Lost.Count > 0,
+            Holes = _state.Holes,
+        };
     }
 
     private static string Name(AuditRecord read) => read.GetType().Name.Replace("Record", " record", StringComparison.Ordinal).ToLowerInvariant();

@@ -109,7 +109,9 @@ internal sealed class SegmentOrder(VerifierState state, IReadOnlyList<X509Certif
     private void NoteHole(LogHole hole)
     {
         state.Holes.Add(hole);
-        state.Notes.Add(Invariant($"the copy of {hole.After.Hsm} has a gap before event {hole.After.FirstSequence}: it does not prove events {hole.First} to {hole.Last}"));
+        state.Notes.Add(
+            Invariant($"the copy of {hole.After.Hsm} has a gap before event {hole.After.FirstSequence}: it does not prove events {hole.First} to {hole.Last}")
+        );
         state.Cuts.ForgetUnsigned();
         state.Expected = hole.After.FirstSequence;
     }

@@ -14,7 +14,12 @@ internal sealed record FormerLogFiles(string Folder)
     private string KeyFile => Path.Combine(Folder, "region.key");
 
     public static FormerLogFiles[] In(Layout layout, string region) =>
-        [.. Directory.GetDirectories(Path.Combine(layout.Regions, region), Prefix + "*").Select(folder => new FormerLogFiles(folder)).Where(files => File.Exists(files.RecordFile))];
+        [
+            .. Directory
+                .GetDirectories(Path.Combine(layout.Regions, region), Prefix + "*")
+                .Select(folder => new FormerLogFiles(folder))
+                .Where(files => File.Exists(files.RecordFile)),
+        ];
 
     /// <summary>Call this before a region gets the next repository or key. It does nothing if the logs stay readable.</summary>
     public static void Add(Layout layout, string region, (RegionRecord Record, string Key) former, (RegionRecord Record, string Key) next)

@@ -53,7 +53,8 @@ internal static class KeptAuditLogs
     public static bool IsClosed(string folder) => SegmentsIn(folder) is [.., var last] && SegmentScan.Of(LogFiles.Open(last)).IsClosed;
 
     // An HSM creates the file of its next segment in advance, and deletes it when it stops.
-    private static SegmentFile[] SegmentsIn(string folder) => [.. LogFiles.Segments(folder).Where(file => new FileInfo(file.Path) is { Exists: true, Length: > 0 })];
+    private static SegmentFile[] SegmentsIn(string folder) =>
+        [.. LogFiles.Segments(folder).Where(file => new FileInfo(file.Path) is { Exists: true, Length: > 0 })];
 
     private static OpeningRecord? ReadOpening(SegmentFile file)
     {

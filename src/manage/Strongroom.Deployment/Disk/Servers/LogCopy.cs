@@ -105,7 +105,7 @@ internal sealed class LogCopy(string folder)
     private static bool IsIn(ITrailArchive archive, TrailPart part)
     {
         var stored = part with { Folder = archive.Location, Archive = archive, Form = PartForm.Compressed };
-        
+
         // Version 0.9.0 thinned parts in the repository too. A copy beside the thinned form can be the last one with the uses.
         var hasUses = File.Exists((part with { Form = PartForm.Plain }).File) || File.Exists((part with { Form = PartForm.Compressed }).File);
         if (!IsFinished(stored.File) && part.Form == PartForm.Changes && !hasUses)

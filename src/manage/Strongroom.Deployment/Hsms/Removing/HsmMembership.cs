@@ -81,7 +81,8 @@ public sealed class HsmMembership(Layout layout, TimeProvider time)
     public async Task<ReadOnlyMemory<byte>> LeaveAsync(HsmRecord hsm, CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(hsm);
-        var receipt = await EraseAsync(hsm, cancel) ?? throw new RefusalException($"{hsm.Hsm} does not serve, so nobody can prove that its keys are destroyed.");
+        var receipt = await EraseAsync(hsm, cancel)
+            ?? throw new RefusalException($"{hsm.Hsm} does not serve, so nobody can prove that its keys are destroyed.");
         await new EndedAuditLogs(layout).TrySendErasedAsync(hsm, cancel);
         return receipt;
     }

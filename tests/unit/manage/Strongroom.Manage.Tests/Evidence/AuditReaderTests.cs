@@ -156,7 +156,9 @@ public sealed class AuditReaderTests : IDisposable
         await using var reader = new AuditReader([History("4")], await AuditArchiveRelay.AskAsync(control, "cluster", Cancel));
 
         Assert.Equal(("34", gaps), (Numbers(await reader.ReadAsync(new(), null, Cancel).ToListAsync(Cancel)), GapsOf(reader)));
-        await Assert.ThrowsAsync<IOException>(() => control.AskAsync(ControlRequests.ReadAuditCopy, new AuditCopyRange("cluster", new(_log.Hsm, 9, 0), 0, 1), Cancel));
+        await Assert.ThrowsAsync<IOException>(() =>
+            control.AskAsync(ControlRequests.ReadAuditCopy, new AuditCopyRange("cluster", new(_log.Hsm, 9, 0), 0, 1), Cancel)
+        );
     }
 
     [Theory]

@@ -68,7 +68,13 @@ public sealed class YearOfAuditTests : IDisposable, IAuditSigner, IAuditHeadKeep
 
     private async Task LiveAsync(LogArchive archive)
     {
-        var options = new AuditOptions(Local, "cluster", Id) { SegmentBytes = 64 << 10, Capacity = Capacity, HeadInterval = TimeSpan.FromMilliseconds(5), Clock = _clock };
+        var options = new AuditOptions(Local, "cluster", Id)
+        {
+            SegmentBytes = 64 << 10,
+            Capacity = Capacity,
+            HeadInterval = TimeSpan.FromMilliseconds(5),
+            Clock = _clock,
+        };
         await using var log = await AuditLog.OpenAsync(options, this, this);
         using var certificate = new CertificateRequest("CN=test", _key, HashAlgorithmName.SHA384).CreateSelfSigned(_clock.Now, _clock.Now.AddYears(2));
         await File.WriteAllTextAsync(Path.Combine(Local, LogFiles.Certificates), certificate.ExportCertificatePem(), Cancel);
@@ -89,7 +95,14 @@ public sealed class YearOfAuditTests : IDisposable, IAuditSigner, IAuditHeadKeep
         }
 
         await UseAsync(log);
-        log.Append(new AuditEvent { Operation = AuditOperation.EraseHsm, Subject = AuditSubject.Hsm, Detail = Id });
+        log.Append(
+            new AuditEvent
+            {
+                Operation = AuditOperation.EraseHsm,
+                Subject = AuditSubject.Hsm,
+                Detail = Id,
+            }
+        );
     }
 
     // Waits for a round of the log's own loop, which compresses and frees segments.
@@ -98,7 +111,14 @@ public sealed class YearOfAuditTests : IDisposable, IAuditSigner, IAuditHeadKeep
         for (var count = 0; count < 200; count++, _uses++)
         {
             await Waiting.UntilAsync(() => log.Admits);
-            log.Append(new AuditEvent { Operation = AuditOperation.Sign, Subject = AuditSubject.Hsm, Digest = RandomNumberGenerator.GetBytes(32) });
+            log.Append(
+                new AuditEvent
+                {
+                    Operation = AuditOperation.Sign,
+                    Subject = AuditSubject.Hsm,
+                    Digest = RandomNumberGenerator.GetBytes(32),
+                }
+            );
         }
 
         var last = log.LastSequence;

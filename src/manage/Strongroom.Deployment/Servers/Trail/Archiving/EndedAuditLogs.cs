@@ -10,33 +10,42 @@ namespace Strongroom.Deployment.Servers.Trail.Archiving;
 internal sealed class EndedAuditLogs(Layout layout)
 {
     // Another machine can be waiting for the receipt.
-    private static readonly TimeSpan ClosesWithin = TimeSpan.FromSeconds(3), SendWithin = TimeSpan.FromSeconds(8);
+    private static readonly TimeSpan ClosesWithin = TimeSpan.FromSeconds(3),
+        SendWithin = TimeSpan.FromSeconds(8);
 
     // The repository that has the whole log, by the log's folder.
     private readonly Dictionary<string, LogStore> _sent = [];
 
     /// <summary>Sends the log of an HSM that was just erased. The HSM signs and closes its log after it has answered.</summary>
     public Task TrySendErasedAsync(HsmRecord hsm, CancellationToken cancel) =>
-        TryAsync(hsm.Cluster, async (store, limit) =>
-        {
-            var (folder, poll) = (LocalLogs.AuditFolder(layout, hsm), new PollTimer(ClosesWithin));
-            while (!KeptAuditLogs.IsClosed(folder) && !poll.IsOver)
+        TryAsync(
+            hsm.Cluster,
+            async (store, limit) =>
             {
-                await poll.PauseAsync(limit);
-            }
+                var (folder, poll) = (LocalLogs.AuditFolder(layout, hsm), new PollTimer(ClosesWithin));
+                while (!KeptAuditLogs.IsClosed(folder) && !poll.IsOver)
+                {
+                    await poll.PauseAsync(limit);
+                }
 
-            await SendAsync(store, hsm.Hsm, folder, _ => false, limit);
-        }, cancel);
+                await SendAsync(store, hsm.Hsm, folder, _ => false, limit);
+            },
+            cancel
+        );
 
     /// <summary>Sends a log that was just moved to the kept logs.</summary>
     public Task TrySendKeptAsync(string cluster, string hsm, CancellationToken cancel) =>
-        TryAsync(cluster, async (store, limit) =>
-        {
-            if (KeptAuditLogs.ListFolders(layout, cluster).TryGetValue(hsm, out var folder))
+        TryAsync(
+            cluster,
+            async (store, limit) =>
             {
-                await SendAsync(store, hsm, folder, _ => false, limit);
-            }
-        }, cancel);
+                if (KeptAuditLogs.ListFolders(layout, cluster).TryGetValue(hsm, out var folder))
+                {
+                    await SendAsync(store, hsm, folder, _ => false, limit);
+                }
+            },
+            cancel
+        );
 
     /// <summary>Sends each kept log that this object has not sent yet.</summary>
     public async Task SendAllAsync(DateTimeOffset now, CancellationToken cancel)

@@ -27,7 +27,8 @@ internal sealed class LogStore(RegionRecord record, byte[] regionKey, string clu
     public FormerLogFiles[] Former { get; init; } = [];
 
     /// <summary>A clause that says why older logs can be missing here, or null.</summary>
-    public string? Uncopied => Former is [] ? null : "the logs from before the change of the repository or its key are not copied yet. Wait, or run `strongroom status`";
+    public string? Uncopied =>
+        Former is [] ? null : "the logs from before the change of the repository or its key are not copied yet. Wait, or run `strongroom status`";
 
     /// <summary>Null for a bucket.</summary>
     public long? FreeBytes => record.Bucket is null ? Folders.FreeBytes : null;
@@ -48,7 +49,7 @@ internal sealed class LogStore(RegionRecord record, byte[] regionKey, string clu
         return new(regions.Read(region)!, regions.ReadKey(region), cluster.Cluster) { Former = FormerLogFiles.In(layout, region) };
     }
 
-    public bool IsSameAs(LogStore other) => record == other.Record && cluster == other.Cluster &&  regionKey.AsSpan().SequenceEqual(other.RegionKey);
+    public bool IsSameAs(LogStore other) => record == other.Record && cluster == other.Cluster && regionKey.AsSpan().SequenceEqual(other.RegionKey);
 
     /// <summary>Returns this cluster's logs in one of the <see cref="Former"/> repositories.</summary>
     public LogStore OpenFormer(FormerLogFiles files)

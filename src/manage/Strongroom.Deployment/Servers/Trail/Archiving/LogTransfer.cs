@@ -52,7 +52,9 @@ internal sealed class LogTransfer(LogStore former, LogStore present)
 
         if (conflict is not null)
         {
-            throw new IOException($"{conflict} can have different records in the two repositories, because its disk once went back. Keep {former.Record.Store} and its key.");
+            throw new IOException(
+                $"{conflict} can have different records in the two repositories, because its disk once went back. Keep {former.Record.Store} and its key."
+            );
         }
     }
 
@@ -63,7 +65,11 @@ internal sealed class LogTransfer(LogStore former, LogStore present)
         await CopyPiecesAsync(source, pieces, arrived.Pieces, cancel);
 
         var finished = (await present.ListFilesAsync(source, cancel)).Pieces.ToLookup(piece => piece.File);
-        foreach (var name in growing.Where(file => LogPiece.Whole(finished[file]) is null && LogPiece.Whole(finished[$"{file}.gz"]) is null).Order(StringComparer.Ordinal))
+        foreach (
+            var name in growing
+                .Where(file => LogPiece.Whole(finished[file]) is null && LogPiece.Whole(finished[$"{file}.gz"]) is null)
+                .Order(StringComparer.Ordinal)
+        )
         {
             await present.AddFolderAsync([source, name], arrived.Growing.Contains(name), cancel);
             await CopyPiecesAsync(source, await former.ListPiecesAsync(source, name, cancel), await present.ListPiecesAsync(source, name, cancel), cancel);

@@ -41,6 +41,11 @@ public static class ArchivedAuditLogs
 
     internal static async Task AddAsync(AuditArchive archive, LogStore store, CancellationToken cancel)
     {
+        if (store.Uncopied is { } uncopied)
+        {
+            archive.Unreachable = $"The backup repository is incomplete: {uncopied}.";
+        }
+
         var sources = await store.ListSourcesAsync(cancel);
         if (sources.Length == 0)
         {

@@ -57,8 +57,7 @@ internal sealed class ArchivedLog : ITrailArchive
         }
 
         return new PieceStream(pieces, piece =>
-            Ask(() => _pieces.GetAsync(piece))
-            ?? throw new InvalidDataException($"{Location}/{piece.Name} is damaged, or was written with another region key")
+            Ask(() => _pieces.GetAsync(piece)) ?? throw new InvalidDataException($"{Location}/{piece.Name} is damaged, or was written with another region key")
         );
     }
 

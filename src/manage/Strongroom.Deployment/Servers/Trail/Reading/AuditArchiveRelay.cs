@@ -26,8 +26,15 @@ public static class AuditArchiveRelay
             listed = new([], failed.Message, null);
         }
 
-        var archive = new AuditArchive { Unreachable = listed.Failure, HasFailed = listed.Failure is not null, ExpiredBefore = listed.ExpiredBefore };
-        archive.Segments.AddRange(listed.Copies.Select(copy => new SegmentCopy(copy.Hsm, copy.Number, (to, needed, stop) => CopyAsync(control, cluster, copy, to, needed, stop))));
+        var archive = new AuditArchive
+        {
+            Unreachable = listed.Failure,
+            HasFailed = listed.Failure is not null,
+            ExpiredBefore = listed.ExpiredBefore,
+        };
+        archive.Segments.AddRange(
+            listed.Copies.Select(copy => new SegmentCopy(copy.Hsm, copy.Number, (to, needed, stop) => CopyAsync(control, cluster, copy, to, needed, stop)))
+        );
         return archive;
     }
 
@@ -36,12 +43,16 @@ public static class AuditArchiveRelay
     {
         var listings = new ConcurrentDictionary<string, Dictionary<AuditCopy, SegmentCopy>>();
         answers.Add(ControlRequests.ListAuditCopies, ListAsync);
-        answers.Add(ControlRequests.ReadAuditCopy, (range, cancel) => ReadAsync(listings.GetValueOrDefault(range.Cluster)?.GetValueOrDefault(range.Copy), range, cancel));
+        answers.Add(ControlRequests.ReadAuditCopy, (range, cancel) =>
+            ReadAsync(listings.GetValueOrDefault(range.Cluster)?.GetValueOrDefault(range.Copy), range, cancel)
+        );
 
         async Task<AuditCopies> ListAsync(string cluster, CancellationToken cancel)
         {
             var archive = await list(cluster, cancel);
-            var copies = archive.Segments.GroupBy(copy => (copy.Hsm, copy.Number)).SelectMany(same => same.Index())
+            var copies = archive
+                .Segments.GroupBy(copy => (copy.Hsm, copy.Number))
+                .SelectMany(same => same.Index())
                 .ToDictionary(one => new AuditCopy(one.Item.Hsm, one.Item.Number, one.Index), one => one.Item);
             if (copies.Count > 0)
             {

@@ -32,7 +32,11 @@ internal sealed class ReadAhead(LogPiece[] row, Func<LogPiece, Task<byte[]?>> do
     // A failure matters only if the reader asks for that piece.
     private async Task FetchAsync(int first, int step)
     {
-        _fetched = Enumerable.Range(0, Math.Abs(step) == 1 ? MaxPieces : 1).Select(ahead => first + (ahead * step)).Where(at => at >= 0 && at < row.Length).ToDictionary(at => at, at => download(row[at]));
+        _fetched = Enumerable
+            .Range(0, Math.Abs(step) == 1 ? MaxPieces : 1)
+            .Select(ahead => first + (ahead * step))
+            .Where(at => at >= 0 && at < row.Length)
+            .ToDictionary(at => at, at => download(row[at]));
         await Task.WhenAll(_fetched.Values.Cast<Task>()).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 }

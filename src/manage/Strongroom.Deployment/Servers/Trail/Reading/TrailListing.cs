@@ -111,7 +111,11 @@ internal sealed class TrailListing
         {
             var archive = _archives.GetValueOrDefault(folder == _folders.Own ? _written ?? "" : Path.GetFileName(folder));
             logs.Add(
-                new(folder, archive) { Outage = archive is null ? Outage ?? Uncopied : Uncopied, EarlierBranches = [.. logs.Where(log => IdOf(log) == BranchOf(folder).Log)] }
+                new(folder, archive)
+                {
+                    Outage = archive is null ? Outage ?? Uncopied : Uncopied,
+                    EarlierBranches = [.. logs.Where(log => IdOf(log) == BranchOf(folder).Log)],
+                }
             );
         }
 

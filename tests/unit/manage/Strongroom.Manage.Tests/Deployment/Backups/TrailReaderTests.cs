@@ -260,7 +260,11 @@ public sealed class TrailReaderTests : IDisposable
     {
         LogPiece[] row = [.. Enumerable.Range(0, 20).Select(length => new LogPiece("index", 0, length, length))];
         var downloads = 0;
-        var ahead = new ReadAhead(row, piece => { downloads++; return Task.FromResult<byte[]?>(new byte[piece.Length]); });
+        var ahead = new ReadAhead(row, piece =>
+        {
+            downloads++;
+            return Task.FromResult<byte[]?>(new byte[piece.Length]);
+        });
 
         for (var read = 0; read <= ReadAhead.MaxPieces; read++)
         {
