@@ -299,6 +299,7 @@ public sealed class SharedSettingsTests(TestHsm hsm) : TwoMachines(hsm)
     public void Repository_keeps_audit_logs_for_the_shared_days_and_at_least_as_long_as_the_trail(int? keepDays, int? kept)
     {
         A.EditHsm(keepDays is null ? "" : $$""" "audit": {"keepDays": {{keepDays}} } """);
+        A.StartHsm(Now);
         UpdateBoth();
         B.EditHsm(""" "audit": {"keepDays": 1} """);
 
