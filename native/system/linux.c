@@ -17,6 +17,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/cbor.h"
 #include "base/system.h"
 
 const bool sr_system_forks = true;
@@ -91,8 +92,11 @@ void sr_sleep(uint64_t milliseconds) {
   nanosleep(&(struct timespec){(time_t)(milliseconds / 1000), (long)(milliseconds % 1000) * 1000000}, NULL);
 }
 
-void sr_futex_wait(_Atomic uint32_t *word, uint32_t expected, uint32_t bits) {
-  syscall(SYS_futex, word, FUTEX_WAIT_BITSET_PRIVATE, expected, NULL, NULL, bits);
+const bool sr_system_has_short_waits = true;
+
+void sr_futex_wait(_Atomic uint32_t *word, uint32_t expected, uint32_t bits, uint64_t until) {
+  struct timespec limit = {(time_t)(until / 1000000000), (long)(until % 1000000000)};
+  syscall(SYS_futex, word, FUTEX_WAIT_BITSET_PRIVATE, expected, until != 0 ? &limit : NULL, NULL, bits);
 }
 
 void sr_futex_wake(_Atomic uint32_t *word, uint32_t bits) {
@@ -220,6 +224,15 @@ int sr_local_accept(int listener, uint64_t user) {
     return fd;
   close(fd);
   return -1;
+}
+
+size_t sr_local_send(int fd, const struct sr_piece *pieces, unsigned count) {
+  enum { MAX_PIECES = 128 };
+  struct iovec parts[MAX_PIECES];
+  struct msghdr message = {.msg_iov = parts, .msg_iovlen = count < MAX_PIECES ? count : MAX_PIECES};
+  for (size_t i = 0; i < message.msg_iovlen; i++) parts[i] = (struct iovec){(void *)pieces[i].data, pieces[i].size};
+  ssize_t sent = sendmsg(fd, &message, MSG_NOSIGNAL | MSG_DONTWAIT);
+  return sent > 0 ? (size_t)sent : 0;
 }
 
 const char *sr_config_file(const char *name, char *room, size_t size) {

@@ -45,7 +45,9 @@ static inline uint64_t sr_now(void) { return sr_now_ns() / SR_MILLISECOND; }
 uint64_t sr_now_with_sleep(void);  // milliseconds of a clock that also runs while the machine is suspended
 void sr_sleep(uint64_t milliseconds);
 // Sleeps if the word has this value, until a wake has one of these bits. It can return without a reason.
-void sr_futex_wait(_Atomic uint32_t *word, uint32_t expected, uint32_t bits);
+// `until` is a time of sr_now_ns, or 0 for no limit. A limit needs sr_system_has_short_waits.
+void sr_futex_wait(_Atomic uint32_t *word, uint32_t expected, uint32_t bits, uint64_t until);
+extern const bool sr_system_has_short_waits;  // of less than a millisecond
 void sr_futex_wake(_Atomic uint32_t *word, uint32_t bits);
 // Creates a lock whose new readers wait behind a waiting writer.
 bool sr_rwlock_init(pthread_rwlock_t *lock);
@@ -88,6 +90,9 @@ bool sr_local_place(int socket, char *place, size_t size);
 // These return a socket, or -1. Neither waits.
 int sr_local_listen(const uint8_t name[16]);
 int sr_local_accept(int listener, uint64_t user);  // fails if another user has connected
+// Returns how many bytes the socket has taken without waiting. 0 after a failure.
+struct sr_piece;
+size_t sr_local_send(int socket, const struct sr_piece *pieces, unsigned count);
 
 // Files. Failures set errno. An open file can be renamed.
 

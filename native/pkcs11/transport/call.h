@@ -48,6 +48,8 @@ struct sr_call {
   uint64_t due;            // by the link's clock
   uint32_t bit;            // of the link's futex
   bool is_waking;          // it counts in the link's `waking`
+  bool is_looping;         // see pace.h
+  bool has_alarm;          // its sleep has a time limit
   _Atomic bool is_asleep;  // the owner also reads it without the lock
 
   sr_reader reader;

@@ -9,12 +9,11 @@
 #include "transport/lookup.h"
 
 enum {
-  RECEIVE_SIZE = 64 << 10,
-  RECORD_SIZE = 16 << 10,   // maximum plaintext of one TLS record
-  BUFFER_KEPT = 256 << 10,  // a larger buffer is freed after use
-  PREFER_NEW = 200,         // milliseconds for a look-up, before the last address is tried
-  MAX_LOOKUP = 15000,       // a silent name server costs 5 s (resolv.conf(5)), and a host has up to three
-  MAX_WAIT = 15000,         // milliseconds for all steps of a wait, even if the HSM is never silent for long
+  RECEIVE_SIZE = 160 << 10,  // a whole batch of replies on a Unix socket
+  RECORD_SIZE = 16 << 10,    // maximum plaintext of one TLS record
+  PREFER_NEW = 200,          // milliseconds for a look-up, before the last address is tried
+  MAX_LOOKUP = 15000,        // a silent name server costs 5 s (resolv.conf(5)), and a host has up to three
+  MAX_WAIT = 15000,          // milliseconds for all steps of a wait, even if the HSM is never silent for long
 };
 
 uint64_t sr_waited_since(uint64_t begun) {
@@ -29,35 +28,6 @@ const char *sr_io_cause(enum sr_io io) {
                                  : "the HSM closed the connection";
 }
 
-static void free_buffer(struct sr_buffer *b) {
-  if (b->data != NULL) sr_wipe(b->data, b->end);
-  free(b->data);
-  *b = (struct sr_buffer){0};
-}
-
-// Clears the bytes that were used, and moves the others to the front if that is cheap.
-static void tidy(struct sr_buffer *b) {
-  size_t used = b->end - b->start;
-  if (b->start == 0 || b->start < used) return;
-  memcpy(b->data, b->data + b->start, used);
-  sr_wipe(b->data + used, b->start);
-  b->start = 0;
-  b->end = used;
-  if (used == 0 && b->capacity > BUFFER_KEPT) free_buffer(b);
-}
-
-static bool make_room(struct sr_buffer *b, size_t more) {
-  if (b->capacity - b->end >= more) return true;
-  size_t used = b->end - b->start, capacity = b->capacity == 0 ? 2 * RECORD_SIZE : b->capacity;
-  while (capacity < used + more) capacity *= 2;
-  uint8_t *data = malloc(capacity);
-  if (data == NULL) return false;
-  if (used > 0) memcpy(data, b->data + b->start, used);
-  free_buffer(b);
-  *b = (struct sr_buffer){data, 0, used, capacity};
-  return true;
-}
-
 void sr_connection_init(struct sr_connection *c, const _Atomic bool *interrupted) {
   *c = (struct sr_connection){.fd = -1, .spare = -1, .interrupted = interrupted};
   pthread_mutex_init(&c->tls_lock, NULL);
@@ -69,17 +39,15 @@ void sr_connection_destroy(struct sr_connection *c) {
 }
 
 static bool take_tls_output(struct sr_connection *c) {
-  size_t size = sr_tls_output_size(c->tls);
-  if (size == 0) return true;
-  if (!make_room(&c->output, size)) return false;
-  sr_tls_take_output(c->tls, c->output.data + c->output.end, size);
-  c->output.end += size;
-  return true;
+  pthread_mutex_lock(&c->tls_lock);
+  bool good = sr_tls_take_output(c->tls, &c->output);
+  pthread_mutex_unlock(&c->tls_lock);
+  return good;
 }
 
 static bool add_record(struct sr_connection *c, const uint8_t *data, size_t size) {
   pthread_mutex_lock(&c->tls_lock);
-  bool good = sr_tls_write(c->tls, data, size) && take_tls_output(c);
+  bool good = sr_tls_write(c->tls, data, size);
   pthread_mutex_unlock(&c->tls_lock);
   return good;
 }
@@ -106,17 +74,31 @@ static bool add_records(struct sr_connection *c, const struct sr_piece *pieces, 
   return good;
 }
 
-bool sr_connection_add(struct sr_connection *c, const struct sr_piece *pieces, unsigned count) {
-  if (c->tls != NULL) return add_records(c, pieces, count);
-  for (unsigned i = 0; i < count; i++) {
-    if (!make_room(&c->output, pieces[i].size)) return false;
-    if (pieces[i].size > 0) memcpy(c->output.data + c->output.end, pieces[i].data, pieces[i].size);
-    c->output.end += pieces[i].size;
+static bool add_unsent(struct sr_connection *c, const struct sr_piece *pieces, unsigned count, size_t sent) {
+  for (const struct sr_piece *piece = pieces; piece < pieces + count; piece++) {
+    if (sent < piece->size && !sr_buffer_append(&c->output, piece->data + sent, piece->size - sent)) return false;
+    sent -= sent < piece->size ? sent : piece->size;
   }
   return true;
 }
 
-void sr_connection_discard(struct sr_connection *c) { free_buffer(&c->output); }
+bool sr_connection_add(struct sr_connection *c, const struct sr_piece *pieces, unsigned count) {
+  if (c->tls != NULL) return add_records(c, pieces, count) && take_tls_output(c);
+  return add_unsent(c, pieces, count, 0);
+}
+
+// The kernel needs more time for several short pieces than a copy takes. The room is reserved first, so that a lack of
+// memory never follows a request that was sent.
+bool sr_connection_send_or_add(struct sr_connection *c, const struct sr_piece *pieces, unsigned count) {
+  enum { MIN_AVERAGE = 512 };
+  size_t size = 0;
+  for (unsigned i = 0; i < count; i++) size += pieces[i].size;
+  if (c->tls != NULL || c->output.end > c->output.start || size < count * MIN_AVERAGE)
+    return sr_connection_add(c, pieces, count);
+  return sr_buffer_reserve(&c->output, size) && add_unsent(c, pieces, count, sr_local_send(c->fd, pieces, count));
+}
+
+void sr_connection_discard(struct sr_connection *c) { sr_buffer_free(&c->output); }
 
 enum sr_io sr_connection_flush(struct sr_connection *c) {
   struct sr_buffer *b = &c->output;
@@ -125,15 +107,14 @@ enum sr_io sr_connection_flush(struct sr_connection *c) {
     if (n < 0) return n == SR_AGAIN ? SR_IO_AGAIN : SR_IO_CLOSED;
     b->start += (size_t)n;
   }
-  if (c->tls != NULL) b->start = b->end = 0;  // encrypted data need not be cleared
-  if (b->capacity > BUFFER_KEPT) free_buffer(b);
-  tidy(b);
+  if (c->tls == NULL) sr_buffer_tidy(b);
+  sr_buffer_rewind(b);
   return SR_IO_OK;
 }
 
 // Waits in poll, because recv would also wake up when the HSM reads the request.
 static enum sr_io receive_locally(struct sr_connection *c, enum sr_receive how) {
-  if (!make_room(&c->inbox, RECEIVE_SIZE)) return SR_IO_MEMORY;
+  if (!sr_buffer_reserve(&c->inbox, c->inbox.end == 0 ? RECEIVE_SIZE : RECORD_SIZE)) return SR_IO_MEMORY;
   if (how == SR_WAIT_A_TICK && sr_socket_wait(c->fd, SR_READABLE, SR_TICK) == 0) return SR_IO_AGAIN;
   ssize_t n = sr_socket_receive(c->fd, c->inbox.data + c->inbox.end, c->inbox.capacity - c->inbox.end, SR_NO_WAIT);
   if (n < 0) return n == SR_AGAIN ? SR_IO_AGAIN : SR_IO_CLOSED;
@@ -141,22 +122,29 @@ static enum sr_io receive_locally(struct sr_connection *c, enum sr_receive how) 
   return SR_IO_OK;
 }
 
-static enum sr_io decrypt(struct sr_connection *c, size_t size) {
-  for (struct sr_buffer *b = &c->inbox;; size = 0) {
-    if (!make_room(b, RECORD_SIZE)) return SR_IO_MEMORY;
-    ssize_t got = sr_tls_exchange(c->tls, c->received, size, b->data + b->end, b->capacity - b->end);
+static enum sr_io decrypt(struct sr_connection *c) {
+  for (struct sr_buffer *b = &c->inbox;;) {
+    if (!sr_buffer_reserve(b, RECORD_SIZE)) return SR_IO_MEMORY;
+    ssize_t got = sr_tls_read(c->tls, b->data + b->end, b->capacity - b->end);
     if (got <= 0) return got == 0 ? SR_IO_OK : SR_IO_CLOSED;
     b->end += (size_t)got;
     if (!sr_tls_has_more(c->tls)) return SR_IO_OK;
   }
 }
 
+static ssize_t receive_records(struct sr_connection *c, enum sr_receive how) {
+  size_t size;
+  uint8_t *room = sr_tls_input_room(c->tls, &size);
+  return sr_socket_receive(c->fd, room, size, how);
+}
+
 enum sr_io sr_connection_receive(struct sr_connection *c, enum sr_receive how) {
   if (c->tls == NULL) return receive_locally(c, how);
-  ssize_t n = sr_socket_receive(c->fd, c->received, RECEIVE_SIZE, how);
+  ssize_t n = receive_records(c, how);
   if (n < 0) return n == SR_AGAIN ? SR_IO_AGAIN : SR_IO_CLOSED;
   pthread_mutex_lock(&c->tls_lock);
-  enum sr_io io = decrypt(c, (size_t)n);
+  sr_tls_add_input(c->tls, (size_t)n);
+  enum sr_io io = decrypt(c);
   pthread_mutex_unlock(&c->tls_lock);
   return io;
 }
@@ -173,7 +161,7 @@ enum sr_io sr_connection_frame(struct sr_connection *c, const uint8_t **frame, s
       return SR_IO_OK;
     }
   }
-  tidy(b);
+  sr_buffer_tidy(b);
   return SR_IO_AGAIN;
 }
 
@@ -274,9 +262,9 @@ static enum sr_io shake_hands(struct sr_connection *c, struct sr_wait *wait, cha
       return step == SR_TLS_DONE ? SR_IO_OK : step == SR_TLS_UNTRUSTED ? SR_IO_UNTRUSTED : SR_IO_CLOSED;
     }
     io = has_output ? send_and_wait(c, wait) : SR_IO_MEMORY;
-    ssize_t n = io == SR_IO_OK ? sr_socket_receive(c->fd, c->received, RECEIVE_SIZE, SR_NO_WAIT) : SR_AGAIN;
+    ssize_t n = io == SR_IO_OK ? receive_records(c, SR_NO_WAIT) : SR_AGAIN;
     if (n == SR_FAILED) io = SR_IO_CLOSED;
-    if (n > 0 && !sr_tls_feed(c->tls, c->received, (size_t)n)) io = SR_IO_MEMORY;
+    if (n > 0) sr_tls_add_input(c->tls, (size_t)n);
   }
   snprintf(error, error_size, "TLS handshake: %s",
            io == SR_IO_TIMEOUT ? "the server did not reply in time" : "the connection was closed");
@@ -285,20 +273,17 @@ static enum sr_io shake_hands(struct sr_connection *c, struct sr_wait *wait, cha
 
 static void drop_tls(struct sr_connection *c) {
   sr_tls_free(c->tls);
-  free(c->received);
+  free(c->record);
   c->tls = NULL;
-  c->received = c->record = NULL;
+  c->record = NULL;
 }
 
 enum sr_io sr_connection_open(struct sr_connection *c, const struct sr_hsm_address *address, struct sr_tls *tls,
                               struct sr_wait *wait, uint8_t key_hash[32], char *error, size_t error_size) {
   c->tls = tls;
-  c->received = malloc(RECEIVE_SIZE + RECORD_SIZE);
-  enum sr_io io = c->received != NULL ? connect_host(c, address, wait, error, error_size) : SR_IO_MEMORY;
-  if (io == SR_IO_OK) {
-    c->record = c->received + RECEIVE_SIZE;
-    io = shake_hands(c, wait, error, error_size);
-  }
+  c->record = malloc(RECORD_SIZE);
+  enum sr_io io = c->record != NULL ? connect_host(c, address, wait, error, error_size) : SR_IO_MEMORY;
+  if (io == SR_IO_OK) io = shake_hands(c, wait, error, error_size);
   if (io == SR_IO_OK && !sr_tls_peer_key_hash(c->tls, key_hash)) {
     snprintf(error, error_size, "the server's public key can't be read");
     io = SR_IO_UNTRUSTED;
@@ -323,8 +308,8 @@ void sr_connection_close(struct sr_connection *c) {
   }
   if (c->fd >= 0) drop_socket(c);
   drop_tls(c);
-  free_buffer(&c->inbox);
-  free_buffer(&c->output);
+  sr_buffer_free(&c->inbox);
+  sr_buffer_free(&c->output);
 }
 
 void sr_connection_abandon(struct sr_connection *c) {

@@ -26,12 +26,6 @@ enum sr_io {
   SR_IO_NO_LOGIN,  // the HSM has refused the ticket
 };
 
-// The bytes [start, end) are in use. All others are cleared.
-struct sr_buffer {
-  uint8_t *data;
-  size_t start, end, capacity;
-};
-
 struct sr_connection {
   _Atomic int fd;                   // -1: not open
   _Atomic int spare;                // a Unix socket while the connection moves; otherwise -1
@@ -43,7 +37,6 @@ struct sr_connection {
   struct sr_tls *tls;               // NULL on a Unix socket
   uint8_t *record;                  // the sender joins small frames here
   struct sr_buffer output;          // for the socket
-  uint8_t *received;                // encrypted data from the socket
   struct sr_buffer inbox;           // decrypted data
 };
 
@@ -74,6 +67,8 @@ void sr_connection_abandon(struct sr_connection *c);
 
 // Copies the data to the output, in as few TLS records as possible. Returns false if there is not enough memory.
 bool sr_connection_add(struct sr_connection *c, const struct sr_piece *pieces, unsigned count);
+// The same, but long data on a Unix socket is sent at once, without a copy.
+bool sr_connection_send_or_add(struct sr_connection *c, const struct sr_piece *pieces, unsigned count);
 // Drops the output. Nothing more can be sent afterwards.
 void sr_connection_discard(struct sr_connection *c);
 // Sends as much of the output as the socket takes without waiting.

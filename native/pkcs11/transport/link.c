@@ -2,6 +2,7 @@
 
 #include "base/log.h"
 #include "base/protocol.g.h"
+#include "transport/pace.h"
 
 enum { BATCH_CALLS = 64, BATCH_BYTES = 160 << 10 };  // of one write; a Unix socket holds 208 KiB by default
 
@@ -14,6 +15,10 @@ enum {
   LAST_REPLACE = 15000,  // the same for calls that can't be repeated
   REPLY_TIME = 60000     // how long a call waits at least for an HSM that answers pings
 };
+
+enum { MAX_EXPECTING = 500000 };  // nanoseconds from a reply until no request waits for its caller any more
+
+static _Thread_local struct sr_pace pace_of_thread;
 
 static void append(struct sr_calls *calls, struct sr_call *call) {
   call->next = NULL;
@@ -41,7 +46,7 @@ void sr_link_destroy(struct sr_link *link) {
 void sr_link_start(struct sr_link *link, sr_adviser *advise) {
   link->advise = advise;
   link->is_broken = link->is_pinged = false;
-  link->released = 0;
+  link->released = link->expected = 0;
   link->silence = 0;
   link->ping_after = FIRST_PING * SR_MILLISECOND;
   link->heard_at = sr_now_ns();
@@ -53,10 +58,16 @@ static void rouse(struct sr_link *link, struct sr_call *call) {
   atomic_store_explicit(&call->is_asleep, false, memory_order_release);
 }
 
-static bool may_write(const struct sr_link *link) { return !link->has_writer && link->waking == 0; }
+static bool is_free(const struct sr_link *link) { return !link->has_writer && link->waking == 0; }
+
+static bool may_write(struct sr_link *link) {
+  if (link->expected > 0 && sr_now_ns() >= link->expected_until) link->expected = 0;
+  return is_free(link) && link->expected == 0;
+}
 
 static void unlock(struct sr_link *link) {
-  if (link->queued.first != NULL && may_write(link)) rouse(link, link->queued.first);
+  struct sr_call *next = link->queued.first;
+  if (next != NULL && is_free(link) && (link->expected == 0 || !next->has_alarm)) rouse(link, next);
   if (link->sent.first != NULL && !link->has_reader && !link->has_writer) rouse(link, link->sent.first);
   uint32_t bits = link->to_wake;
   link->to_wake = 0;
@@ -66,10 +77,16 @@ static void unlock(struct sr_link *link) {
 }
 
 static void sleep_until_roused(struct sr_link *link, struct sr_call *own) {
+  own->has_alarm = own == link->queued.first && link->expected > 0;
+  uint64_t until = own->has_alarm ? link->expected_until : 0;
   atomic_store_explicit(&own->is_asleep, true, memory_order_relaxed);
   unlock(link);
-  for (uint32_t rung = link->bell; own->is_asleep; rung = link->bell) sr_futex_wait(&link->bell, rung, own->bit);
+  for (uint32_t rung = link->bell; own->is_asleep; rung = link->bell) {
+    sr_futex_wait(&link->bell, rung, own->bit, until);
+    if (until != 0) break;
+  }
   pthread_mutex_lock(&link->lock);
+  atomic_store_explicit(&own->is_asleep, false, memory_order_relaxed);
   link->waking -= own->is_waking;
   own->is_waking = false;
 }
@@ -107,6 +124,7 @@ static enum sr_io deliver_replies(struct sr_link *link) {
       continue;
     }
     sr_call_answer(*place, &reply);
+    if ((*place)->is_looping && link->expected++ == 0) link->expected_until = link->heard_at + MAX_EXPECTING;
     finish(link, take(&link->sent, place));
     link->ping_after = FIRST_PING * SR_MILLISECOND;
   }
@@ -233,6 +251,7 @@ static void send_output(struct sr_link *link) {
 }
 
 // The frames are copied before their calls count as sent. So no reply can end a call whose frame is still being read.
+// They may be sent earlier only if no other caller can read a reply meanwhile.
 static void write_requests(struct sr_link *link) {
   struct sr_piece pieces[BATCH_CALLS * (1 + SR_WRITER_PIECES)];
   struct sr_calls batch = {.end = &batch.first};
@@ -247,8 +266,9 @@ static void write_requests(struct sr_link *link) {
     count += sr_writer_pieces(&call->frame, pieces + count);
   }
   link->has_writer = true;
+  bool is_alone = !link->has_reader && link->sent.first == NULL;
   unlock(link);
-  bool is_added = sr_connection_add(&link->connection, pieces, count);
+  bool is_added = (is_alone ? sr_connection_send_or_add : sr_connection_add)(&link->connection, pieces, count);
   pthread_mutex_lock(&link->lock);
   if (!is_added) break_link(link, SR_IO_MEMORY);
   if (link->is_broken) fail_all(link, &batch, is_added ? SR_UNSENT : SR_NO_MEMORY, SR_IO_CLOSED);
@@ -265,9 +285,9 @@ static void write_requests(struct sr_link *link) {
 }
 
 // The HSM may have closed an idle connection. This must be noticed before a request that can't be repeated is sent.
-static bool is_idle(const struct sr_link *link) {
+static bool is_idle(const struct sr_link *link, uint64_t now) {
   return !link->has_reader && !link->has_writer && link->sent.first == NULL &&
-         sr_now_ns() - link->heard_at >= IDLE_AFTER * SR_MILLISECOND;
+         now >= link->heard_at + IDLE_AFTER * SR_MILLISECOND;
 }
 
 bool sr_link_is_quiet(struct sr_link *link, uint64_t milliseconds) {
@@ -277,9 +297,18 @@ bool sr_link_is_quiet(struct sr_link *link, uint64_t milliseconds) {
   return is_quiet;
 }
 
+const struct sr_link *sr_link_of_thread(void) { return pace_of_thread.link; }
+
 void sr_link_exchange(struct sr_link *link, struct sr_call *call) {
+  struct sr_pace *pace = &pace_of_thread;
+  uint64_t now = sr_now_ns();
+  call->is_looping = sr_pace_enter(pace, link, now) && sr_system_has_short_waits;
   pthread_mutex_lock(&link->lock);
-  if (is_idle(link)) {
+  if (pace->expected_at == link) {
+    pace->expected_at = NULL;
+    if (link->expected > 0) link->expected--;
+  }
+  if (is_idle(link, now)) {
     link->has_writer = true;
     read_replies(link, 0);
     link->has_writer = false;
@@ -294,4 +323,6 @@ void sr_link_exchange(struct sr_link *link, struct sr_call *call) {
     else sleep_until_roused(link, call);
   }
   unlock(link);
+  if (call->is_looping) pace->expected_at = link;
+  pace->left_at = sr_now_ns();
 }

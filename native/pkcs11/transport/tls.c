@@ -16,6 +16,7 @@
 #include "base/log.h"
 #include "base/protocol.g.h"
 #include "base/text.h"
+#include "transport/records.h"
 
 uint64_t sr_tls_records_per_key = 1 << 20;
 
@@ -25,8 +26,7 @@ struct sr_tls_context {
 
 struct sr_tls {
   SSL *ssl;
-  BIO *in;
-  BIO *out;
+  struct sr_records wire;
   uint64_t records;  // in both directions, since the last renewal of the keys
 };
 
@@ -55,7 +55,7 @@ bool sr_tls_prepare_process(void) {
       library = NULL;
     }
   }
-  bool good = library != NULL;
+  bool good = library != NULL && sr_records_prepare_process();
   sr_openssl_leave();
   return good;
 }
@@ -155,23 +155,21 @@ void sr_tls_context_free(struct sr_tls_context *context) {
 }
 
 struct sr_tls *sr_tls_new(struct sr_tls_context *context) {
+  enum { INPUT_SIZE = 128 << 10 };  // so small that sr_buffer_rewind never frees it
   struct sr_tls *tls = calloc(1, sizeof *tls);
   if (tls == NULL) return NULL;
   sr_openssl_enter();
   tls->ssl = SSL_new(context->ssl);
-  tls->in = BIO_new(BIO_s_mem());
-  tls->out = BIO_new(BIO_s_mem());
-  bool good = tls->ssl != NULL && tls->in != NULL && tls->out != NULL;
+  BIO *bio = sr_records_bio(&tls->wire);
+  bool good = tls->ssl != NULL && bio != NULL && sr_buffer_reserve(&tls->wire.in, INPUT_SIZE);
   if (good) {
-    SSL_set_bio(tls->ssl, tls->in, tls->out);  // the SSL object owns both from now on
+    SSL_set_bio(tls->ssl, bio, bio);  // the SSL object owns it from now on
     SSL_set_connect_state(tls->ssl);
   } else {
-    BIO_free(tls->in);
-    BIO_free(tls->out);
+    BIO_free(bio);
   }
   sr_openssl_leave();
   if (good) return tls;
-  tls->in = tls->out = NULL;
   sr_tls_free(tls);
   return NULL;
 }
@@ -181,6 +179,8 @@ void sr_tls_free(struct sr_tls *tls) {
   sr_openssl_enter();
   SSL_free(tls->ssl);
   sr_openssl_leave();
+  sr_buffer_free(&tls->wire.in);
+  sr_buffer_free(&tls->wire.out);
   free(tls);
 }
 
@@ -203,6 +203,7 @@ enum sr_tls_step sr_tls_handshake(struct sr_tls *tls, char *error, size_t error_
     }
   }
   sr_openssl_leave();
+  sr_buffer_rewind(&tls->wire.in);
   return step;
 }
 
@@ -226,16 +227,15 @@ bool sr_tls_is_own_certificate_expired(struct sr_tls *tls) {
   return is_expired;
 }
 
-bool sr_tls_feed(struct sr_tls *tls, const uint8_t *received, size_t size) {
-  sr_openssl_enter();
-  bool good = BIO_write(tls->in, received, (int)size) == (int)size;
-  sr_openssl_leave();
-  return good;
+uint8_t *sr_tls_input_room(struct sr_tls *tls, size_t *size) {
+  *size = tls->wire.in.capacity - tls->wire.in.end;
+  return tls->wire.in.data + tls->wire.in.end;
 }
+
+void sr_tls_add_input(struct sr_tls *tls, size_t size) { tls->wire.in.end += size; }
 
 bool sr_tls_write(struct sr_tls *tls, const uint8_t *data, size_t size) {
   sr_openssl_enter();
-  ERR_clear_error();
   bool good = true;
   if (tls->records >= sr_tls_records_per_key && SSL_key_update(tls->ssl, SSL_KEY_UPDATE_REQUESTED) == 1)
     tls->records = 0;
@@ -257,40 +257,34 @@ void sr_tls_close_notify(struct sr_tls *tls) {
   sr_openssl_leave();
 }
 
-size_t sr_tls_output_size(struct sr_tls *tls) {
-  sr_openssl_enter();
-  size_t size = BIO_ctrl_pending(tls->out);
-  sr_openssl_leave();
-  return size;
-}
-
-void sr_tls_take_output(struct sr_tls *tls, uint8_t *to, size_t size) {
-  sr_openssl_enter();
-  BIO_read(tls->out, to, (int)size);
-  sr_openssl_leave();
-}
-
-ssize_t sr_tls_exchange(struct sr_tls *tls, const uint8_t *received, size_t size, uint8_t *plain, size_t room) {
-  sr_openssl_enter();
-  ERR_clear_error();
-  ssize_t result = -1;
-  if (size == 0 || BIO_write(tls->in, received, (int)size) == (int)size) {
-    size_t got = 0;
-    if (SSL_read_ex(tls->ssl, plain, room, &got) == 1) result = (ssize_t)got;
-    else if (SSL_get_error(tls->ssl, 0) == SSL_ERROR_WANT_READ) result = 0;
+bool sr_tls_take_output(struct sr_tls *tls, struct sr_buffer *to) {
+  struct sr_buffer out = tls->wire.out;
+  if (to->end == 0) {
+    tls->wire.out = *to;
+    *to = out;
+    return true;
   }
+  if (!sr_buffer_append(to, out.data, out.end)) return false;
+  sr_buffer_free(&tls->wire.out);
+  return true;
+}
+
+ssize_t sr_tls_read(struct sr_tls *tls, uint8_t *plain, size_t room) {
+  sr_openssl_enter();
+  if (ERR_peek_error() != 0) ERR_clear_error();  // SSL_get_error needs an empty queue
+  ssize_t result = -1;
+  size_t got = 0;
+  if (SSL_read_ex(tls->ssl, plain, room, &got) == 1) result = (ssize_t)got;
+  else if (SSL_get_error(tls->ssl, 0) == SSL_ERROR_WANT_READ) result = 0;
   if (result < 0) ERR_clear_error();
   tls->records += result > 0;
   sr_openssl_leave();
+  sr_buffer_rewind(&tls->wire.in);
   return result;
 }
 
-bool sr_tls_has_more(struct sr_tls *tls) {
-  sr_openssl_enter();
-  bool more = SSL_has_pending(tls->ssl) == 1 || BIO_pending(tls->in) > 0;
-  sr_openssl_leave();
-  return more;
-}
+// libssl does not read ahead, and sr_tls_read returns whole records. So nothing can wait inside libssl.
+bool sr_tls_has_more(struct sr_tls *tls) { return tls->wire.in.start < tls->wire.in.end; }
 
 struct sr_instance_key *sr_instance_key_new(void) {
   struct sr_instance_key *key = calloc(1, sizeof *key);

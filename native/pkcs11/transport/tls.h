@@ -10,6 +10,7 @@
 #include <sys/types.h>
 
 #include "base/config.h"
+#include "transport/buffer.h"
 
 // The trust settings of a cluster: only its CA is trusted.
 struct sr_tls_context;
@@ -33,8 +34,10 @@ enum sr_tls_step sr_tls_handshake(struct sr_tls *tls, char *error, size_t error_
 // Returns the SHA-256 of the SubjectPublicKeyInfo of the server, which has proved that it has the private key.
 bool sr_tls_peer_key_hash(struct sr_tls *tls, uint8_t hash[32]);
 
-// Adds bytes of the handshake that were received.
-bool sr_tls_feed(struct sr_tls *tls, const uint8_t *received, size_t size);
+// Returns the memory for the next bytes from the socket. The receiving thread may call this and fill the memory while
+// another thread writes. It then reports their number with sr_tls_add_input.
+uint8_t *sr_tls_input_room(struct sr_tls *tls, size_t *size);
+void sr_tls_add_input(struct sr_tls *tls, size_t size);
 
 // Whether the client has a certificate, and it has expired.
 bool sr_tls_is_own_certificate_expired(struct sr_tls *tls);
@@ -45,13 +48,12 @@ extern uint64_t sr_tls_records_per_key;
 // Encrypts all data and adds it to the output.
 bool sr_tls_write(struct sr_tls *tls, const uint8_t *data, size_t size);
 void sr_tls_close_notify(struct sr_tls *tls);
-// Returns the number of bytes that are ready to be sent. sr_tls_take_output removes them.
-size_t sr_tls_output_size(struct sr_tls *tls);
-void sr_tls_take_output(struct sr_tls *tls, uint8_t *to, size_t size);
+// Moves the output to the end of the buffer. Returns false if there is not enough memory.
+bool sr_tls_take_output(struct sr_tls *tls, struct sr_buffer *to);
 
-// Decrypts received bytes and returns plaintext. Returns the number of plaintext bytes, 0 if more data must be
-// received, or -1 if the connection has ended. Call it again with size 0 to get the rest.
-ssize_t sr_tls_exchange(struct sr_tls *tls, const uint8_t *received, size_t size, uint8_t *plain, size_t room);
+// Decrypts one record, and needs room for 16 KiB. Returns the number of plaintext bytes, 0 if more data must be
+// received, or -1 if the connection has ended.
+ssize_t sr_tls_read(struct sr_tls *tls, uint8_t *plain, size_t room);
 // Whether there is received data that was not yet returned. It need not be a complete record.
 bool sr_tls_has_more(struct sr_tls *tls);
 
