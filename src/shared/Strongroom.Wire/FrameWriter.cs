@@ -37,6 +37,11 @@ public sealed class FrameWriter
     public void Reply<TReply>(IBufferWriter<byte> output, ulong id, ulong epoch, ulong sequence, in TReply reply)
         where TReply : IWireFields<TReply>
     {
+        if (reply is PerformReply performed && PerformReplyFrame.TryWrite(output, id, epoch, sequence, performed))
+        {
+            return;
+        }
+
         Head(TReply.Count, id, 0, epoch, sequence);
         reply.Write(_cbor);
         Finish(output);

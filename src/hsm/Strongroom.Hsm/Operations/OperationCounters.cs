@@ -14,7 +14,7 @@ internal sealed class OperationCounters
     // Unknown mechanisms share one name, so that a client can't create counters without limit.
     private const string Unknown = "unknown";
 
-    private readonly ConcurrentDictionary<(Use Use, string Mechanism), Cell> _cells = new();
+    private readonly ConcurrentDictionary<Kind, Cell> _cells = new();
     private readonly ConcurrentDictionary<(Use Use, Rv Rv), Tally> _refusals = new();
     private long _signatures;
 
@@ -26,7 +26,7 @@ internal sealed class OperationCounters
     /// parts, because their duration depends on the caller.</param>
     public void Count(Use use, string? mechanism, Role role, Rv rv, long began = 0)
     {
-        Cell cell = _cells.GetOrAdd((use, mechanism ?? Unknown), static _ => new Cell());
+        Cell cell = _cells.GetOrAdd(new(use, mechanism ?? Unknown), static _ => new Cell());
         Results results = cell.Roles.GetOrAdd(role, static _ => new Results());
         if (rv != Rv.Ok)
         {
@@ -104,6 +104,12 @@ internal sealed class OperationCounters
     private static string NameOf(Use use) => use.ToString().ToLowerInvariant();
 
     private static string NameOf(Role role) => role == Role.None ? "none" : RoleNames.Of(role);
+
+    private readonly record struct Kind(Use Use, string Mechanism)
+    {
+        // The names come from tables, so the slow, randomised hash of strings is not needed.
+        public override int GetHashCode() => ((int)Use << 8) + Mechanism.Length;
+    }
 
     private sealed class Cell
     {

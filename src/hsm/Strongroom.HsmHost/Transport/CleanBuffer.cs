@@ -8,7 +8,7 @@ internal sealed class CleanBuffer : IBufferWriter<byte>, IDisposable
 {
     private byte[] _block = [];
 
-    // The next batch is probably as long as the last one. A block of this size saves copies.
+    // The longest recent batch. A block of this size saves copies. Only a much shorter batch lowers it, because lengths vary.
     private int _expected;
 
     /// <summary>The upper limit for the expected length of the next batch, in bytes.</summary>
@@ -40,7 +40,7 @@ internal sealed class CleanBuffer : IBufferWriter<byte>, IDisposable
     {
         if (count > 0)
         {
-            _expected = Math.Min(Length, MaxExpected);
+            _expected = Math.Min(Length < _expected / 16 ? Length : Math.Max(Length, _expected), MaxExpected);
             Length -= count;
             _block.AsSpan(count, Length).CopyTo(_block);
             CryptographicOperations.ZeroMemory(_block.AsSpan(Length, count));

@@ -19,6 +19,7 @@ internal sealed class ClientSocket : IDisposable
     private readonly CancellationTokenSource _closed = new();
     private volatile LocalSocket? _local;
     private Carrier _carrier;
+    private int _partOfRecord;
     private long _waitingSince = long.MaxValue;
 
     public ClientSocket(Socket socket, TlsContext context, bool asksForCertificate)
@@ -110,7 +111,7 @@ internal sealed class ClientSocket : IDisposable
             var room = buffer.GetSpan();
             room = room[..Math.Min(room.Length, limit - buffer.Length)];
             var length = IsLocal ? _local!.Read(room) : _tls.Read(room);
-            hasMore = IsLocal ? length == room.Length : _tls.HasReadAhead;
+            hasMore = IsLocal ? length == room.Length : MayHaveRecords(length ?? 0);
             buffer.Advance(length ?? 0);
             if (length == 0)
             {
@@ -190,6 +191,14 @@ internal sealed class ClientSocket : IDisposable
         {
             // The client has reset the connection, or the connection has left this socket.
         }
+    }
+
+    // A client fills each record of a batch but the last. libssl often reads only to the end of a record, which would split the batch.
+    private bool MayHaveRecords(int length)
+    {
+        var (part, hasReadAhead) = ((_partOfRecord + length) % RecordSize, _tls.HasReadAhead);
+        _partOfRecord = hasReadAhead ? part : 0;
+        return hasReadAhead || (length > 0 && part == 0);
     }
 
     private bool TryWrite(CleanBuffer buffer, ref int sent)
