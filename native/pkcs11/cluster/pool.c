@@ -56,10 +56,15 @@ void sr_pool_sweep(struct sr_cluster *cluster) {
   pthread_mutex_unlock(&cluster->lock);
 }
 
+// A thread keeps its link if no other one has fewer users. So the same threads form each batch, and share a core.
 static struct sr_pooled_link *least_used(struct sr_cluster *cluster, const struct sr_hsm *hsm) {
+  const struct sr_link *last = sr_link_of_thread();
   struct sr_pooled_link *least = NULL;
-  for (struct sr_pooled_link *place = cluster->links; place < cluster->links + cluster->link_count; place++)
-    if (is_usable(place, hsm) && (least == NULL || place->users < least->users)) least = place;
+  for (struct sr_pooled_link *place = cluster->links; place < cluster->links + cluster->link_count; place++) {
+    if (!is_usable(place, hsm)) continue;
+    if (least == NULL || place->users < least->users || (place->users == least->users && &place->link == last))
+      least = place;
+  }
   return least;
 }
 
