@@ -34,6 +34,9 @@ internal static class Document
         Line(
             "- From version 3 on, the ids of a session's requests must grow. If an HSM has executed an Update, Finish or SetPin, it gives a repetition the same answer, without a second effect. It keeps the output of a session's newest part for 30 to 60 seconds, and at most 128 MiB for all sessions."
         );
+        Line(
+            "- From version 4 on, an HSM gives the first reply to the repetition of each request that changes a session, an object or a password, or that uses up an approval. Other HSMs recognise a repeated SetPin too."
+        );
         Line("- Reply: `[id, rv, epoch, sequence, field …]`. Replies come in any order. Where rv is not 0 there is one field, the cause in words.");
         Line("- rv is a return value of PKCS#11 (CKR_…). An absent optional field is null. A struct is an array of its fields.");
         Line(

@@ -9,7 +9,7 @@
 #define SR_LIMIT_DEPTH 8u
 #define SR_LIMIT_BATCH 128u
 #define SR_ALPN "strongroom/1"
-#define SR_PROTOCOL_VERSIONS 1u, 2u, 3u
+#define SR_PROTOCOL_VERSIONS 1u, 2u, 3u, 4u
 
 /* What an operation does with a key. */
 #define SR_USE_ENCRYPT 1u

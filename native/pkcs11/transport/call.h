@@ -32,6 +32,7 @@ struct sr_call {
   bool is_repeatable;       // repeating it is harmless, or the HSM recognises its number
   bool needs_version_3;     // only HSMs with that version of the protocol recognise its number
   bool was_lost;            // an earlier attempt may have taken effect
+  bool has_met_old_hsm;     // an attempt went to an HSM without version 4 of the protocol
   bool is_movable;          // any HSM can answer it
   bool is_optional;         // when its patience ends, it leaves the link without breaking it
   unsigned attempts;        // how often it was sent

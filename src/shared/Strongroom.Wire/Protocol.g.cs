@@ -12,7 +12,7 @@ public static class ProtocolLimits
     public const int Depth = 8;
     public const int Batch = 128;
     public const string Alpn = "strongroom/1";
-    public static ReadOnlySpan<ulong> Versions => [1, 2, 3];
+    public static ReadOnlySpan<ulong> Versions => [1, 2, 3, 4];
 }
 
 /// <summary>What an operation does with a key.</summary>

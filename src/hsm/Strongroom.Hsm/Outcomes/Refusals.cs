@@ -154,6 +154,10 @@ public static class Refusals
     public static readonly Cause TooManyOperations = new(Rv.DeviceMemory, "the instance has the maximum number of open operations");
     public static readonly Cause UseUnknown = new(Rv.ArgumentsBad, "unknown use of a key");
     public static readonly Cause KeyNotDigestible = new(Rv.KeyIndigestible, "only secret keys can be digested");
+    public static readonly Cause HalfOfPairLost = new(
+        Rv.FunctionFailed,
+        "the key pair was created, but its session key was lost with its HSM: destroy its token key and generate the pair again"
+    );
     public static readonly Cause CiphertextLost = new(
         Rv.FunctionFailed,
         "the key was created, but the reply with its ciphertext was lost and this HSM no longer has it: destroy the key and encapsulate again"
