@@ -20,12 +20,21 @@ static void fill(struct list *list, const OSSL_ALGORITHM *algorithms) {
   }
 }
 
+static void take_lock(void) { pthread_mutex_lock(&lock); }
+
+static void release_lock(void) { pthread_mutex_unlock(&lock); }
+
+// A child must not inherit the lock from another thread.
+static void guard_forks(void) { pthread_atfork(take_lock, release_lock, release_lock); }
+
 const OSSL_ALGORITHM *fips_mark(int operation, const OSSL_ALGORITHM *algorithms) {
   if (algorithms == NULL || operation >= OPERATIONS || !host.EVP_default_properties_is_fips_enabled(NULL))
     return algorithms;
   struct list *list = &lists[operation];
-  pthread_mutex_lock(&lock);
+  static pthread_once_t once = PTHREAD_ONCE_INIT;
+  pthread_once(&once, guard_forks);
+  take_lock();
   if (list->algorithms[0].algorithm_names == NULL) fill(list, algorithms);
-  pthread_mutex_unlock(&lock);
+  release_lock();
   return list->algorithms;
 }

@@ -5,6 +5,8 @@
 #include "api/instance.h"
 #include "base/protocol.g.h"
 #include "check.h"
+#include "cluster/dispatch.h"
+#include "cluster/pool.h"
 #include "three_hsms.h"
 
 static void Instances_find_all_HSMs_and_are_distributed_among_them(void) {
@@ -162,6 +164,24 @@ static void No_call_fails_when_other_HSMs_refuse_the_login(void) {
   }
 }
 
+static void Closing_many_sessions_resets_no_other_HSM(void) {
+  enum { SESSIONS = 200 };
+  initialize_cluster();
+  let_hellos_take_long();
+  int home = home_of(open_and_log_in());
+  struct sr_cluster *cluster = sr_instance_cluster(sr_instance_enter(), slot);
+  struct sr_hsm *other = &cluster->hsms.all[cluster->hsms.all[0].number == cluster->hsms.home];
+  while (!sr_serves(cluster, other->number)) continue;
+  uint64_t generation = other->generation, before = count_elsewhere(home, SR_FUNCTION_CLOSE_SESSION);
+  for (uint64_t session = 100; session < 100 + SESSIONS; session++)
+    CHECK(sr_pool_defer_close(&(struct sr_caller){.cluster = cluster, .session = session, .told = other->bit}));
+  CHECK_EQUAL(other->generation, generation);
+  while (other->closed_count > 0) sr_serves(cluster, other->number);
+  CHECK_EQUAL(count_elsewhere(home, SR_FUNCTION_CLOSE_SESSION), before + SESSIONS);
+  sr_instance_leave();
+  finalize();
+}
+
 int main(void) {
   start_hsms();
   RUN(Instances_find_all_HSMs_and_are_distributed_among_them);
@@ -172,6 +192,7 @@ int main(void) {
   RUN_IN_REAL_TIME(Busy_program_uses_all_HSMs_and_resets_them_after_a_new_login);
   RUN_IN_REAL_TIME(Keys_that_need_the_home_are_used_only_there);
   RUN_IN_REAL_TIME(No_call_fails_when_other_HSMs_refuse_the_login);
+  RUN_IN_REAL_TIME(Closing_many_sessions_resets_no_other_HSM);
   stop_hsms();
   return CHECK_END();
 }

@@ -2,6 +2,7 @@
 // because their own locks are not safe when a process with several threads forks.
 #include <pthread.h>
 #include <sys/wait.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "application.h"
@@ -117,12 +118,62 @@ static void Forks_during_handshakes_hang_no_child_and_fail_no_call(void) {
   finalize();
 }
 
+static void *read_local_time(void *unused) {
+  while (!atomic_load(&over)) localtime_r(&(time_t){time(NULL)}, &(struct tm){0});
+  return unused;
+}
+
+static void Forks_during_localtime_hang_no_child(void) {
+  pthread_t thread;
+  initialize();
+  atomic_store(&over, 0);
+  pthread_create(&thread, NULL, read_local_time, NULL);
+  fork_children((void *)(long)(forks / 4));
+  atomic_store(&over, 1);
+  pthread_join(thread, NULL);
+  CHECK_EQUAL(hung + bad, 0);
+  CHECK(is_logged(" info C_Sign", "this process was forked"));
+  finalize();
+}
+
+static void Own_gmtime_agrees_with_the_C_library(void) {
+  int wrong = 0;
+  for (time_t at = -5000000000; at < 20000000000; at += 86399) {
+    struct tm own;
+    wrong += memcmp(gmtime_r(&at, &own), gmtime(&at), offsetof(struct tm, tm_isdst)) != 0;
+  }
+  CHECK_EQUAL(wrong, 0);
+}
+
+static void *call_while_cancelled(void *initializes) {
+  pthread_cancel(pthread_self());
+  (initializes != NULL ? C_Initialize : C_Finalize)(NULL);
+  pthread_testcancel();
+  return NULL;
+}
+
+static void Cancelled_thread_ends_only_after_C_Initialize_or_C_Finalize(void) {
+  for (long initializes = 1; initializes >= 0; initializes--) {
+    pthread_t thread;
+    void *result;
+    pthread_create(&thread, NULL, call_while_cancelled, (void *)initializes);
+    pthread_join(thread, &result);
+    CHECK(result == PTHREAD_CANCELED);
+    CHECK_EQUAL(C_Initialize(NULL), initializes ? CKR_CRYPTOKI_ALREADY_INITIALIZED : CKR_OK);
+    CHECK_EQUAL(sign(open_session(), 1), CKR_OK);
+  }
+  finalize();
+}
+
 int main(void) {
   if (SANITIZED) return CHECK_END();
   start_hsm_and_watchdog();
   forks *= soak;
   RUN(Forks_during_calls_hang_no_child_and_fail_no_call);
   RUN(Forks_during_handshakes_hang_no_child_and_fail_no_call);
+  RUN(Forks_during_localtime_hang_no_child);
+  RUN(Own_gmtime_agrees_with_the_C_library);
+  RUN(Cancelled_thread_ends_only_after_C_Initialize_or_C_Finalize);
   mock_stop(&hsm);
   return CHECK_END();
 }

@@ -46,9 +46,7 @@ CK_RV C_Finalize(CK_VOID_PTR pReserved) {
 static CK_RV enter(const char *function, struct sr_instance **instance) {
   sr_log_function(function);
   *instance = sr_instance_enter();
-  return *instance != NULL
-             ? CKR_OK
-             : sr_refuse(CKR_CRYPTOKI_NOT_INITIALIZED, "C_Initialize has not been called in this process");
+  return *instance != NULL ? CKR_OK : sr_not_initialized();
 }
 
 static CK_RV enter_slot(const char *function, CK_SLOT_ID slot, const void *out, struct sr_cluster **cluster) {

@@ -83,6 +83,11 @@ CK_RV C_GenerateKeyPair(CK_SESSION_HANDLE hSession, CK_MECHANISM_PTR pMechanism,
                               &request.private_template.count);
   if (rv == CKR_OK) {
     rv = sr_exchange_generate_key_pair(&s->caller, &call, &request, &reply);
+    // HSMs before 0.10.0 answer a repeated request with only the handle of the token key.
+    if (rv == CKR_OK && (reply.public_handle == 0 || reply.private_handle == 0))
+      rv = sr_refuse(CKR_FUNCTION_FAILED,
+                     "the key pair was created, but the handle of its session key was lost: destroy its token key and "
+                     "generate the pair again");
     if (rv == CKR_OK) rv = sr_session_give_new(s, reply.public_handle, phPublicKey);
     if (rv == CKR_OK) rv = sr_session_give_new(s, reply.private_handle, phPrivateKey);
     sr_call_end(&call);

@@ -105,8 +105,7 @@ CK_RV C_OpenSession(CK_SLOT_ID slotID, CK_FLAGS flags, CK_VOID_PTR pApplication,
   (void)pApplication, (void)Notify;
   sr_log_function(__func__);
   struct sr_instance *instance = sr_instance_enter();
-  if (instance == NULL)
-    return sr_refuse(CKR_CRYPTOKI_NOT_INITIALIZED, "C_Initialize has not been called in this process");
+  if (instance == NULL) return sr_not_initialized();
   struct sr_cluster *cluster = sr_instance_cluster(instance, slotID);
   CK_RV rv;
   if (cluster == NULL) rv = sr_refuse(CKR_SLOT_ID_INVALID, "there is no slot 0x%lx", slotID);
@@ -133,8 +132,7 @@ CK_RV C_CloseSession(CK_SESSION_HANDLE hSession) {
 CK_RV C_CloseAllSessions(CK_SLOT_ID slotID) {
   sr_log_function(__func__);
   struct sr_instance *instance = sr_instance_enter();
-  if (instance == NULL)
-    return sr_refuse(CKR_CRYPTOKI_NOT_INITIALIZED, "C_Initialize has not been called in this process");
+  if (instance == NULL) return sr_not_initialized();
   struct sr_cluster *cluster = sr_instance_cluster(instance, slotID);
   if (cluster == NULL) {
     sr_instance_leave();
@@ -177,7 +175,8 @@ static void begin_login(struct sr_cluster *cluster, CK_USER_TYPE type, const sr_
   sr_cluster_keep_ticket(cluster, SR_NEW_LOGIN, ticket, lifetime);
 }
 
-// If the reply to a login was lost, the repeated login finds the user logged in. Then only the ticket is missing.
+// An HSM that has not kept its reply to a login answers the repetition with "already logged in". Then only the ticket is
+// missing.
 static CK_RV login(struct sr_session *s, CK_USER_TYPE type, const uint8_t *pin, size_t size) {
   struct sr_cluster *cluster = s->cluster;
   if (type == CKU_SO && cluster->has_deferred_open && cluster->sessions > cluster->rw_sessions &&
@@ -188,7 +187,7 @@ static CK_RV login(struct sr_session *s, CK_USER_TYPE type, const uint8_t *pin, 
   sr_login_reply reply;
   uint64_t home = sr_cluster_home(cluster);
   CK_RV rv = sr_exchange_login(&s->caller, &call, &request, &reply);
-  bool again = rv == CKR_USER_ALREADY_LOGGED_IN && call.attempts > 1;
+  bool again = rv == CKR_USER_ALREADY_LOGGED_IN && call.was_lost && !sr_cluster_is_logged_in(cluster);
   if (rv == CKR_OK && type != CKU_CONTEXT_SPECIFIC) {
     begin_login(cluster, type, &reply.ticket, reply.lifetime);
     // If another HSM became home during the call, it may not know of the login yet.
@@ -277,7 +276,7 @@ static CK_RV logout(struct sr_cluster *cluster) {
   sr_logout_reply reply;
   CK_RV rv = sr_exchange_logout(SR_NO_SESSION(cluster), &call, &(sr_logout_request){0}, &reply);
   bool has_reconnected = connections != cluster->connection_count || home != sr_cluster_home(cluster);
-  if (rv == CKR_USER_NOT_LOGGED_IN && (call.attempts > 1 || (had_login && has_reconnected))) rv = CKR_OK;
+  if (rv == CKR_USER_NOT_LOGGED_IN && had_login && (call.attempts > 1 || has_reconnected)) rv = CKR_OK;
   sr_call_end(&call);
   atomic_fetch_add(&cluster->login_count, 1);
   sr_pool_sweep(cluster);
@@ -291,7 +290,7 @@ CK_RV C_Logout(CK_SESSION_HANDLE hSession) {
   return sr_leave_session(s, logout(s->cluster));
 }
 
-// If the first request has changed the PIN, another HSM can refuse the repeated one for that reason.
+// An HSM that does not recognise a repeated change of a PIN can refuse it because the first attempt has succeeded.
 static CK_RV explain_refused_change(const struct sr_call *call, CK_RV rv) {
   if (rv == CKR_OK || !call->was_lost || call->outcome != SR_ANSWERED) return rv;
   return sr_refuse(CKR_DEVICE_ERROR,
@@ -311,7 +310,8 @@ CK_RV C_SetPIN(CK_SESSION_HANDLE hSession, CK_UTF8CHAR_PTR pOldPin, CK_ULONG ulO
   sr_set_pin_request request = {
       .session = s->id, .old_pin = {pOldPin, ulOldLen, true}, .new_pin = {pNewPin, ulNewLen, true}};
   sr_set_pin_reply reply;
-  rv = explain_refused_change(&call, sr_exchange_set_pin(&s->caller, &call, &request, &reply));
+  rv = sr_exchange_set_pin(&s->caller, &call, &request, &reply);
+  if (call.has_met_old_hsm) rv = explain_refused_change(&call, rv);
   sr_call_end(&call);
   if (rv == CKR_OK) {
     // The change has ended the login at the other HSMs.

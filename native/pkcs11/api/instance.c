@@ -20,6 +20,7 @@ static struct {
   _Atomic long inside;            // number of threads between sr_instance_enter and sr_instance_leave
   struct sr_config *config;       // the configuration that was read last; written under the lifecycle lock
   struct sr_instance *abandoned;  // instances of parent processes; kept here so that leak checkers do not report them
+  _Atomic bool is_forked;         // the parent had an instance, and this process has not had one yet
 } process;
 
 // The thread's cancellation state before it entered. Inside, cancellation is disabled. If a thread ended while it held
@@ -45,6 +46,15 @@ struct sr_instance *sr_instance_enter(void) {
 void sr_instance_leave(void) {
   atomic_fetch_sub(&process.inside, 1);
   pthread_setcancelstate(cancel_before, NULL);
+}
+
+CK_RV sr_not_initialized(void) {
+  static const char forked[] = "this process was forked, so it must call C_Initialize and log in itself";
+  if (!process.is_forked)
+    return sr_refuse(CKR_CRYPTOKI_NOT_INITIALIZED, "C_Initialize has not been called in this process");
+  // Not a warning, because some programs detect a fork by this answer.
+  sr_log(SR_LOG_INFO, "%s: %s", sr_function(), forked);
+  return sr_refuse(CKR_CRYPTOKI_NOT_INITIALIZED, forked);
 }
 
 // Reads the configuration again. If this fails, the process continues with the one that it read before.
@@ -101,6 +111,7 @@ static void after_fork_in_child(void) {
   for (unsigned i = 0; i < instance->cluster_count; i++) sr_cluster_abandon(&instance->clusters[i]);
   instance->previous = process.abandoned;
   process.abandoned = instance;
+  process.is_forked = true;
 }
 
 static const struct sr_fork_handlers fork_handlers = {sr_written_ivs_lock, sr_written_ivs_unlock, after_fork_in_child};
@@ -117,13 +128,13 @@ CK_RV sr_instance_start(const char *path) {
   if (rv == CKR_OK) rv = refresh_config(path != NULL ? path : sr_config_path(process.config));
   if (rv == CKR_OK) rv = make_instance(&instance);
   if (rv == CKR_OK) atomic_store(&process.instance, instance);
+  if (rv == CKR_OK) process.is_forked = false;
   sr_lifecycle_unlock();
   return rv;
 }
 
 CK_RV sr_instance_stop(void) {
-  if (!sr_fork_prepare_process(&fork_handlers))
-    return sr_refuse(CKR_CRYPTOKI_NOT_INITIALIZED, "C_Initialize has not been called in this process");
+  if (!sr_fork_prepare_process(&fork_handlers)) return sr_not_initialized();
   sr_lifecycle_lock();
   struct sr_instance *instance = atomic_exchange(&process.instance, NULL);
   if (instance != NULL) {
@@ -133,8 +144,7 @@ CK_RV sr_instance_stop(void) {
     free_instance(instance);
   }
   sr_lifecycle_unlock();
-  return instance != NULL ? CKR_OK
-                          : sr_refuse(CKR_CRYPTOKI_NOT_INITIALIZED, "C_Initialize has not been called in this process");
+  return instance != NULL ? CKR_OK : sr_not_initialized();
 }
 
 // Some programs store a slot id in 32 bits (strongSwan) and pass only its lower half. Accept it, because no other slot
@@ -154,8 +164,7 @@ struct sr_instance *sr_instance_of(const struct sr_cluster *cluster) {
 CK_RV sr_enter_session(const char *function, CK_SESSION_HANDLE handle, struct sr_session **out) {
   sr_log_function(function);
   struct sr_instance *instance = sr_instance_enter();
-  if (instance == NULL)
-    return sr_refuse(CKR_CRYPTOKI_NOT_INITIALIZED, "C_Initialize has not been called in this process");
+  if (instance == NULL) return sr_not_initialized();
   *out = sr_session_find(&instance->sessions, handle);
   if (*out != NULL) return CKR_OK;
   sr_instance_leave();

@@ -25,6 +25,8 @@ CK_RV sr_instance_stop(void);
 // sr_instance_leave must be called, because C_Finalize waits for it.
 struct sr_instance *sr_instance_enter(void);
 void sr_instance_leave(void);
+// Returns CKR_CRYPTOKI_NOT_INITIALIZED, and records the cause.
+CK_RV sr_not_initialized(void);
 
 struct sr_cluster *sr_instance_cluster(struct sr_instance *instance, CK_SLOT_ID slot);
 CK_SLOT_ID sr_slot_of(const struct sr_cluster *cluster);

@@ -10,6 +10,7 @@ static struct {
   pthread_once_t once;
   bool ready;
   pthread_mutex_t lifecycle;
+  int cancel_before;  // the cancellation state of the thread that holds `lifecycle`
   pthread_rwlock_t openssl;
   pthread_key_t thread_end;
   const struct sr_fork_handlers *_Atomic handlers;
@@ -70,6 +71,15 @@ bool sr_fork_prepare_process(const struct sr_fork_handlers *handlers) {
   return forking.ready;
 }
 
-void sr_lifecycle_lock(void) { pthread_mutex_lock(&forking.lifecycle); }
+void sr_lifecycle_lock(void) {
+  int before;
+  pthread_setcancelstate(PTHREAD_CANCEL_DISABLE, &before);
+  pthread_mutex_lock(&forking.lifecycle);
+  forking.cancel_before = before;
+}
 
-void sr_lifecycle_unlock(void) { pthread_mutex_unlock(&forking.lifecycle); }
+void sr_lifecycle_unlock(void) {
+  int before = forking.cancel_before;
+  pthread_mutex_unlock(&forking.lifecycle);
+  pthread_setcancelstate(before, NULL);
+}

@@ -20,7 +20,7 @@ bool sr_fork_prepare_process(const struct sr_fork_handlers *handlers);
 void sr_openssl_enter(void);
 void sr_openssl_leave(void);
 
-// Serialises C_Initialize, C_Finalize and fork.
+// Serialises C_Initialize, C_Finalize and fork. The thread can't be cancelled while it holds this lock.
 void sr_lifecycle_lock(void);
 void sr_lifecycle_unlock(void);
 

@@ -111,13 +111,14 @@ static void rotate(time_t now) {
   int fd = atomic_load(&sink.fd);
   if (fd < 0 || !sr_file_status(fd, &held) || !is_ours(&held)) return;
   if (sr_path_status(sink.path, &status) && status.device == held.device && status.number == held.number) {
-    char old[sizeof sink.path + 16];
+    char old[sizeof sink.path + 64];
     struct tm utc;
     time_t beginning = beginning_of(before);
     gmtime_r(&beginning, &utc);
-    int size = snprintf(old, sizeof old, "%s.", sink.path);
-    strftime(old + size, sizeof old - (size_t)size,
-             atomic_load(&sink.interval) == SR_LOG_HOURLY ? "%Y-%m-%d-%H" : "%Y-%m-%d", &utc);
+    // strftime can take the lock that utc.c avoids.
+    int size = snprintf(old, sizeof old, "%s.%04d-%02d-%02d", sink.path, utc.tm_year + 1900, utc.tm_mon + 1, utc.tm_mday);
+    if (atomic_load(&sink.interval) == SR_LOG_HOURLY)
+      snprintf(old + size, sizeof old - (size_t)size, "-%02d", utc.tm_hour);
     sr_file_rename(sink.path, old);
   }
   int next = open_file(sink.path, &status);

@@ -33,6 +33,7 @@ void sr_cluster_end(struct sr_cluster *cluster) {
   for (unsigned i = 0; i < SR_LINKS; i++) sr_link_destroy(&cluster->links[i].link);
   sr_connection_destroy(&cluster->probe);
   sr_trust_destroy(&cluster->trust);
+  sr_hsms_end(&cluster->hsms);
   free(cluster->mechanisms);
   sr_verdicts_free(&cluster->verdicts);
   sr_wipe(cluster->ticket, sizeof cluster->ticket);
@@ -138,6 +139,13 @@ bool sr_cluster_has_ticket(struct sr_cluster *cluster) {
   bool has = cluster->ticket_size > 0;
   pthread_mutex_unlock(&cluster->lock);
   return has;
+}
+
+bool sr_cluster_is_logged_in(struct sr_cluster *cluster) {
+  pthread_mutex_lock(&cluster->lock);
+  bool is_logged_in = cluster->ticket_size > 0 && !cluster->ticket_refused;
+  pthread_mutex_unlock(&cluster->lock);
+  return is_logged_in;
 }
 
 bool sr_cluster_drop_ticket(struct sr_cluster *cluster) {

@@ -123,6 +123,8 @@ void sr_cluster_went_down(struct sr_cluster *cluster, const char *cause);
 void sr_cluster_keep_ticket(struct sr_cluster *cluster, uint64_t login, const sr_bytes *ticket,
                             uint64_t lifetime_seconds);
 bool sr_cluster_has_ticket(struct sr_cluster *cluster);
+// Whether there is a ticket that the home has not refused.
+bool sr_cluster_is_logged_in(struct sr_cluster *cluster);
 // Call this before the home is told to end the login. When it returns, no new link can restore the login there. Returns
 // whether the ticket was valid.
 bool sr_cluster_drop_ticket(struct sr_cluster *cluster);

@@ -37,6 +37,7 @@ static bool is_alive(struct sr_cluster *cluster, struct sr_link *link) {
 static void attempt(struct sr_caller *caller, struct sr_call *call, uint64_t where, bool leaves_state,
                     struct sr_lease *lease) {
   if (!sr_pool_borrow(caller, where, lease, call)) return;
+  call->has_met_old_hsm |= lease->place->link.connection.version < 4;
   if (call->needs_version_3) call->is_repeatable = lease->place->link.connection.version >= 3;
   if ((!call->is_repeatable || call->needs_version_3) && !is_alive(caller->cluster, &lease->place->link)) {
     sr_call_fail(call, SR_UNSENT, sr_io_cause(SR_IO_TIMEOUT));

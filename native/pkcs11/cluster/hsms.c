@@ -1,5 +1,6 @@
 #include "cluster/hsms.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/system.h"
@@ -137,6 +138,18 @@ void sr_hsm_answered(struct sr_hsm *hsm, uint64_t now) {
   hsm->answered_at = now;
 }
 
+bool sr_hsm_note_closed(struct sr_hsm *hsm, uint64_t session) {
+  if (hsm->closed_count == hsm->closed_room) {
+    unsigned room = 2 * hsm->closed_room + SR_CLOSED_SESSIONS;
+    uint64_t *larger = realloc(hsm->closed, room * sizeof *larger);
+    if (larger == NULL) return false;
+    hsm->closed = larger;
+    hsm->closed_room = room;
+  }
+  hsm->closed[hsm->closed_count++] = session;
+  return true;
+}
+
 void sr_hsm_retire(struct sr_hsm *hsm, bool resets) {
   hsm->generation++;
   hsm->links = 0;
@@ -181,6 +194,7 @@ static void remove_unnamed(struct sr_hsms *hsms) {
     hsms->listed += hsm->listed;
     hsms->only_listed += hsm->listed && !hsm->configured;
     if (hsm->configured || hsm->listed) memmove(&hsms->all[kept++], hsm, sizeof *hsm);
+    else free(hsm->closed);
   }
   hsms->count = kept;
 }
@@ -265,4 +279,8 @@ void sr_hsms_init(struct sr_hsms *hsms, const struct sr_cluster_config *config, 
   hsms->random = random | 1;
   hsms->zone = config->zone;
   sr_hsms_configure(hsms, config->hsms, config->hsm_count);
+}
+
+void sr_hsms_end(struct sr_hsms *hsms) {
+  for (unsigned i = 0; i < hsms->count; i++) free(hsms->all[i].closed);
 }

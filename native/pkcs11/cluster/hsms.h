@@ -13,7 +13,7 @@
 
 enum {
   SR_HOME_PATIENCE = 5000,  // milliseconds in which a home with state must fail before it is given up
-  SR_CLOSED_SESSIONS = 32,
+  SR_CLOSED_SESSIONS = 32,  // so many closed sessions are reported with one call
 };
 
 struct sr_hsm {
@@ -49,10 +49,12 @@ struct sr_hsm {
   char connect_error[192];
 
   // The HSM's knowledge of this instance.
-  bool was_used;                        // it has had calls or a ticket
-  bool needs_reset;                     // it may have sessions or a login that have ended
-  uint64_t closed[SR_CLOSED_SESSIONS];  // sessions whose end it learns with the next call
-  unsigned closed_count;
+  bool was_used;     // it has had calls or a ticket
+  bool needs_reset;  // it may have sessions or a login that have ended
+  // The sessions whose end it learns with the next calls. A call opens at most one session, so this list is never longer
+  // than the number of sessions that were open at one time.
+  uint64_t *closed;
+  unsigned closed_count, closed_room;
 };
 
 struct sr_hsms {
@@ -67,6 +69,7 @@ struct sr_hsms {
 
 // `random`: any number. It determines the ranks.
 void sr_hsms_init(struct sr_hsms *hsms, const struct sr_cluster_config *config, uint64_t random);
+void sr_hsms_end(struct sr_hsms *hsms);
 // Applies the current content of the configuration file. Returns true if its HSMs have changed.
 bool sr_hsms_configure(struct sr_hsms *hsms, const struct sr_hsm_address *addresses, unsigned count);
 // Applies the cluster's current list.
@@ -89,6 +92,8 @@ void sr_hsm_lose(struct sr_hsm *hsm, uint64_t now);
 void sr_hsm_answered(struct sr_hsm *hsm, uint64_t now);
 // Records the nanoseconds of a call that had `ahead` calls before it. They are at least its round trip.
 void sr_hsm_measure(struct sr_hsm *hsm, uint64_t took, unsigned ahead, uint64_t now);
+// Returns false if there is not enough memory.
+bool sr_hsm_note_closed(struct sr_hsm *hsm, uint64_t session);
 // Gives no more calls to its present links. `resets`: the next link first ends all sessions and the login there.
 void sr_hsm_retire(struct sr_hsm *hsm, bool resets);
 

@@ -262,9 +262,9 @@ static void lend(struct sr_caller *caller, struct sr_pooled_link *place, const s
   hsm->in_flight += lease->is_movable;
   lease->opens_session = caller->session != 0 && !(caller->told & hsm->bit);
   caller->told |= hsm->bit;
-  lease->closed_count = hsm->closed_count;
-  memcpy(lease->closed, hsm->closed, hsm->closed_count * sizeof *hsm->closed);
-  hsm->closed_count = 0;
+  lease->closed_count = hsm->closed_count < SR_CLOSED_SESSIONS ? hsm->closed_count : SR_CLOSED_SESSIONS;
+  hsm->closed_count -= lease->closed_count;
+  for (unsigned i = 0; i < lease->closed_count; i++) lease->closed[i] = hsm->closed[hsm->closed_count + i];
 }
 
 static bool has_tried_all(const struct sr_hsms *hsms, uint64_t tried) {
@@ -304,13 +304,6 @@ bool sr_pool_borrow(struct sr_caller *caller, uint64_t where, struct sr_lease *l
   return place != NULL;
 }
 
-// Returns false if there is no room.
-static bool note_closed(struct sr_hsm *hsm, uint64_t session) {
-  if (hsm->closed_count == SR_CLOSED_SESSIONS) return false;
-  hsm->closed[hsm->closed_count++] = session;
-  return true;
-}
-
 void sr_pool_return(struct sr_caller *caller, struct sr_lease *lease, const struct sr_call *call, bool leaves_state) {
   struct sr_cluster *cluster = caller->cluster;
   bool is_served = call->outcome == SR_ANSWERED && call->rv != SR_STATUS_BEHIND;
@@ -323,7 +316,8 @@ void sr_pool_return(struct sr_caller *caller, struct sr_lease *lease, const stru
   if (hsm != NULL && is_served) sr_hsm_answered(hsm, now);
   if (hsm != NULL && is_served && took < hsm->round_trip) hsm->round_trip = took;
   if (hsm != NULL && is_served && lease->is_movable) sr_hsm_measure(hsm, took, lease->ahead, now);
-  for (unsigned i = 0; hsm != NULL && !is_served && i < lease->closed_count; i++) note_closed(hsm, lease->closed[i]);
+  for (unsigned i = 0; hsm != NULL && !is_served && i < lease->closed_count; i++)
+    sr_hsm_note_closed(hsm, lease->closed[i]);
   // Under the lock, so that the home can't move before the session counts.
   if (leaves_state && is_served && lease->is_home) sr_caller_note_state(caller);
   bool was_down = call->outcome == SR_ANSWERED && cluster->down_since != 0;
@@ -381,8 +375,9 @@ bool sr_pool_defer_close(const struct sr_caller *caller) {
   is_deferred &= is_logged_in(cluster);
   for (struct sr_hsm *hsm = cluster->hsms.all; hsm < cluster->hsms.all + cluster->hsms.count; hsm++) {
     if (!(caller->told & hsm->bit)) continue;
-    if (hsm->number == cluster->hsms.home) is_deferred = is_deferred && note_closed(hsm, caller->session);
-    else if (!hsm->needs_reset && !note_closed(hsm, caller->session)) sr_hsm_retire(hsm, true);
+    if (hsm->number == cluster->hsms.home)
+      is_deferred = is_deferred && hsm->closed_count < SR_CLOSED_SESSIONS && sr_hsm_note_closed(hsm, caller->session);
+    else if (!hsm->needs_reset && !sr_hsm_note_closed(hsm, caller->session)) sr_hsm_retire(hsm, true);
   }
   pthread_mutex_unlock(&cluster->lock);
   return is_deferred;
@@ -391,6 +386,6 @@ bool sr_pool_defer_close(const struct sr_caller *caller) {
 void sr_pool_close_later(struct sr_cluster *cluster, uint64_t session) {
   pthread_mutex_lock(&cluster->lock);
   struct sr_hsm *home = sr_hsms_find(&cluster->hsms, cluster->hsms.home);
-  if (home != NULL) note_closed(home, session);
+  if (home != NULL) sr_hsm_note_closed(home, session);
   pthread_mutex_unlock(&cluster->lock);
 }

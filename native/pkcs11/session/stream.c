@@ -65,32 +65,72 @@ static CK_RV explain_loss(const struct sr_call *call, CK_RV rv) {
   return rv;
 }
 
-// A session key existed at the Init, but its HSM is no longer home. The new home refuses the operation with
-// CKR_KEY_HANDLE_INVALID, which functions that end an operation may not return.
-static CK_RV explain_lost_key(const struct sr_session *s, const struct sr_operation *o, CK_RV rv) {
-  if (rv != CKR_KEY_HANDLE_INVALID || !sr_is_session_object(o->key) || o->home == sr_cluster_home(s->cluster))
-    return rv;
-  return sr_refuse(CKR_OPERATION_NOT_INITIALIZED, "the operation's session key was lost with its HSM");
+// The Init has accepted a session key that the HSM no longer has. The HSM answers CKR_KEY_HANDLE_INVALID, which
+// functions that end an operation may not return.
+static CK_RV explain_lost_key(const struct sr_operation *o, CK_RV rv) {
+  if (rv != CKR_KEY_HANDLE_INVALID || !sr_is_session_object(o->key)) return rv;
+  return sr_refuse(CKR_OPERATION_NOT_INITIALIZED, "the operation's session key was lost with its HSM, or destroyed");
 }
 
-static CK_RV in_parts(struct sr_session *s, uint64_t use, const CK_BYTE *in, CK_ULONG in_size,
-                      const sr_bytes *signature, struct sr_result *result) {
-  if (!s->operations[use].verdict.multipart)
-    return sr_refuse(use == SR_USE_DECRYPT ? CKR_ENCRYPTED_DATA_LEN_RANGE : CKR_DATA_LEN_RANGE,
-                     "mechanism 0x%lx accepts at most %u bytes", (CK_ULONG)s->operations[use].mechanism.number,
-                     SR_LIMIT_DATA);
-  CK_RV rv = sr_stream_begin(s, use);
-  if (rv != CKR_OK) return rv;
-  bool again = false;
-  rv = sr_stream_part(s, use, in, in_size, result);
+static bool needs_home(const struct sr_operation *o) { return sr_is_session_object(o->key) || !o->verdict.cacheable; }
+
+// The caller must end the call. `reply` points into it.
+static CK_RV begin(struct sr_session *s, uint64_t use, struct sr_call *call, sr_begin_reply *reply) {
+  struct sr_operation *o = &s->operations[use];
+  if (o->begun) {
+    o->begun = false;
+    sr_call_init(call, SR_NO_ID, 0, 0);
+    *reply = (sr_begin_reply){0};
+    return CKR_OK;
+  }
+  sr_begin_request request = {.session = s->id, .use = use, .mechanism = o->mechanism, .key = o->key};
+  CK_RV rv = sr_exchange_begin(&s->caller, call, &request, reply);
+  if (rv == CKR_OPERATION_ACTIVE) {
+    // No operation is open here. The one in the HSM is open because its end was lost, or because an HSM before 0.10.0
+    // got this Begin twice.
+    sr_call_end(call);
+    sr_stream_cancel(s, use);
+    rv = sr_exchange_begin(&s->caller, call, &request, reply);
+  }
+  doubt_verdict(s, o, rv);
+  return explain_lost_key(o, rv);
+}
+
+static CK_RV try_in_parts(struct sr_session *s, uint64_t use, const CK_BYTE *in, CK_ULONG in_size,
+                          const sr_bytes *signature, struct sr_result *result) {
+  struct sr_call call;
+  sr_begin_reply reply;
+  CK_RV rv = begin(s, use, &call, &reply);
+  bool is_begun = rv == CKR_OK, again = false;
+  if (rv == CKR_OK) rv = sr_stream_part(s, use, in, in_size, result);
   if (rv == CKR_OK) rv = sr_stream_finish(s, use, signature, result, &again);
   // The HSM could not store so much output, so it has only verified the input. When the same input is sent again, it
   // returns the output.
   if (rv == CKR_OK && again) rv = sr_stream_part(s, use, in, in_size, result);
   if (rv == CKR_OK && again) rv = sr_stream_finish(s, use, signature, result, &again);
-  if (rv != CKR_OK) sr_stream_cancel(s, use);
-  s->operations[use].phase = SR_READY;  // a one-part operation stays ready until its result is returned
+  if (rv != CKR_OK && is_begun) sr_stream_cancel(s, use);
+  // Each attempt has another generated IV, and the caller's buffer is written only once.
+  if (rv == CKR_OK) rv = give_iv(&s->operations[use], &reply.iv);
+  sr_call_end(&call);
   return rv;
+}
+
+// All input is here, and the caller has no output yet. So the operation can begin again if its HSM is lost.
+static CK_RV in_parts(struct sr_session *s, uint64_t use, const CK_BYTE *in, CK_ULONG in_size,
+                      const sr_bytes *signature, struct sr_result *result) {
+  enum { MAX_ATTEMPTS = 4 };
+  struct sr_operation *o = &s->operations[use];
+  if (!o->verdict.multipart)
+    return sr_refuse(use == SR_USE_DECRYPT ? CKR_ENCRYPTED_DATA_LEN_RANGE : CKR_DATA_LEN_RANGE,
+                     "mechanism 0x%lx accepts at most %u bytes", (CK_ULONG)o->mechanism.number, SR_LIMIT_DATA);
+  unsigned attempts = needs_home(o) || o->begun || s->cluster->config->tries_once ? 1 : MAX_ATTEMPTS;
+  o->phase = SR_READY;  // a one-part operation stays ready until its result is returned
+  while (true) {
+    CK_RV rv = try_in_parts(s, use, in, in_size, signature, result);
+    if (rv != CKR_OPERATION_NOT_INITIALIZED || --attempts == 0) return rv;
+    sr_result_free(result);
+    o->total_in = 0;
+  }
 }
 
 CK_RV sr_stream_whole(struct sr_session *s, uint64_t use, const CK_BYTE *in, CK_ULONG in_size,
@@ -102,8 +142,7 @@ CK_RV sr_stream_whole(struct sr_session *s, uint64_t use, const CK_BYTE *in, CK_
   sr_perform_request request = {
       .session = s->id, .use = use, .mechanism = o->mechanism, .key = o->key, .data = {in, in_size, true}};
   if (signature != NULL) request.signature = *signature;
-  bool needs_home = sr_is_session_object(o->key) || !o->verdict.cacheable;
-  CK_RV rv = (needs_home ? sr_exchange_perform : sr_exchange_perform_anywhere)(&s->caller, &call, &request, &reply);
+  CK_RV rv = (needs_home(o) ? sr_exchange_perform : sr_exchange_perform_anywhere)(&s->caller, &call, &request, &reply);
   if (rv == CKR_OPERATION_ACTIVE) {
     // No operation is open here. The one in the HSM is open because its end was lost.
     sr_call_end(&call);
@@ -115,36 +154,21 @@ CK_RV sr_stream_whole(struct sr_session *s, uint64_t use, const CK_BYTE *in, CK_
     if (rv == CKR_OK) rv = append(result, &call, &reply.data);
   } else {
     doubt_verdict(s, o, rv);
-    rv = explain_lost_key(s, o, rv);
+    rv = explain_lost_key(o, rv);
   }
   sr_call_end(&call);
-  return rv;
-}
-
-static CK_RV begin_once(struct sr_session *s, uint64_t use) {
-  struct sr_operation *o = &s->operations[use];
-  struct sr_call call;
-  sr_begin_reply reply;
-  sr_begin_request request = {.session = s->id, .use = use, .mechanism = o->mechanism, .key = o->key};
-  CK_RV rv = sr_exchange_begin(&s->caller, &call, &request, &reply);
-  if (rv != CKR_OK) doubt_verdict(s, o, rv);
-  bool begun = rv == CKR_OK;
-  rv = begun ? give_iv(o, &reply.iv) : explain_lost_key(s, o, rv);
-  sr_call_end(&call);
-  if (begun && rv != CKR_OK) sr_stream_cancel(s, use);
   return rv;
 }
 
 CK_RV sr_stream_begin(struct sr_session *s, uint64_t use) {
   struct sr_operation *o = &s->operations[use];
-  CK_RV rv = o->begun ? CKR_OK : begin_once(s, use);
-  o->begun = false;
-  if (rv == CKR_OPERATION_ACTIVE) {
-    // No operation is open here. The one in the HSM is open because its end, or the reply to the first attempt of this
-    // Begin, was lost.
-    sr_stream_cancel(s, use);
-    rv = begin_once(s, use);
-  }
+  struct sr_call call;
+  sr_begin_reply reply;
+  CK_RV rv = begin(s, use, &call, &reply);
+  bool is_begun = rv == CKR_OK;
+  if (is_begun) rv = give_iv(o, &reply.iv);
+  sr_call_end(&call);
+  if (is_begun && rv != CKR_OK) sr_stream_cancel(s, use);
   if (rv == CKR_OK) o->phase = SR_STREAMING;
   return rv;
 }
