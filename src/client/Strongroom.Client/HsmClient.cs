@@ -103,6 +103,11 @@ public sealed partial class HsmClient : IAsyncDisposable
             {
                 return (TReply)(object)await FetchLostTicketAsync(cancel).InContext();
             }
+            catch (HsmRefusedException refusal) when (isRepeated && request is InitPinRequest)
+            {
+                // Another HSM does not know the first attempt, which may have used up the approvals.
+                throw new HsmUnreachableException($"The reply was lost, and the repetition was refused. {refusal.Message}", mayHaveTakenEffect: true, refusal);
+            }
             catch (HsmBehindException e)
             {
                 catchUp ??= _options.CatchUpWithin is { } within ? new Deadline(within) : giveUp;
@@ -121,6 +126,6 @@ public sealed partial class HsmClient : IAsyncDisposable
             }
         }
 
-        static bool MayRepeat(HsmUnreachableException lost) => lost.MayRepeatPart || ProtocolRepeats.MayRepeat(TRequest.Function);
+        static bool MayRepeat(HsmUnreachableException lost) => lost.IsRecognised || ProtocolRepeats.MayRepeat(TRequest.Function);
     }
 }

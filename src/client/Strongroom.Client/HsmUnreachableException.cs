@@ -21,6 +21,6 @@ public sealed class HsmUnreachableException : Exception
 
     internal bool IsCertificateExpired { get; init; }
 
-    /// <summary>Whether the request was a part of an operation, and its HSM would recognise a repetition.</summary>
-    internal bool MayRepeatPart { get; set; }
+    /// <summary>Whether the request may be repeated because of the version of its HSM.</summary>
+    internal bool IsRecognised { get; set; }
 }

@@ -244,6 +244,7 @@ internal sealed class ConnectionPool : IAsyncDisposable
                 _options.TriesAgain && LostReplies.AreKept(TRequest.Function, connection)
                     ? await new LostReplies(Connector, _options.AnswerWithin).CallAsync<TRequest, TReply>(connection, id, request, cancel).InContext()
                     : await connection.CallAsync<TRequest, TReply>(id, request, _options.AnswerWithin, cancel, CallKind.Home).InContext();
+            LostReplies.RequireWhole(reply);
             _state.Note(request, reply);
             NoteLogin(request, reply, connection);
             return reply;
@@ -258,10 +259,9 @@ internal sealed class ConnectionPool : IAsyncDisposable
 
             throw;
         }
-        catch (HsmUnreachableException lost) when (request is UpdateRequest or FinishRequest && connection?.Version >= 3)
+        catch (HsmUnreachableException lost) when (connection is not null && LostReplies.IsRecognised(TRequest.Function, connection))
         {
-            // This HSM recognises a repeated part, and the others don't know the operation.
-            lost.MayRepeatPart = true;
+            lost.IsRecognised = true;
             throw;
         }
         finally

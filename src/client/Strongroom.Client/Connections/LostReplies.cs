@@ -1,3 +1,5 @@
+using Strongroom.Pkcs11;
+
 namespace Strongroom.Client.Connections;
 
 /// <summary>Sends requests that can't be repeated. If the connection breaks, the reply is fetched from the same HSM on a new connection.</summary>
@@ -5,8 +7,26 @@ internal sealed class LostReplies(Connector connector, TimeSpan answerWithin)
 {
     private static readonly TimeSpan ConnectWithin = TimeSpan.FromSeconds(3);
 
+    /// <summary>Whether the HSM recognises the repetition of a request that HSMs of earlier releases would execute twice.</summary>
+    public static bool IsRecognised(Function function, Connection connection) =>
+        function switch
+        {
+            Function.Update or Function.Finish => connection.Version >= 3,
+            Function.SetPin or Function.InitPin => connection.Version >= 4,
+            _ => false,
+        };
+
     public static bool AreKept(Function function, Connection connection) =>
-        connection.Version >= 3 && function is not (Function.Update or Function.Finish or Function.ZeroizeAsAdmin) && !ProtocolRepeats.MayRepeat(function);
+        connection.Version >= 3 && function != Function.ZeroizeAsAdmin && !ProtocolRepeats.MayRepeat(function) && !IsRecognised(function, connection);
+
+    /// <summary>HSMs before 0.10.0 answer a repeated request for a key pair with only the handle of its token key.</summary>
+    public static void RequireWhole<TReply>(TReply reply)
+    {
+        if (reply is GenerateKeyPairReply pair && (pair.PublicHandle == 0 || pair.PrivateHandle == 0))
+        {
+            throw new HsmRefusedException(nameof(Function.GenerateKeyPair), Ckr.FunctionFailed, "the key pair was created, but the handle of its session key was lost: destroy its token key and generate the pair again");
+        }
+    }
 
     public async Task<TReply> CallAsync<TRequest, TReply>(Connection connection, ulong id, TRequest request, CancellationToken cancel)
         where TRequest : IWireRequest<TRequest, TReply>

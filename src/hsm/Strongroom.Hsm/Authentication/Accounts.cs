@@ -100,6 +100,7 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
     /// <param name="keeps">A login of this user that must not end; null: all end.</param>
     /// <param name="overlap">How long the present password and its logins stay valid.</param>
     /// <returns>The user with the new credentials.</returns>
+    /// <param name="records">Gets the new generation, and returns further records for the same commit.</param>
     public async ValueTask<Outcome<UserRecord>> ChangePasswordAsync(
         Mandate mandate,
         string name,
@@ -108,7 +109,7 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
         KeyServices withdrawn,
         Login? keeps,
         CancellationToken cancel,
-        TimeSpan overlap = default
+        TimeSpan overlap = default, Func<ulong, DoneRequest[]>? records = null
     )
     {
         Outcome<string> normal = UserNames.Normalize(name);
@@ -147,9 +148,8 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
                 NotBefore = null,
             };
             var former = new FormerPassword(current.PasswordHash, current.Generation, generation, clock.Wall + overlap);
-            return overlap > TimeSpan.Zero
-                ? Proposal.Write<Outcome<UserRecord>>(changed, [.. Write(changed).Changes, former.Put(changed.Name)])
-                : Write(changed);
+            Change[] changes = [.. (records?.Invoke(generation) ?? []).Select(done => Change.Put(done.Path, done.Write())), .. Write(changed).Changes];
+return Proposal.Write<Outcome<UserRecord>>(changed, overlap > TimeSpan.Zero ? [.. changes, former.Put(changed.Name)] : changes);
         }
     }
 

@@ -94,7 +94,7 @@ internal sealed partial class LoginService(
     /// old PIN names (PKCS#11 3.2, 5.5.9: R/W public sessions).
     /// This instance stays logged in. All other logins of the user end.
     /// </summary>
-    /// <returns>Null if this is a repetition of the request that has made the instance's last change. Its old PIN is no longer right.</returns>
+    /// <returns>Null if an earlier attempt of this request has made the change. Its old PIN is no longer right.</returns>
     public async ValueTask<Outcome?> SetPinAsync(
         CallingInstance caller,
         ReadOnlyMemory<byte> oldPin,
@@ -106,15 +106,15 @@ internal sealed partial class LoginService(
         await caller.LoginGate.WaitAsync(cancel);
         try
         {
-            var tag = (attempts.TagOf(caller.Instance, request, "old", oldPin.Span), attempts.TagOf(caller.Instance, request, "new", newPin.Span));
-            if (request != 0 && tag == caller.LastPinChange)
+            if (logins.HasChangedPin(caller, request))
             {
                 return null;
             }
 
             Outcome changed = await SetOwnPinAsync(caller, oldPin, newPin, request, cancel);
-            caller.LastPinChange = changed.IsOk ? tag : caller.LastPinChange;
-            return changed;
+
+// Another HSM may have finished the first attempt meanwhile.
+return !changed.IsOk && logins.HasChangedPin(caller, request) ? default(Outcome?) : changed;
         }
         finally
         {
@@ -151,7 +151,7 @@ internal sealed partial class LoginService(
         Outcome<UserRecord> changed = await gate.RunAsync(
             caller,
             login.Role == Role.Admin ? Permission.ChangePasswords : Permission.ChangeOwnPassword,
-            mandate => accounts.ChangePasswordAsync(mandate, login.Name, login.Role, newPassword.Value, KeyServices.None, keeps: login, cancel)
+            mandate => accounts.ChangePasswordAsync(mandate, login.Name, login.Role, newPassword.Value, KeyServices.None, keeps: login, cancel, records: generation => logins.RecordsOfPinChange(caller, request, login, generation))
         );
 
         // If the caller has logged out meanwhile, it stays logged out.
@@ -198,7 +198,7 @@ internal sealed partial class LoginService(
         return !permitted.IsOk ? permitted
             : !newPassword.IsOk ? newPassword.WithoutValue()
             : (
-                await accounts.ChangePasswordAsync(gate.Admit(user), user.Name, user.Role, newPassword.Value, KeyServices.None, keeps: null, cancel)
+                await accounts.ChangePasswordAsync(gate.Admit(user), user.Name, user.Role, newPassword.Value, KeyServices.None, keeps: null, cancel, records: generation => logins.RecordsOfPinChange(caller, request, null, generation))
             ).WithoutValue();
     }
 

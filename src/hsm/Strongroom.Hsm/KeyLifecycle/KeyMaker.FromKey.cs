@@ -105,11 +105,11 @@ internal sealed partial class KeyMaker
                     mechanism.Encapsulate(call, key.Material, TargetOf(template), mode, out ciphertext).Then(material => NewObject.Of(template, material))
                 );
 
-        Outcome<ObjectHandle> made = await MakeOneAsync(
+        Outcome<RecentCreations.Result> made = await MakeAsync(
             caller,
             session,
             creation,
-            () => MakeWith(Use.Encapsulate, publicKey, caller, call, Encapsulate),
+            () => MakeWith(Use.Encapsulate, publicKey, caller, call, Encapsulate).Then<NewObject[]>(one => new[] { one }),
             KeyTerms.None,
             cancel
         );
@@ -118,13 +118,8 @@ internal sealed partial class KeyMaker
             return made.Cause;
         }
 
-        // A repeated request must get the answer of the first one, including the same ciphertext.
-        if (ciphertext is not null)
-        {
-            caller.Ciphertexts.Add(creation, ciphertext);
-        }
-
-        return (ciphertext ?? caller.Ciphertexts.Find(creation)) is { } known ? new Encapsulation(known, made.Value) : Refusals.CiphertextLost;
+        // If another HSM has stored the key first, this ciphertext does not belong to it.
+return made.Value.IsNew ? new Encapsulation(ciphertext!, made.Value.First) : Refusals.CiphertextLost;
     }
 
     /// <summary>C_DecapsulateKey.</summary>

@@ -8,8 +8,8 @@ using Strongroom.Store.Commits;
 namespace Strongroom.Hsm.KeyLifecycle;
 
 /// <summary>
-/// Stores token objects in the store, and session objects in their instance. A repeated request does not repeat its creation, change or
-/// destruction.
+/// Stores token objects in the store, and session objects in their instance. A repeated request does not repeat the creation, change or
+/// destruction of a token object, even at another HSM.
 /// </summary>
 internal sealed class ObjectKeeper(
     TokenObjects objects,
@@ -34,7 +34,7 @@ internal sealed class ObjectKeeper(
     public bool TryRecall(CallingInstance caller, CreationNumber creation, out RecentCreations.Result result)
     {
         var creationId = new CreationId(caller.Instance, creation);
-        return recent.TryGet(creationId, out result) || caller.Creations.TryGet(creationId, out result);
+        return recent.TryGet(creationId, out result) || caller.Cancelled.TryGet(creationId, out result);
     }
 
     /// <summary>Stores one object, or both objects of a key pair.</summary>
@@ -88,15 +88,14 @@ internal sealed class ObjectKeeper(
 
         if (stored.Count > 0)
         {
-            Outcome<RecentCreations.Result> committed = await StoreAsync(caller, creationId, stored, result, login, shares, isUnique, cancel);
-            if (!committed.IsOk || committed.Value != result)
+            Outcome<RecentCreations.Result> committed = await StoreAsync(caller, creationId, stored, login, shares, isUnique, cancel);
+            if (!committed.IsOk || !committed.Value.IsNew)
             {
                 return committed;
             }
         }
 
-        Outcome inInstance = KeepInInstance(caller, creationId, kept);
-        return inInstance.IsOk ? result : inInstance.Cause;
+        return kept.TrueForAll(caller.Objects.TryPut) ? result with { IsNew = true } : Refusals.TooManyObjects;
     }
 
     /// <summary>Stops a request from storing token objects. Returns what it has already created, if anything.</summary>
@@ -109,7 +108,7 @@ internal sealed class ObjectKeeper(
 
         if (!TryRecall(caller, creation, out _))
         {
-            caller.Creations.Add(new CreationId(caller.Instance, creation), 0, ObjectHandle.None, TimeSpan.Zero, clock.Now.SinceBoot);
+            caller.Cancelled.Add(new CreationId(caller.Instance, creation), 0, ObjectHandle.None, TimeSpan.Zero, clock.Now.SinceBoot);
         }
 
         // The creation may be in a commit that has already begun.
@@ -133,14 +132,14 @@ internal sealed class ObjectKeeper(
     )
     {
         var creationId = new CreationId(caller.Instance, creation);
-        if (TryRecall(caller, creation, out RecentCreations.Result earlier) && !earlier.IsCancelled && earlier.First == handle)
+        if (IsDone(creationId, handle))
         {
             return Outcome.Ok;
         }
 
         if (handle.IsSession)
         {
-            return DestroyInInstance(caller, creationId, handle);
+            return DestroyInInstance(caller, handle);
         }
 
         if (logins.Current(caller) is not { } login)
@@ -313,7 +312,6 @@ internal sealed class ObjectKeeper(
         CallingInstance caller,
         CreationId creationId,
         List<HsmObject> items,
-        RecentCreations.Result result,
         Login login,
         UserRecord[] shares,
         bool isUnique,
@@ -321,6 +319,7 @@ internal sealed class ObjectKeeper(
     )
     {
         Change[] changes = [.. items.Select(ObjectRecord.Prepare)];
+RecentCreations.Result result = items.Aggregate(default(RecentCreations.Result), (all, item) => all.With(item.CreationPart, item.Handle));
         return await committer.TryAsync<RecentCreations.Result>(
             view =>
             {
@@ -341,7 +340,7 @@ internal sealed class ObjectKeeper(
                     return Proposal.Refuse<Outcome<RecentCreations.Result>>(Refusals.CommitUnknown);
                 }
 
-                if (caller.Creations.TryGet(creationId, out earlier) && earlier.IsCancelled)
+                if (caller.Cancelled.TryGet(creationId, out earlier) && earlier.IsCancelled)
                 {
                     return Proposal.Refuse<Outcome<RecentCreations.Result>>(Refusals.CreationCancelled);
                 }
@@ -362,7 +361,7 @@ internal sealed class ObjectKeeper(
                 }
 
                 return isGood
-                    ? Proposal.Write<Outcome<RecentCreations.Result>>(result, changes)
+                    ? Proposal.Write<Outcome<RecentCreations.Result>>(result with { IsNew = true }, changes)
                     : Proposal.Refuse<Outcome<RecentCreations.Result>>(Refusals.LoginEnded);
             },
             cancel
@@ -376,30 +375,13 @@ internal sealed class ObjectKeeper(
         return logins.IsGood(login);
     }
 
-    private Outcome KeepInInstance(CallingInstance caller, CreationId creationId, List<HsmObject> items)
-    {
-        TimeSpan now = clock.Now.SinceBoot;
-        foreach (HsmObject item in items)
-        {
-            if (!caller.Objects.TryPut(item))
-            {
-                return Refusals.TooManyObjects;
-            }
-
-            caller.Creations.Add(creationId, item.CreationPart, item.Handle, TimeSpan.Zero, now);
-        }
-
-        return Outcome.Ok;
-    }
-
-    private Outcome DestroyInInstance(CallingInstance caller, CreationId creationId, ObjectHandle handle)
+    private Outcome DestroyInInstance(CallingInstance caller, ObjectHandle handle)
     {
         Outcome<HsmObject> item = JudgeDestruction(caller, default, handle);
         if (item.IsOk)
         {
             caller.Objects.Remove(handle);
             live.Forget(handle);
-            caller.Creations.Add(creationId, 0, handle, TimeSpan.Zero, clock.Now.SinceBoot);
         }
 
         return item.WithoutValue();

@@ -33,6 +33,9 @@ public abstract class KeyMaterial : IDisposable
     /// </summary>
     public abstract RawAttribute[] PublicAttributes();
 
+    /// <summary>For a private key: returns the attributes from which <see cref="KeyImport"/> creates its public key.</summary>
+    public virtual RawAttribute[] ComponentsOfPublicKey() => PublicAttributes();
+
     /// <summary>Reads one component, including secret ones. The caller must have checked that it may be read.</summary>
     /// <param name="type">CKA_VALUE, CKA_PRIVATE_EXPONENT and so on.</param>
     /// <returns>CKR_ATTRIBUTE_TYPE_INVALID if a key of this type does not have this component.</returns>

@@ -47,6 +47,8 @@ public sealed class PostQuantumKey(ObjectClass objectClass, PostQuantumParameter
         return secret is null ? [number, new RawAttribute(AttributeType.Value, publicKey), info] : [number, info];
     }
 
+    public override RawAttribute[] ComponentsOfPublicKey() => [.. PublicAttributes(), new RawAttribute(AttributeType.Value, publicKey)];
+
     public override Outcome Read(AttributeType type, IBufferWriter<byte> output)
     {
         if (secret is null || type is not (AttributeType.Value or AttributeType.Seed) || (type == AttributeType.Seed && secret.Length != set.SeedSize))

@@ -6,6 +6,7 @@ namespace Strongroom.Hsm.Objects;
 /// <summary>
 /// A record that is kept for ten minutes after an object was destroyed or changed. With it, a repeated request gets the same answer and
 /// changes nothing: <c>[1, handle, done (Unix ms)]</c> under <c>destroyed/instance/number</c>.
+/// After C_SetPIN, the handle is the new generation of the user's credentials.
 /// </summary>
 internal sealed record DoneRequest(CreationId Request, ObjectHandle Handle, DateTimeOffset Done)
 {

@@ -65,6 +65,9 @@ internal sealed record HsmObject
     /// </summary>
     public bool TakesApprovals => HighestQuorum > 0;
 
+    /// <summary>Whether a use can need a context-specific login or approvals, and uses them up.</summary>
+    public bool NeedsConsent => Has(ObjectFlags.AlwaysAuthenticate) || TakesApprovals;
+
     /// <summary>
     /// The approvals that managing it really needs. A user who can manage a key can also use it: by exporting it, by unwrapping instead of
     /// decrypting, or by choosing its approvers.

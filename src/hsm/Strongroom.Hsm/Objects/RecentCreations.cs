@@ -5,7 +5,7 @@ namespace Strongroom.Hsm.Objects;
 /// <summary>
 /// The results of creations, changes and destructions in the last ten minutes, by the number of the request. With them, a repeated request
 /// gets the same answer. Results for token objects come from the store: every created object contains the number of its request, and every
-/// change or destruction leaves a record with it (<see cref="DoneRequest"/>). For session objects each instance has its own results.
+/// change or destruction leaves a record with it (<see cref="DoneRequest"/>). So every HSM of the cluster knows them.
 /// </summary>
 internal sealed class RecentCreations(TimeSpan kept, int limit)
 {
@@ -47,6 +47,9 @@ internal sealed class RecentCreations(TimeSpan kept, int limit)
     {
         /// <summary>Whether the client cancelled the request before it created anything.</summary>
         public bool IsCancelled => this == default;
+
+/// <summary>False if an earlier attempt has created the objects. Then only the handles of token objects are known.</summary>
+public bool IsNew { get; init; }
 
         /// <summary>The only object, or the private key of a pair.</summary>
         public ObjectHandle Last => Second == ObjectHandle.None ? First : Second;

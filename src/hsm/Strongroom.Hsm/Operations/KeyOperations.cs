@@ -66,7 +66,7 @@ internal sealed class KeyOperations(
         }
 
         // If a key needs a login or approvals before each use, it must be checked each time.
-        bool cacheable = !key.HasMaterial || (!key.Object.Has(ObjectFlags.AlwaysAuthenticate) && !key.Object.TakesApprovals);
+        bool cacheable = !key.HasMaterial || !key.Object.NeedsConsent;
         return new Verdict(length.Value, mechanism.Multipart, mechanism.Resends(use), cacheable, key.HasMaterial ? key.Object.Version : 0);
     }
 
@@ -175,19 +175,18 @@ internal sealed class KeyOperations(
         Use use,
         ReadOnlySpan<byte> data,
         ObjectHandle handle,
-        IBufferWriter<byte> output,
-        ulong request
+        IBufferWriter<byte> output
     ) =>
         session
-            .Work(request, use, last: false, new Part(caller, session.Id, data, handle), output, (operation, part, into) =>
+            .Work(use, last: false, new Part(caller, session.Id, data, handle), output, (operation, part, into) =>
                 NoteRefusal(operation, part, part.Caller.Subject, Update(operation, part, into))
             )
             .WithoutValue();
 
     /// <summary>Ends an operation in several parts, or its first pass.</summary>
     /// <returns>Whether the caller must send all input again.</returns>
-    public Outcome<bool> Finish(CallingInstance caller, Session session, Use use, ReadOnlySpan<byte> signature, IBufferWriter<byte> output, ulong request) =>
-        session.Work(request, use, last: true, new Part(caller, session.Id, signature, default), output, (operation, part, into) =>
+    public Outcome<bool> Finish(CallingInstance caller, Session session, Use use, ReadOnlySpan<byte> signature, IBufferWriter<byte> output) =>
+        session.Work(use, last: true, new Part(caller, session.Id, signature, default), output, (operation, part, into) =>
         {
             AuditSubject who = part.Caller.Subject;
             Outcome done = MayGoOn(operation, part.Caller);

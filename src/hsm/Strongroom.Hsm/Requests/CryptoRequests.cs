@@ -56,6 +56,10 @@ public sealed class CryptoRequests
             _ => false,
         };
 
+    /// <summary>Whether each use of this key uses up a context-specific login or an approval. No permission is checked.</summary>
+    public bool NeedsConsent(CallingInstance caller, ObjectHandle key) =>
+        (key.IsSession ? caller.Objects.TryGet(key, out HsmObject? item) : _state.Objects.TryGet(key, out item)) && item.NeedsConsent;
+
     /// <summary>Returns the key of an open operation, or <see cref="ObjectHandle.None"/>.</summary>
     public static ObjectHandle KeyOfOperation(CallingInstance caller, SessionId session, Use use) =>
         caller.Sessions.TryGetValue(session, out Session? known) ? known.KeyOf(use) : ObjectHandle.None;
@@ -89,19 +93,17 @@ public sealed class CryptoRequests
 
     /// <summary>Processes one part.</summary>
     /// <param name="key">For C_DigestKey the key whose value is the input; else None.</param>
-    /// <param name="request">The request's number, which must grow within a session. A repeated request gets the same answer. 0: no number.</param>
     public Outcome Update(
         CallingInstance caller,
         SessionId session,
         Use use,
         ReadOnlySpan<byte> data,
         ObjectHandle key,
-        IBufferWriter<byte> output,
-        ulong request = 0
+        IBufferWriter<byte> output
     )
     {
         Outcome<Session> known = Known(caller, session, use);
-        return known.IsOk ? _operations.Update(caller, known.Value, use, data, key, output, request) : known.WithoutValue();
+        return known.IsOk ? _operations.Update(caller, known.Value, use, data, key, output) : known.WithoutValue();
     }
 
     /// <summary>Ends an operation in several parts.</summary>
@@ -115,12 +117,11 @@ public sealed class CryptoRequests
         SessionId session,
         Use use,
         ReadOnlySpan<byte> signature,
-        IBufferWriter<byte> output,
-        ulong request = 0
+        IBufferWriter<byte> output
     )
     {
         Outcome<Session> known = Known(caller, session, use);
-        return known.IsOk ? _operations.Finish(caller, known.Value, use, signature, output, request) : known.Cause;
+        return known.IsOk ? _operations.Finish(caller, known.Value, use, signature, output) : known.Cause;
     }
 
     /// <summary>Drops an operation in several parts. It succeeds even if no such operation is open.</summary>

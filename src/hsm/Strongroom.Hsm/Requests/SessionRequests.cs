@@ -81,4 +81,7 @@ public sealed class SessionRequests
         Outcome<Session> known = _sessions.Require(caller, session);
         return known.IsOk ? _sessions.StateOf(caller, session) : known.Cause;
     }
+
+    /// <summary>Returns the kept replies of a session, or without one those of the instance. Null if the session can't be opened.</summary>
+    public KeptReplies? RepliesOf(CallingInstance caller, SessionId? session) => _sessions.RepliesOf(caller, session);
 }

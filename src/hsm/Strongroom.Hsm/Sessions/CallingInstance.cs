@@ -25,6 +25,7 @@ public sealed class CallingInstance
     {
         Instance = instance;
         Budget = budget;
+Replies = new KeptReplies(budget.KeptOutput, SessionLimits.RepliesPerInstance, SessionLimits.RepliesPerInstance);
         Objects = new SessionObjects(budget.Objects);
     }
 
@@ -33,9 +34,6 @@ public sealed class CallingInstance
 
     /// <summary>Allows one login, logout or change of login at a time.</summary>
     internal SemaphoreSlim LoginGate { get; } = new(1, 1);
-
-    /// <summary>The tags of the last request that has changed a PIN. Guarded by <see cref="LoginGate"/>.</summary>
-    internal (ulong Old, ulong New) LastPinChange { get; set; }
 
     internal ConcurrentDictionary<SessionId, Session> Sessions { get; } = new();
 
@@ -47,10 +45,11 @@ public sealed class CallingInstance
     /// <summary>The limits for all instances together.</summary>
     internal Budget Budget { get; }
 
-    internal RecentCreations Creations { get; } = new(RecentCreations.Kept, SessionLimits.RecentCreations);
+    /// <summary>The creations that the client has cancelled before they stored anything.</summary>
+    internal RecentCreations Cancelled { get; } = new(RecentCreations.Kept, SessionLimits.CancelledCreations);
 
-    /// <summary>The ciphertexts of the instance's newest encapsulations.</summary>
-    internal RecentCiphertexts Ciphertexts { get; } = new();
+    /// <summary>The replies to requests that belong to no session.</summary>
+    internal KeptReplies Replies { get; }
 
     /// <summary>Number of connections of this instance. Changed by <see cref="Instances"/>, guarded by its lock.</summary>
     public int Connections { get; internal set; }

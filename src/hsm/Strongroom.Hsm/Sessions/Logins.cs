@@ -18,7 +18,13 @@ internal sealed class Logins(ClusterView state, Clock clock, Action<ObjectHandle
             return login;
         }
 
-        if (caller.TryRemove(login))
+        if (AfterOwnPinChange(caller, login) is { } next)
+{
+caller.TryReplace(login, next);
+return Current(caller);
+}
+
+if (caller.TryRemove(login))
         {
             Note(caller, login, cause);
             Clear(caller);
@@ -48,7 +54,8 @@ internal sealed class Logins(ClusterView state, Clock clock, Action<ObjectHandle
     /// <summary>Logs an instance in with the login of a ticket, if it is still valid. A locked user can't log in with a ticket.</summary>
     public Outcome Resume(CallingInstance caller, Login login)
     {
-        Cause? cause = EndOf(login) ?? (state.Users.Find(login.User) is { Locked: true } ? Refusals.LoginOfLockedUser : null);
+        login = AfterOwnPinChange(caller, login) ?? login;
+Cause? cause = EndOf(login) ?? (state.Users.Find(login.User) is { Locked: true } ? Refusals.LoginOfLockedUser : null);
         if (cause is not null)
         {
             Note(caller, login, cause);
@@ -86,6 +93,36 @@ internal sealed class Logins(ClusterView state, Clock clock, Action<ObjectHandle
         Clear(caller);
     }
 
+    /// <summary>Whether this request has changed a PIN in the last ten minutes, at any HSM.</summary>
+    public bool HasChangedPin(CallingInstance caller, ulong request) =>
+        request != 0 && state.Recent.TryGet(new CreationId(caller.Instance, CreationNumber.OfChange(request)), out _);
+
+    /// <summary>Returns the records by which other HSMs recognise a repeated C_SetPIN, and the login that continues after it.</summary>
+    /// <param name="request">0 if the client does not repeat the request.</param>
+    /// <param name="generation">The generation of the new credentials.</param>
+    public DoneRequest[] RecordsOfPinChange(CallingInstance caller, ulong request, Login? login, ulong generation)
+    {
+        if (request == 0)
+        {
+            return [];
+        }
+
+        var done = new DoneRequest(new CreationId(caller.Instance, CreationNumber.OfChange(request)), new ObjectHandle(generation), clock.Wall);
+        return login is null ? [done] : [done, done with { Request = new CreationId(caller.Instance, CreationNumber.OfGeneration(login.Generation)) }];
+    }
+
+    // C_SetPIN ends all logins of the user except the caller's. The HSM that made the change may fail before the caller has a new ticket.
+    private Login? AfterOwnPinChange(CallingInstance caller, Login login)
+    {
+        if (!state.Recent.TryGet(new CreationId(caller.Instance, CreationNumber.OfGeneration(login.Generation)), out RecentCreations.Result change))
+        {
+            return null;
+        }
+
+        var next = new Login(login.User, login.Name, login.Role, change.First.Value, login.PasswordGiven) { Epoch = login.Epoch };
+        return IsGood(next) ? next : null;
+    }
+
     // Every connection of an instance presents the same ticket, so log this only once.
     private void Note(CallingInstance caller, Login login, Cause cause)
     {
@@ -100,6 +137,7 @@ internal sealed class Logins(ClusterView state, Clock clock, Action<ObjectHandle
     private void Clear(CallingInstance caller)
     {
         caller.EndContextLogin();
+caller.Replies.ForgetSecrets();
         foreach (Session session in caller.Sessions.Values)
         {
             session.DropAll();

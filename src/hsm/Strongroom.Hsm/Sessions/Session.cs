@@ -14,12 +14,13 @@ internal sealed class Session(SessionId id, Budget budget) : IDisposable
     // Held while an operation is processed, so that closing the session can't free it meanwhile.
     private readonly Lock _lock = new();
     private readonly OpenOperation?[] _operations = new OpenOperation?[Uses];
-    private readonly LastPart _lastPart = new(budget.KeptOutput);
     private bool _closed;
 
     public SessionId Id { get; } = id;
 
     public ContextLogins ContextLogins { get; } = new();
+
+    public KeptReplies Replies { get; } = new(budget.KeptOutput, minCount: 1, SessionLimits.RepliesPerSession);
 
     /// <summary>Does not wait for the lock, so the answer can already be outdated.</summary>
     public bool HasOperations => Array.Exists(_operations, operation => operation is not null);
@@ -62,10 +63,8 @@ internal sealed class Session(SessionId id, Budget budget) : IDisposable
     }
 
     /// <summary>Continues an open operation. An error ends it (PKCS#11 3.2, 5.1), and so does its last part.</summary>
-    /// <param name="request">The request's number, by which a repetition is recognised. 0 if the client does not repeat parts.</param>
     /// <returns>Whether the operation is still open.</returns>
     public Outcome<bool> Work<TState>(
-        ulong request,
         Use use,
         bool last,
         TState state,
@@ -76,18 +75,25 @@ internal sealed class Session(SessionId id, Budget budget) : IDisposable
     {
         lock (_lock)
         {
-            return request == 0 ? Work(use, last, state, output, work)
-                : _lastPart.HasSeen(request) ? _lastPart.Repeat(request, output)
-                : _lastPart.End(Work(use, last, state, _lastPart.Begin(request, output), work));
-        }
-    }
+            if (_operations[(int)use] is not { } operation)
+{
+return Refusals.NoOperation;
+}
 
-    /// <summary>See <see cref="LastPart.Age"/>.</summary>
-    public void AgeLastPart()
-    {
-        lock (_lock)
-        {
-            _lastPart.Age();
+bool keep = false;
+try
+{
+Outcome outcome = work(operation, state, output);
+keep = outcome.IsOk && (!last || operation.Work.GoesOn);
+return outcome.IsOk ? keep : outcome.Cause;
+}
+finally
+{
+if (!keep)
+{
+End(use);
+}
+}
         }
     }
 
@@ -106,7 +112,7 @@ internal sealed class Session(SessionId id, Budget budget) : IDisposable
         ContextLogins.EndAll();
         lock (_lock)
         {
-            _lastPart.Forget();
+            Replies.ForgetSecrets();
             for (int use = 0; use < Uses; use++)
             {
                 End((Use)use);
@@ -119,37 +125,8 @@ internal sealed class Session(SessionId id, Budget budget) : IDisposable
         lock (_lock)
         {
             _closed = true;
+Replies.Close();
             DropAll();
-        }
-    }
-
-    private Outcome<bool> Work<TState>(
-        Use use,
-        bool last,
-        TState state,
-        IBufferWriter<byte> output,
-        Func<OpenOperation, TState, IBufferWriter<byte>, Outcome> work
-    )
-        where TState : allows ref struct
-    {
-        if (_operations[(int)use] is not { } operation)
-        {
-            return Refusals.NoOperation;
-        }
-
-        bool keep = false;
-        try
-        {
-            Outcome outcome = work(operation, state, output);
-            keep = outcome.IsOk && (!last || operation.Work.GoesOn);
-            return outcome.IsOk ? keep : outcome.Cause;
-        }
-        finally
-        {
-            if (!keep)
-            {
-                End(use);
-            }
         }
     }
 

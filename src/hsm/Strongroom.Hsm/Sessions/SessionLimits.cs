@@ -21,11 +21,17 @@ internal static class SessionLimits
     /// <summary>Maximum number of operations in several parts of all instances together.</summary>
     public const int Operations = 65_536;
 
-    /// <summary>Maximum bytes of output that all sessions together keep for repeated parts (<see cref="LastPart"/>).</summary>
+    /// <summary>Maximum bytes of all <see cref="KeptReplies"/> together.</summary>
     public const int KeptOutput = 128 << 20;
 
-    /// <summary>Maximum number of results that are stored for repeated requests of an instance about session objects.</summary>
-    public const int RecentCreations = 4_096;
+    /// <summary>Maximum number of replies that a session keeps.</summary>
+    public const int RepliesPerSession = 256;
+
+    /// <summary>Number of replies that an instance keeps for requests without a session.</summary>
+    public const int RepliesPerInstance = 8;
+
+    /// <summary>Maximum number of cancelled creations that an instance remembers.</summary>
+    public const int CancelledCreations = 4_096;
 
     /// <summary>How long an instance without connections is kept, so that a client that connects again finds its sessions.</summary>
     public static readonly TimeSpan Linger = TimeSpan.FromMinutes(1);

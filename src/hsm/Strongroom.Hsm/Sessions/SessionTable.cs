@@ -69,10 +69,25 @@ internal sealed class SessionTable(Logins logins, Action<ObjectHandle> forgetKey
     public void Clear(CallingInstance caller)
     {
         CloseAll(caller);
+caller.Replies.ForgetAll();
         foreach (HsmObject item in caller.Objects.RemoveWhere(_ => true))
         {
             forgetKey(item.Handle);
         }
+    }
+
+    /// <summary>Returns null if the session can't be opened.</summary>
+    public KeptReplies? RepliesOf(CallingInstance caller, SessionId? id)
+    {
+        // If the login has ended, this clears its secret replies.
+        _ = logins.Current(caller);
+        if (id is not { } named)
+        {
+            return caller.Replies;
+        }
+
+        Outcome<Session> session = Require(caller, named);
+        return session.IsOk ? session.Value.Replies : null;
     }
 
     public SessionState StateOf(CallingInstance caller, SessionId id) =>

@@ -3,7 +3,7 @@ using Strongroom.Store.Commits;
 
 namespace Strongroom.Hsm.Sessions;
 
-/// <summary>Removes instances without connections, old answers to parts, and old records of completed requests.</summary>
+/// <summary>Removes instances without connections, old replies, and old records of completed requests.</summary>
 internal sealed class Sweeper(Instances instances, ClusterView state, Committer committer, TimeProvider clock)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(30);
@@ -15,10 +15,14 @@ internal sealed class Sweeper(Instances instances, ClusterView state, Committer 
     private async Task SweepAsync(CancellationToken cancel)
     {
         instances.Sweep();
-        foreach (var session in instances.All.SelectMany(caller => caller.Sessions))
-        {
-            session.Value.AgeLastPart();
-        }
+        foreach (CallingInstance caller in instances.All)
+{
+caller.Replies.Age();
+foreach (var session in caller.Sessions)
+{
+session.Value.Replies.Age();
+}
+}
 
         Outcome removed = Outcome.Ok;
         while (removed.IsOk && state.ExpiredRequests(Committer.ChangesPerProposal) is { Count: > 0 } expired)

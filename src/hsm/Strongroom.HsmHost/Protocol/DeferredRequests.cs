@@ -66,16 +66,9 @@ internal sealed class DeferredRequests(
         var reply = new FrameBuffer();
         var exchange = new Exchange(peer, reply);
         var tellsOfEvents = true;
-        TaskCompletionSource<byte[]>? kept = null;
         try
         {
-            if (KeptReplies.Keeps(function.Function))
-            {
-                exchange.Start(frame);
-                kept = hsm.KeptReplies.Expect(exchange.Caller, exchange.Head.Id);
-            }
-
-            if (slowKey is null)
+            if (slowKey is null && await IsFirstAttemptAsync(function, frame, exchange))
             {
                 await CatchUpAndServeAsync(function, frame, exchange);
             }
@@ -109,13 +102,20 @@ internal sealed class DeferredRequests(
             }
         }
 
-        kept?.SetResult(reply.Written.ToArray());
+        Repeats.End(exchange);
         await replies.SendLaterAsync(reply, tellsOfEvents);
         CryptographicOperations.ZeroMemory(frame);
         exchange.Scratch.Wipe();
         reply.Wipe();
         memory.GiveReply(quota);
         _outstanding.Give(units);
+    }
+
+    // This comes before reading the store, so that GetLostReply finds a request that still waits for the store.
+    private async ValueTask<bool> IsFirstAttemptAsync(ServedFunction function, byte[] frame, Exchange exchange)
+    {
+        exchange.Start(frame);
+        return !function.IsDeferred || function.KeepingOf(exchange) is not { } keeping || await Repeats.BeginAsync(exchange, keeping, stopping);
     }
 
     private async ValueTask CatchUpAndServeAsync(ServedFunction function, byte[] frame, Exchange exchange)

@@ -43,6 +43,15 @@ internal sealed class Exchange(Peer peer, IBufferWriter<byte> output)
     /// <summary>The request's id if the client may repeat parts and changes of PINs, which it does from version 3 on. Otherwise 0.</summary>
     public ulong RepeatableId => Peer.Version >= 3 ? Head.Id : 0;
 
+    /// <summary>Receives the reply.</summary>
+    public IBufferWriter<byte> Output => output;
+
+    /// <summary>The unsent replies in <see cref="Output"/>.</summary>
+    public ReadOnlyMemory<byte> Written => output is CleanBuffer clean ? clean.Written : ((FrameBuffer)output).Written;
+
+    /// <summary>Set by <see cref="Repeats"/> while a request runs whose reply is kept. Start is the reply's offset in <see cref="Written"/>.</summary>
+    public (KeptReply Reply, int Start)? Kept { get; set; }
+
     /// <summary>Whether this HSM has read the store since the request arrived. If so, an object that it does not know does not exist.</summary>
     public bool HasCaughtUp { get; set; }
 
@@ -75,6 +84,9 @@ internal sealed class Exchange(Peer peer, IBufferWriter<byte> output)
     /// Whether a request must wait until the HSM has read the store, because it names an object that another HSM may have just created.
     /// </summary>
     public bool Awaits(params ReadOnlySpan<ulong> handles) => MustCatchUp = !HasCaughtUp && Module.MayMiss(handles);
+
+    /// <summary>For a request that must wait. Returns true on the reading loop, which then serves the request again outside the loop.</summary>
+    public bool LeavesLoop() => MustCatchUp = !HasCaughtUp;
 
     /// <summary>Whether a request must wait for the <see cref="ComputePool"/>, because work with this key is slow.</summary>
     public bool Computes(ulong key) => (SlowKey = !MayCompute && Module.Crypto.IsSlow(Caller, new ObjectHandle(key)) ? key : null) is not null;

@@ -12,7 +12,7 @@ internal static class Functions
         Immediate<EchoRequest, EchoReply>(Handshake.Echo),
         Immediate<ConnectLocalSocketRequest, ConnectLocalSocketReply>(LocalSockets.Connect),
         Immediate<MoveToLocalSocketRequest, MoveToLocalSocketReply>(LocalSockets.Move),
-        Deferred<GetLostReplyRequest, GetLostReplyReply>(KeptReplies.GetAsync).FromAnyView(),
+        Deferred<GetLostReplyRequest, GetLostReplyReply>(Repeats.GetLostReplyAsync).FromAnyView(),
         Deferred<LoginRequest, LoginReply>(LoginFunctions.LoginAsync),
         Deferred<LoginForUseRequest, LoginForUseReply>(LoginFunctions.ConfirmUseAsync),
         Immediate<LogoutRequest, LogoutReply>(LoginFunctions.Logout),

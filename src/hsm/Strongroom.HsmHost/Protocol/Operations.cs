@@ -108,8 +108,7 @@ internal static class Operations
                     use,
                     request.Data.Span,
                     new ObjectHandle(request.Key ?? 0),
-                    exchange.Scratch,
-                    exchange.RepeatableId
+                    exchange.Scratch
                 )
                 .With(new UpdateReply(exchange.Scratch.Written))
             : UnknownUse;
@@ -126,8 +125,7 @@ internal static class Operations
             new SessionId(request.Session),
             use,
             request.Signature is { } signature ? signature.Span : default,
-            exchange.Scratch,
-            exchange.RepeatableId
+            exchange.Scratch
         );
         return goesOn.IsOk ? new FinishReply(exchange.Scratch.Written, goesOn.Value) : goesOn.Cause;
     }

@@ -11,9 +11,9 @@ internal abstract class ServedFunction
 
     /// <summary>
     /// Whether the function writes to the store, hashes a password, or computes for long. Then it runs outside the reading loop, on a copy
-    /// of its frame. So does a function whose reply is kept.
+    /// of its frame. So does a function whose lost reply clients fetch.
     /// </summary>
-    public virtual bool IsDeferred => KeptReplies.Keeps(Function);
+    public virtual bool IsDeferred => Repeats.IsFetched(Function);
 
     /// <summary>Whether the function is also served while this HSM can't read the store.</summary>
     public bool IsFromAnyView { get; private set; }
@@ -26,6 +26,9 @@ internal abstract class ServedFunction
     /// the request.</param>
     /// <exception cref="WireFormatException">The fields do not belong to this function.</exception>
     public virtual int ReplyBytes(Exchange request) => 0;
+
+    /// <summary>Returns null if the reply is not kept. The caller must start the exchange again before it serves the request.</summary>
+    public abstract Keeping? KeepingOf(Exchange exchange);
 
     /// <summary>Serves the request with which the exchange was started.</summary>
     /// <exception cref="WireFormatException">The fields do not belong to this function.</exception>
@@ -84,7 +87,11 @@ internal abstract class ServedFunction
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : IWireFields<TReply>
     {
+        private readonly Func<Exchange, TRequest, Keeping?>? _keeping = Repeats.RuleOf<TRequest>(TRequest.Function);
+
         public override Function Function => TRequest.Function;
+
+        public override Keeping? KeepingOf(Exchange exchange) => _keeping?.Invoke(exchange, exchange.Reader.Fields<TRequest>());
 
         public override ValueTask ServeAsync(Exchange exchange, CancellationToken stopping)
         {
@@ -94,17 +101,53 @@ internal abstract class ServedFunction
                 return ValueTask.CompletedTask;
             }
 
+            if (_keeping?.Invoke(exchange, request) is not { } keeping || IsDeferred)
+            {
+                Answer(exchange, request);
+            }
+            else if (Repeats.TryBegin(exchange, keeping))
+            {
+                AnswerAndKeep(exchange, request);
+            }
+            else if (!exchange.LeavesLoop())
+            {
+                return AnswerRepetitionAsync(exchange, request, keeping, stopping);
+            }
+
+            return ValueTask.CompletedTask;
+        }
+
+        private async ValueTask AnswerRepetitionAsync(Exchange exchange, TRequest request, Keeping keeping, CancellationToken stopping)
+        {
+            if (await Repeats.BeginAsync(exchange, keeping, stopping))
+            {
+                AnswerAndKeep(exchange, request);
+            }
+        }
+
+        private void AnswerAndKeep(Exchange exchange, in TRequest request)
+        {
+            try
+            {
+                Answer(exchange, request);
+            }
+            finally
+            {
+                Repeats.End(exchange);
+            }
+        }
+
+        private void Answer(Exchange exchange, in TRequest request)
+        {
             // These handlers never wait, so each thread runs at most one. The log's reserve covers their events, and a use of a key takes no further lock.
             if (exchange.Module.Audit.Admits)
             {
                 exchange.Answer(handler(exchange, request));
-                return ValueTask.CompletedTask;
+                return;
             }
 
             using var room = ReserveRoom(exchange);
             exchange.Answer(room is null ? Refusals.AuditFull : handler(exchange, request));
-
-            return ValueTask.CompletedTask;
         }
     }
 
@@ -120,7 +163,11 @@ internal abstract class ServedFunction
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : IWireFields<TReply>
     {
+        private readonly Func<Exchange, TRequest, Keeping?>? _keeping = Repeats.RuleOf<TRequest>(TRequest.Function);
+
         public override Function Function => TRequest.Function;
+
+        public override Keeping? KeepingOf(Exchange exchange) => _keeping?.Invoke(exchange, exchange.Reader.Fields<TRequest>());
 
         public override bool IsDeferred => true;
 

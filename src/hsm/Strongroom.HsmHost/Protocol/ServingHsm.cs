@@ -49,8 +49,6 @@ internal sealed record ServingHsm(
 
     public required PeerProviders PeerProviders { get; init; }
 
-    public KeptReplies KeptReplies { get; } = new();
-
     /// <summary>The memory quota for long frames.</summary>
     public FrameMemoryQuota FrameMemoryQuota => field ??= new FrameMemoryQuota(Limits);
 }

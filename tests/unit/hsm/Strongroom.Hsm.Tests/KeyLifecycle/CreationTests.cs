@@ -17,23 +17,20 @@ public sealed class CreationTests
     {
         await using TestHsm hsm = await TestHsm.StartAsync("alice");
         TestInstance alice = await hsm.UserAsync("alice");
-        foreach (bool token in (bool[])[true, false])
-        {
             CreationNumber one = alice.NextCreation();
             CreationNumber two = alice.NextCreation();
-            ObjectHandle key = (await Generate(one, token)).Value;
-            KeyPairHandles pair = (await GeneratePair(two, token)).Value;
-            Assert.Equal(key, (await Generate(one, token)).Value);
-            Assert.Equal(pair, (await GeneratePair(two, token)).Value);
+            ObjectHandle key = (await Generate(one)).Value;
+            KeyPairHandles pair = (await GeneratePair(two)).Value;
+            Assert.Equal(key, (await Generate(one)).Value);
+            Assert.Equal(pair, (await GeneratePair(two)).Value);
             Assert.NotEqual(pair.Public, pair.Private);
-            Assert.NotEqual(key, (await Generate(alice.NextCreation(), token)).Value);
-            if (token)
-            {
+            Assert.NotEqual(key, (await Generate(alice.NextCreation())).Value);
+
                 byte[] ticket = hsm.Module.Logins.RenewTicket(alice.Caller).Value.Sealed.ToArray();
                 await hsm.RestartAsync();
                 alice.Attach(hsm.Module, ticket);
-                Assert.Equal(key, (await Generate(one, token)).Value);
-                Assert.Equal(pair, (await GeneratePair(two, token)).Value);
+                Assert.Equal(key, (await Generate(one)).Value);
+                Assert.Equal(pair, (await GeneratePair(two)).Value);
                 Assert.Equal(4, hsm.Find(alice).Count);
 
                 // Each instance numbers its own requests: the same number from another instance is another request.
@@ -51,29 +48,48 @@ public sealed class CreationTests
                         )
                     ).Value
                 );
-            }
-        }
 
-        ValueTask<Outcome<ObjectHandle>> Generate(CreationNumber number, bool token) =>
+        ValueTask<Outcome<ObjectHandle>> Generate(CreationNumber number) =>
             hsm.Module.Keys.GenerateAsync(
                 alice.Caller,
                 alice.ReadWrite,
                 number,
                 TestCalls.AesKeyGen,
-                Templates.Aes(AttributeType.Token.Is(token)),
+                Templates.Aes(AttributeType.Token.Is(true)),
                 TestHsm.Cancel
             );
 
-        ValueTask<Outcome<KeyPairHandles>> GeneratePair(CreationNumber number, bool token) =>
+        ValueTask<Outcome<KeyPairHandles>> GeneratePair(CreationNumber number) =>
             hsm.Module.Keys.GeneratePairAsync(
                 alice.Caller,
                 alice.ReadWrite,
                 number,
                 TestCalls.EcKeyPairGen,
-                [AttributeType.EcParams.Is(Templates.P256), AttributeType.Token.Is(token)],
-                [AttributeType.Token.Is(token)],
+                [AttributeType.EcParams.Is(Templates.P256), AttributeType.Token.Is(true)],
+                [AttributeType.Token.Is(true)],
                 TestHsm.Cancel
             );
+    }
+
+    [Theory]
+    [InlineData(Pkcs11.Ckm.RsaPkcsKeyPairGen, AttributeType.ModulusBits, "0008000000000000")]
+    [InlineData(Pkcs11.Ckm.EcKeyPairGen, AttributeType.EcParams, "06082A8648CE3D030107")]
+    [InlineData(Pkcs11.Ckm.EcEdwardsKeyPairGen, AttributeType.EcParams, "06032B6570")]
+    [InlineData(Pkcs11.Ckm.MlKemKeyPairGen, AttributeType.ParameterSet, "0100000000000000")]
+    public async Task Repeated_generation_rebuilds_the_session_public_key_of_a_token_key(ulong mechanism, AttributeType size, string value)
+    {
+        await using TestHsm hsm = await TestHsm.StartAsync("alice");
+        TestInstance alice = await hsm.UserAsync("alice");
+        CreationNumber number = alice.NextCreation();
+        Assert.Equal(await GenerateAsync(), await GenerateAsync());
+
+        async Task<(ObjectHandle, ObjectFlags, string)> GenerateAsync()
+        {
+            Outcome<KeyPairHandles> pair = await hsm.Module.Keys.GeneratePairAsync(alice.Caller, alice.ReadWrite, number, TestCalls.EcKeyPairGen with { Number = mechanism }, [new RawAttribute(size, Convert.FromHexString(value))], [AttributeType.Token.Is(true)], TestHsm.Cancel);
+            Assert.True(alice.Caller.Objects.TryGet(pair.Value.Public, out HsmObject? half));
+            var read = hsm.Module.Objects.GetAttributes(alice.Caller, alice.ReadWrite, half.Handle, [AttributeType.PublicKeyInfo]);
+            return (pair.Value.Private, half.Flags, Convert.ToHexString(read.Value[0].Value!.Value.Span));
+        }
     }
 
     [Fact]
@@ -151,15 +167,12 @@ public sealed class CreationTests
     {
         await using TestHsm hsm = await TestHsm.StartAsync("alice");
         TestInstance alice = await hsm.UserAsync("alice");
-        foreach (bool token in (bool[])[true, false])
-        {
-            ObjectHandle key = await hsm.AesAsync(alice, AttributeType.Token.Is(token));
+            ObjectHandle key = await hsm.AesAsync(alice, AttributeType.Token.Is(true));
             CreationNumber number = alice.NextCreation();
             Assert.Equal(Outcome.Ok, await Destroy(number));
             Assert.Equal(Outcome.Ok, await Destroy(number));
             Assert.Equal(Rv.ObjectHandleInvalid, (await Destroy(alice.NextCreation())).Rv);
-            if (token)
-            {
+
                 byte[] ticket = hsm.Module.Logins.RenewTicket(alice.Caller).Value.Sealed.ToArray();
                 hsm.Clock.Jump(TimeSpan.FromHours(1)); // like another HSM whose wall clock is wrong
                 await hsm.RestartAsync();
@@ -168,10 +181,8 @@ public sealed class CreationTests
                 hsm.BootClock.Uptime += TimeSpan.FromMinutes(11);
                 await hsm.AesAsync(alice, AttributeType.Token.Is(true)); // a new result removes the expired ones
                 Assert.Equal(Rv.ObjectHandleInvalid, (await Destroy(number)).Rv);
-            }
 
             ValueTask<Outcome> Destroy(CreationNumber one) => hsm.Module.Objects.DestroyAsync(alice.Caller, alice.ReadWrite, one, key, TestHsm.Cancel);
-        }
     }
 
     [Fact]

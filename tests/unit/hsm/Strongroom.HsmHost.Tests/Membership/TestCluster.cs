@@ -45,6 +45,8 @@ internal sealed class TestCluster(string? store, Func<int, string[]> program) : 
 
     public IReadOnlyList<Node> Nodes => _nodes;
 
+    public string KeySha256 => ClusterTrust.KeySha256(X509Certificate2.CreateFromPem(_certificate));
+
     /// <summary>The certificate that clients present from now on. Null: none.</summary>
     public SslStreamCertificateContext? ClientCertificate { get; set; }
 
@@ -179,7 +181,7 @@ internal sealed class TestCluster(string? store, Func<int, string[]> program) : 
             Hsms = [.. nodes.Select(node => node.EndPoint)],
             FollowCluster = false,
             ClientCertificate = ClientCertificate,
-            Trust = TestHsm.Trust(Customer, ClusterTrust.KeySha256(X509Certificate2.CreateFromPem(_certificate))),
+            Trust = TestHsm.Trust(Customer, KeySha256),
             ReachWithin = TimeSpan.FromSeconds(60),
             Patience = TimeSpan.FromSeconds(KeepsSilentConnections ? 3600 : 5),
         };

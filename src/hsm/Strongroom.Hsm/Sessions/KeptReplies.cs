@@ -1,0 +1,221 @@
+using System.Buffers;
+using System.Security.Cryptography;
+
+namespace Strongroom.Hsm.Sessions;
+
+/// <summary>
+/// The newest requests of a session, or those of an instance that belong to no session, with their replies. A client that has lost a reply
+/// repeats the request with the same id, and gets the first reply. The last request alone would not be enough, because the threads of a
+/// .NET program share a session.
+/// </summary>
+public sealed class KeptReplies
+{
+    // Replies up to this length are kept even without room: handles, tickets and refusals.
+    private const int ShortReply = 640;
+    private const int BytesOfEntry = 128;
+
+    // The parts of an operation usually have the same length, apart from a block or a tag.
+    private const int SpareBytes = 64;
+    private const int SweepsOfSecret = 2;
+    private const int SweepsOfChange = 20;
+
+    private readonly Tally _bytes;
+    private readonly int _minCount;
+    private readonly int _maxCount;
+
+    // Guards the fields below and the entries.
+    private readonly Lock _lock = new();
+
+    // In the order of arrival.
+    private readonly List<KeptReply> _replies = [];
+    private KeptReply? _secret;
+    private ulong _highestRequest;
+    private ulong _lastPart;
+    private bool _isClosed;
+
+    /// <param name="minCount">How many replies are kept while the HSM has little room for them.</param>
+    internal KeptReplies(Tally bytes, int minCount, int maxCount) => (_bytes, _minCount, _maxCount) = (bytes, minCount, maxCount);
+
+    /// <summary>Returns null if the request is a repetition. Otherwise the caller executes it, and must then call <see cref="End"/>.</summary>
+    public KeptReply? TryBegin(ulong request, ulong function, ReplyKind kind)
+    {
+        lock (_lock)
+        {
+            KeptReply? earlier = Find(request, function);
+            if (earlier is { IsFinal: true } || IsLate(request, kind))
+            {
+                return null;
+            }
+
+            Remove(earlier);
+            var reply = new KeptReply(this, request, function, kind);
+            _highestRequest = Math.Max(_highestRequest, request);
+            if (!_isClosed)
+            {
+                _replies.Add(reply);
+            }
+
+            return reply;
+        }
+    }
+
+    /// <summary>Whether this is a part that was already processed, or that has arrived after a newer one.</summary>
+    public bool IsLate(ulong request, ReplyKind kind)
+    {
+        lock (_lock)
+        {
+            return kind == ReplyKind.Part && request <= _lastPart;
+        }
+    }
+
+    /// <summary>Keeps a copy of the reply, and wakes the repetitions that wait for it.</summary>
+    /// <param name="frame">Empty if there is no reply to keep.</param>
+    /// <param name="isFinal">False if a repetition must be executed.</param>
+    public void End(KeptReply reply, ReadOnlySpan<byte> frame, bool isFinal)
+    {
+        lock (_lock)
+        {
+            reply.Ended?.TrySetResult();
+            reply.IsFinal = isFinal;
+            if (isFinal && reply.Kind == ReplyKind.Part)
+            {
+                _lastPart = Math.Max(_lastPart, reply.Request);
+            }
+
+            // The login or the session may have ended meanwhile.
+            if (frame.IsEmpty || _replies.LastIndexOf(reply) < 0 || !TryMakeRoom(reply, frame.Length))
+            {
+                Remove(reply);
+                return;
+            }
+
+            frame.CopyTo(reply.Buffer);
+            reply.Length = frame.Length;
+            _secret = reply.IsSecret ? reply : _secret;
+            RemoveOldest(reply);
+        }
+    }
+
+    /// <summary>Waits until the request has ended, and writes its reply. Returns false if there is none.</summary>
+    /// <param name="function">The function of a repetition. Null to get any reply without a secret, even one that is not final.</param>
+    public async ValueTask<bool> TryReplayAsync(ulong request, ulong? function, IBufferWriter<byte> output, CancellationToken cancel)
+    {
+        while (true)
+        {
+            Task ended;
+            lock (_lock)
+            {
+                if (Find(request, function) is not { } reply || (function is null ? reply.IsSecret : !reply.IsFinal))
+                {
+                    return false;
+                }
+
+                if (!reply.IsRunning)
+                {
+                    output.Write(reply.Buffer.AsSpan(0, reply.Length));
+                    return true;
+                }
+
+                ended = (reply.Ended ??= new(TaskCreationOptions.RunContinuationsAsynchronously)).Task;
+            }
+
+            await ended.WaitAsync(cancel);
+        }
+    }
+
+    /// <summary>The <see cref="Sweeper"/> calls this every 30 seconds.</summary>
+    internal void Age() => RemoveWhere(reply => !reply.IsRunning && ++reply.Sweeps >= (reply.IsSecret ? SweepsOfSecret : SweepsOfChange));
+
+    internal void ForgetSecrets() => RemoveWhere(reply => reply.IsSecret);
+
+    internal void ForgetAll() => RemoveWhere(_ => true);
+
+    /// <summary>Forgets all replies, and keeps no further ones.</summary>
+    internal void Close()
+    {
+        lock (_lock)
+        {
+            _isClosed = true;
+            ForgetAll();
+        }
+    }
+
+    private KeptReply? Find(ulong request, ulong? function)
+    {
+        for (int at = _replies.Count - 1; at >= 0 && request <= _highestRequest; at--)
+        {
+            if (_replies[at].Request == request && (function is null || _replies[at].Function == function))
+            {
+                return _replies[at];
+            }
+        }
+
+        return null;
+    }
+
+    private bool TryMakeRoom(KeptReply reply, int length)
+    {
+        if (reply.IsSecret && _secret is { } former)
+        {
+            bool fits = former.Buffer.Length >= length;
+            if (fits)
+            {
+                (reply.Buffer, reply.Charged, former.Charged) = (former.Buffer, former.Charged, 0);
+            }
+
+            Remove(former);
+            if (fits)
+            {
+                return true;
+            }
+        }
+
+        int size = reply.IsSecret ? length + SpareBytes : length;
+        reply.Charged = _bytes.TryAdd(size + BytesOfEntry) ? size + BytesOfEntry : 0;
+        if (reply.Charged == 0 && length > ShortReply)
+        {
+            return false;
+        }
+
+        reply.Buffer = GC.AllocateUninitializedArray<byte>(size, pinned: reply.IsSecret);
+        return true;
+    }
+
+    // Most of the room is reserved for the output of parts.
+    private void RemoveOldest(KeptReply newest)
+    {
+        int count = _bytes.Count > SessionLimits.KeptOutput / 4 ? _minCount : _maxCount;
+        for (int at = _replies.Count - count - 1; at >= 0; at--)
+        {
+            KeptReply reply = _replies[at];
+            if (!reply.IsRunning && !reply.IsSecret && reply != newest)
+            {
+                Remove(reply);
+            }
+        }
+    }
+
+    private void RemoveWhere(Func<KeptReply, bool> isRemoved)
+    {
+        lock (_lock)
+        {
+            for (int at = _replies.Count - 1; at >= 0; at--)
+            {
+                if (isRemoved(_replies[at]))
+                {
+                    Remove(_replies[at]);
+                }
+            }
+        }
+    }
+
+    private void Remove(KeptReply? reply)
+    {
+        if (reply is not null && _replies.Remove(reply))
+        {
+            CryptographicOperations.ZeroMemory(reply.Buffer.AsSpan(0, reply.Length));
+            _bytes.Subtract(reply.Charged);
+            _secret = _secret == reply ? null : _secret;
+        }
+    }
+}

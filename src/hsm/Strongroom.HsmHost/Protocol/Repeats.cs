@@ -1,0 +1,77 @@
+using Strongroom.Hsm.Identifiers;
+using Strongroom.Hsm.Sessions;
+
+namespace Strongroom.HsmHost.Protocol;
+
+/// <summary>Answers a repeated request with the reply to its first attempt, so that it takes effect once.</summary>
+internal static partial class Repeats
+{
+    /// <summary>Returns false for a repetition. Otherwise the caller must execute the request, and then call <see cref="End"/>.</summary>
+    public static bool TryBegin(Exchange exchange, Keeping keeping) => RepliesOf(exchange, keeping) is not { } replies || TryBegin(exchange, replies, keeping.Kind);
+
+    /// <summary>The same, but it also answers a repetition. For that it waits until the first attempt has ended.</summary>
+    public static async ValueTask<bool> BeginAsync(Exchange exchange, Keeping keeping, CancellationToken cancel)
+    {
+        var replies = RepliesOf(exchange, keeping);
+        while (replies is not null && !TryBegin(exchange, replies, keeping.Kind))
+        {
+            if (await replies.TryReplayAsync(exchange.Head.Id, (ulong)exchange.Head.Function, exchange.Output, cancel))
+            {
+                // The events of the first attempt may not be on disk yet.
+                await exchange.Module.Audit.SettleAsync(exchange.Caller);
+                return false;
+            }
+
+            if (replies.IsLate(exchange.Head.Id, keeping.Kind))
+            {
+                exchange.Refuse(Refusals.PartForgotten);
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    /// <summary>Keeps the reply that was written since <see cref="BeginAsync"/>. It must also be called if the request got no reply.</summary>
+    public static void End(Exchange exchange)
+    {
+        if (exchange.Kept is not { } kept)
+        {
+            return;
+        }
+
+        exchange.Kept = null;
+        var frame = exchange.Written[kept.Start..];
+        var rv = frame.IsEmpty ? Rv.GeneralError : (Rv)exchange.Reader.Reply(frame[Frames.PrefixSize..]).Rv;
+        var isRefusedLogin = kept.Reply.Kind == ReplyKind.Login && rv != Rv.Ok;
+
+        // After these two answers, the store may work again or know the result.
+        var isFinal = rv != Redirection.Behind.Rv && rv != Rv.DeviceError;
+        kept.Reply.Owner.End(kept.Reply, isRefusedLogin ? default : frame.Span, isFinal);
+    }
+
+    public static async ValueTask<Outcome<GetLostReplyReply>> GetLostReplyAsync(Exchange exchange, GetLostReplyRequest request, CancellationToken cancel)
+    {
+        var replies = exchange.Module.Sessions.RepliesOf(exchange.Caller, null)!;
+        var isKnown = await replies.TryReplayAsync(request.Request, function: null, exchange.Scratch, cancel);
+        return new GetLostReplyReply(isKnown ? exchange.Scratch.Written[Frames.PrefixSize..] : default);
+    }
+
+    private static KeptReplies? RepliesOf(Exchange exchange, Keeping keeping)
+    {
+        // Clients with version 1 of the protocol use the same ids on each connection.
+        if (exchange.Peer.Version < 2 || exchange.Head.Id == 0)
+        {
+            return null;
+        }
+
+        return exchange.Module.Sessions.RepliesOf(exchange.Caller, keeping.Session is { } id ? new SessionId(id) : null);
+    }
+
+    private static bool TryBegin(Exchange exchange, KeptReplies replies, ReplyKind kind)
+    {
+        var reply = replies.TryBegin(exchange.Head.Id, (ulong)exchange.Head.Function, kind);
+        exchange.Kept = reply is null ? null : (reply, exchange.Written.Length);
+        return reply is not null;
+    }
+}
