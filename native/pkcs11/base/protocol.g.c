@@ -2981,6 +2981,49 @@ bool sr_read_request_next_key(sr_reader *r, sr_arena *a, sr_request_next_key_rep
     return true;
 }
 
+bool sr_write_get_cluster_trust(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_get_cluster_trust_request *r)
+{
+    size_t mark = sr_frame_begin(w);
+    sr_put_array(w, 4u);
+    sr_put_uint(w, id);
+    sr_put_uint(w, SR_FUNCTION_GET_CLUSTER_TRUST);
+    sr_put_uint(w, epoch);
+    sr_put_uint(w, sequence);
+    (void)r;
+    sr_frame_end(w, mark);
+    return !w->failed;
+}
+
+bool sr_read_get_cluster_trust(sr_reader *r, sr_arena *a, sr_get_cluster_trust_reply *out)
+{
+    if (!sr_get_text(r, &out->key, 64u)) {
+        return false;
+    }
+    if (!sr_get_text(r, &out->next_key, 64u)) {
+        return false;
+    }
+    if (!sr_get_text(r, &out->trust_anchor, 20000u)) {
+        return false;
+    }
+    size_t hsms_items_count = 0;
+    if (!sr_get_array(r, &hsms_items_count) || hsms_items_count > 28u) {
+        return false;
+    }
+    sr_hsm_place *hsms_items = sr_arena_take(a, (hsms_items_count ? hsms_items_count : 1u) * sizeof *hsms_items);
+    if (hsms_items == NULL) {
+        return false;
+    }
+    for (size_t i = 0; i < hsms_items_count; i++) {
+        if (!get_sr_hsm_place(r, a, &hsms_items[i])) {
+            return false;
+        }
+    }
+    out->hsms.items = hsms_items;
+    out->hsms.count = hsms_items_count;
+    out->hsms.present = true;
+    return true;
+}
+
 bool sr_write_enrol_kms_server(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_enrol_kms_server_request *r)
 {
     size_t mark = sr_frame_begin(w);

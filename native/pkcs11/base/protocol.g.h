@@ -179,6 +179,7 @@
 #define SR_FUNCTION_REQUEST_CERTIFICATE 133u
 #define SR_FUNCTION_INSTALL_CERTIFICATE 134u
 #define SR_FUNCTION_REQUEST_NEXT_KEY 136u
+#define SR_FUNCTION_GET_CLUSTER_TRUST 138u
 #define SR_FUNCTION_ENROL_KMS_SERVER 140u
 #define SR_FUNCTION_WITHDRAW_KMS_SERVER 141u
 #define SR_FUNCTION_LIST_KMS_SERVERS 142u
@@ -326,6 +327,7 @@
 #define SR_RETRY_OF_request_certificate SR_RETRY_ALWAYS
 #define SR_RETRY_OF_install_certificate SR_RETRY_ALWAYS
 #define SR_RETRY_OF_request_next_key SR_RETRY_ALWAYS
+#define SR_RETRY_OF_get_cluster_trust SR_RETRY_ALWAYS
 #define SR_RETRY_OF_enrol_kms_server SR_RETRY_UNSENT
 #define SR_RETRY_OF_withdraw_kms_server SR_RETRY_UNSENT
 #define SR_RETRY_OF_list_kms_servers SR_RETRY_ALWAYS
@@ -1743,6 +1745,21 @@ typedef struct sr_request_next_key_reply {
 } sr_request_next_key_reply;
 bool sr_write_request_next_key(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_request_next_key_request *r);
 bool sr_read_request_next_key(sr_reader *r, sr_arena *a, sr_request_next_key_reply *out);
+
+/* Returns what a client must remember to reach the cluster after planned changes. A client accepts the reply only from a server that has proved the present key in the TLS handshake. No login needed. Since 0.10.0. */
+typedef struct sr_get_cluster_trust_request {
+    char unused; /* no fields */
+} sr_get_cluster_trust_request;
+
+/* Answers GetClusterTrust. */
+typedef struct sr_get_cluster_trust_reply {
+    sr_bytes key; /* SHA-256 of the SubjectPublicKeyInfo of the cluster's present TLS key, in hex */
+    sr_bytes next_key; /* the same for the key from RequestNextKey; empty if there is none */
+    sr_bytes trust_anchor; /* the customer's CA in PEM */
+    struct { const struct sr_hsm_place *items; size_t count; bool present; } hsms; /* ordered by id */
+} sr_get_cluster_trust_reply;
+bool sr_write_get_cluster_trust(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_get_cluster_trust_request *r);
+bool sr_read_get_cluster_trust(sr_reader *r, sr_arena *a, sr_get_cluster_trust_reply *out);
 
 /* Lets a KMS server use key tokens in this cluster. For admins, with approvals for the service Cluster. */
 typedef struct sr_enrol_kms_server_request {

@@ -213,6 +213,7 @@ public enum Function : ulong
     RequestCertificate = 133,
     InstallCertificate = 134,
     RequestNextKey = 136,
+    GetClusterTrust = 138,
     EnrolKmsServer = 140,
     WithdrawKmsServer = 141,
     ListKmsServers = 142,
@@ -4917,6 +4918,54 @@ public readonly record struct RequestNextKeyReply(string Csr, string KeySha256) 
     {
         Fields.Write(writer, Csr);
         Fields.Write(writer, KeySha256);
+    }
+}
+
+/// <summary>Returns what a client must remember to reach the cluster after planned changes. A client accepts the reply only from a server that has proved the present key in the TLS handshake. No login needed. Since 0.10.0.</summary>
+public readonly record struct GetClusterTrustRequest() : IWireRequest<GetClusterTrustRequest, GetClusterTrustReply>
+{
+    public const int FieldCount = 0;
+
+    static int IWireFields<GetClusterTrustRequest>.Count => FieldCount;
+
+    static Function IWireRequest<GetClusterTrustRequest, GetClusterTrustReply>.Function => Function.GetClusterTrust;
+
+    public static GetClusterTrustRequest Read(CborReader reader)
+    {
+        return new GetClusterTrustRequest();
+    }
+
+    public void Write(CborWriter writer)
+    {
+    }
+}
+
+/// <summary>Answers GetClusterTrust.</summary>
+/// <param name="Key">SHA-256 of the SubjectPublicKeyInfo of the cluster's present TLS key, in hex</param>
+/// <param name="NextKey">the same for the key from RequestNextKey; empty if there is none</param>
+/// <param name="TrustAnchor">the customer's CA in PEM</param>
+/// <param name="Hsms">ordered by id</param>
+public readonly record struct GetClusterTrustReply(string Key, string NextKey, string TrustAnchor, WireHsmPlace[] Hsms) : IWireFields<GetClusterTrustReply>
+{
+    public const int FieldCount = 4;
+
+    static int IWireFields<GetClusterTrustReply>.Count => FieldCount;
+
+    public static GetClusterTrustReply Read(CborReader reader)
+    {
+        var @key = Fields.Text(reader, 64, "GetClusterTrustReply.Key");
+        var @nextKey = Fields.Text(reader, 64, "GetClusterTrustReply.NextKey");
+        var @trustAnchor = Fields.Text(reader, 20000, "GetClusterTrustReply.TrustAnchor");
+        var @hsms = Fields.List(reader, 28, WireHsmPlace.Read, "GetClusterTrustReply.Hsms");
+        return new GetClusterTrustReply(@key, @nextKey, @trustAnchor, @hsms);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Key);
+        Fields.Write(writer, NextKey);
+        Fields.Write(writer, TrustAnchor);
+        Fields.WriteList(writer, Hsms, static (w, item) => item.Write(w));
     }
 }
 

@@ -1,3 +1,4 @@
+using Strongroom.Client;
 using Strongroom.Hsm;
 
 namespace Strongroom.HsmHost.Identity;
@@ -55,6 +56,17 @@ internal sealed class Vouching(HardwareIdentity identity, ClusterIdentity cluste
         }
 
         return renewed;
+    }
+
+    /// <summary>Returns the SHA-256 of the present TLS key, that of the next one or an empty text, and the customer's CA.</summary>
+    public (string Key, string NextKey, string Anchor) DescribeTrust()
+    {
+        // In this order, a key that is just being installed is in one of the two.
+        var next = module.Membership.NextKey;
+        var stored = module.Membership.Certificate;
+        using var certificate = Pem.OneCertificate(stored?.Certificate ?? cluster.Certificate, ClusterIdentity.CertificateItem);
+        using var nextKey = next is { } sealedKey ? ClusterTlsKey.OpenPair(cluster.Keys, sealedKey) : null;
+        return (ClusterTrust.KeySha256(certificate), nextKey?.Sha256 ?? "", stored?.CustomerCa ?? cluster.Anchor);
     }
 
     /// <summary>Returns every certificate with its expiry and warning level.</summary>

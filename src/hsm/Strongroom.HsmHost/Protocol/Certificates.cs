@@ -30,6 +30,13 @@ internal static class Certificates
         );
     }
 
+    public static Outcome<GetClusterTrustReply> GetTrust(Exchange exchange, GetClusterTrustRequest request)
+    {
+        var hsms = Health.ListHsms(exchange, new()).Value.Hsms;
+        var (key, nextKey, anchor) = exchange.Peer.Hsm.Vouching.DescribeTrust();
+        return new GetClusterTrustReply(key, nextKey, anchor, hsms);
+    }
+
     public static Outcome<RequestCertificateReply> Request(Exchange exchange, RequestCertificateRequest request) =>
         exchange.Module.Cluster.MayRequestCertificate(exchange.Caller).With(new RequestCertificateReply(exchange.Peer.Hsm.Vouching.Request));
 

@@ -86,6 +86,7 @@ internal static class Functions
         Deferred<CompareHeadsRequest, CompareHeadsReply>(Heads.CompareAsync).FromAnyView(),
         Deferred<AttestKeyRequest, AttestKeyReply>(Certificates.AttestAsync),
         Immediate<RequestCertificateRequest, RequestCertificateReply>(Certificates.Request),
+        Immediate<GetClusterTrustRequest, GetClusterTrustReply>(Certificates.GetTrust),
         Deferred<RequestNextKeyRequest, RequestNextKeyReply>(Certificates.RequestNextKeyAsync),
         Deferred<InstallCertificateRequest, InstallCertificateReply>(Certificates.InstallAsync),
         Immediate<GetSettingsRequest, GetSettingsReply>(Settings.Get),

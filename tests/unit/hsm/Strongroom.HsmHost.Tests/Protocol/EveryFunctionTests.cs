@@ -64,6 +64,7 @@ public sealed class EveryFunctionTests(TestHsm hsm) : IClassFixture<TestHsm>
         (Function.GetEarlierGcmUse, Ok, Ok, Ok, (hsm, _, _) => AskAsync<GetEarlierGcmUseRequest, GetEarlierGcmUseReply>(hsm, new())),
         (Function.GetStoreMembers, Ok, Ok, Ok, (hsm, _, _) => AskAsync<GetStoreMembersRequest, GetStoreMembersReply>(hsm, new())),
         (Function.Probe, Ok, Ok, Ok, (hsm, _, _) => AskAsync<ProbeRequest, ProbeReply>(hsm, new())),
+        (Function.GetClusterTrust, Ok, Ok, Ok, (hsm, _, _) => AskAsync<GetClusterTrustRequest, GetClusterTrustReply>(hsm, new())),
         (Function.GetFipsModule, Ok, Ok, Ok, (hsm, _, _) => AskAsync<GetFipsModuleRequest, GetFipsModuleReply>(hsm, new())),
         (Function.GetQuote, Rejected, Rejected, Rejected, (hsm, _, _) => AskAsync<GetQuoteRequest, GetQuoteReply>(hsm, new(new byte[8]))),
         (Function.GetTpmCertificate, In, Rejected, In, (hsm, _, _) => AskAsync<GetTpmCertificateRequest, GetTpmCertificateReply>(hsm, new())),

@@ -49,7 +49,7 @@ internal static class FunctionRights
             RenewTrustAnchor
         ),
         // Functions that need only one admin.
-        Alone(Permission.RequestCertificate, "clients notice nothing until a certificate is installed", RequestCertificate, RequestNextKey),
+        Alone(Permission.RequestCertificate, "nobody can use the key until a certificate is installed", RequestCertificate, RequestNextKey),
         Alone(Permission.SetQuorumTimeouts, "a limit that is too short would prevent the approval of its own correction", SetQuorumTimeouts),
         Alone(
             Permission.GenerateAdminTokens,
@@ -142,6 +142,7 @@ internal static class FunctionRights
             ListHsms,
             GetClusterRotation,
             GetFipsModule,
+            GetClusterTrust,
             Probe,
             GetQuote
         ),
