@@ -261,6 +261,21 @@ bool sr_path_status(const char *path, struct sr_file_status *status) {
   return stat(path, &s) == 0 && describe(&s, status);
 }
 
+bool sr_file_publish(const char *path, const char *text, size_t size) {
+  char draft[1100];
+  snprintf(draft, sizeof draft, "%s.XXXXXX", path);
+  int fd = mkostemp(draft, O_CLOEXEC);
+  if (fd < 0) return false;
+  errno = ENOSPC;  // a short write does not set it
+  bool is_written =
+      write(fd, text, size) == (ssize_t)size && fchmod(fd, 0644) == 0 && fsync(fd) == 0 && rename(draft, path) == 0;
+  int cause = errno;
+  close(fd);
+  if (!is_written) unlink(draft);
+  errno = cause;
+  return is_written;
+}
+
 void sr_file_rename(const char *from, const char *to) {
   syscall(SYS_renameat2, AT_FDCWD, from, AT_FDCWD, to, RENAME_NOREPLACE);
 }

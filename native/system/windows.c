@@ -226,6 +226,13 @@ bool sr_path_status(const char *path, struct sr_file_status *status) {
   return found;
 }
 
+// Only `strongroom connect` configures a file that the library writes, and it does not run on Windows.
+bool sr_file_publish(const char *path, const char *text, size_t size) {
+  (void)path, (void)text, (void)size;
+  errno = ENOSYS;
+  return false;
+}
+
 void sr_file_rename(const char *from, const char *to) {
   MoveFileW(widen(from, (wide_text){0}), widen(to, (wide_text){0}));
 }

@@ -89,6 +89,7 @@ struct mock_control {
   _Atomic uint64_t counts[256];      // number of frames by function
 
   struct mock_place places[MOCK_PLACES];  // its list of HSMs; empty: it refuses to list, like an older release
+  char key[65], next_key[65];             // its answer to GetClusterTrust; without a key it refuses
 
   // Data that all HSMs of a cluster know. It is stored in the control of the first one.
   uint64_t created[MOCK_CREATIONS], created_as[MOCK_CREATIONS];  // ids of requests that created keys, and their handles

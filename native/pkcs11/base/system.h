@@ -109,6 +109,8 @@ int sr_file_open(const char *path);
 int sr_file_open_log(const char *path);
 bool sr_file_status(int fd, struct sr_file_status *status);
 bool sr_path_status(const char *path, struct sr_file_status *status);
+// Replaces a file completely or not at all. Everybody can read the new one. Not available on Windows.
+bool sr_file_publish(const char *path, const char *text, size_t size);
 // Does nothing if `to` exists.
 void sr_file_rename(const char *from, const char *to);
 // Makes `fd` refer to the file of `next`, while other threads write to it.

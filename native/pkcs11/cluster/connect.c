@@ -138,14 +138,13 @@ static enum sr_io greet(struct steps *s) {
   struct sr_attempt *a = s->attempt;
   struct sr_tls *tls = sr_trust_new_tls(&s->cluster->trust, a->error, sizeof a->error);
   if (tls == NULL) return SR_IO_UNTRUSTED;
-  uint8_t hash[32];
+  uint8_t *hash = a->key_hash;
   s->wait.total = 0;
   s->connection->peer = a->peer;
   s->connection->last_peer = a->last_peer;
   enum sr_io io = sr_connection_open(s->connection, &a->address, tls, &s->wait, hash, a->error, sizeof a->error);
   if (io == SR_IO_OK && !sr_trust_has_key(&s->cluster->trust, hash)) {
-    snprintf(a->error, sizeof a->error,
-             "the server's certificate is valid under the customer CA, but does not have the cluster's key");
+    snprintf(a->error, sizeof a->error, "%s", sr_trust_refusal(&s->cluster->trust));
     return SR_IO_UNTRUSTED;
   }
   if (io == SR_IO_OK) io = say_hello(s);
@@ -250,6 +249,15 @@ enum sr_io sr_connect(struct sr_cluster *cluster, struct sr_connection *c, struc
   }
   if (io != SR_IO_OK) sr_connection_close(c);
   else sr_log(SR_LOG_DEBUG, "connected to %s at %s port %u", attempt->id, attempt->address.host, attempt->address.port);
+  return io;
+}
+
+enum sr_io sr_call_on_new_connection(struct sr_cluster *cluster, struct sr_connection *c, struct sr_attempt *attempt,
+                                     struct sr_call *call) {
+  struct steps s = {.cluster = cluster, .connection = c, .attempt = attempt, .wait.limit = attempt->silence};
+  enum sr_io io = greet(&s);
+  if (io == SR_IO_OK) io = attach(&s, false);
+  if (io == SR_IO_OK) io = ask(&s, call, "the request");
   return io;
 }
 

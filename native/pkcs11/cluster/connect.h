@@ -18,6 +18,7 @@ struct sr_attempt {
   char home_id[33];    // an HSM with this id is never reset, because it may have several addresses
 
   char id[33];
+  uint8_t key_hash[32];  // of the key that the server has proved
   uint64_t round_trip;  // nanoseconds
   bool has_shown_ticket, has_asked_to_move;
   char error[192];
@@ -25,6 +26,10 @@ struct sr_attempt {
 
 // Also requests the cluster's list of HSMs if that is due. After a failure, the connection is closed.
 enum sr_io sr_connect(struct sr_cluster *cluster, struct sr_connection *c, struct sr_attempt *attempt);
+
+// Sends one call on a connection that presents no ticket. The caller reads the reply, and closes the connection.
+enum sr_io sr_call_on_new_connection(struct sr_cluster *cluster, struct sr_connection *c, struct sr_attempt *attempt,
+                                     struct sr_call *call);
 
 // Whether the HSM answers a Hello on a new connection, which is then closed. Gives up if data arrives on `awaited`.
 bool sr_answers_hello(struct sr_cluster *cluster, struct sr_connection *c, struct sr_attempt *attempt,

@@ -278,7 +278,7 @@ void sr_hsms_list(struct sr_hsms *hsms, const sr_hsm_place *places, size_t count
 void sr_hsms_init(struct sr_hsms *hsms, const struct sr_cluster_config *config, uint64_t random) {
   hsms->random = random | 1;
   hsms->zone = config->zone;
-  sr_hsms_configure(hsms, config->hsms, config->hsm_count);
+  sr_hsms_configure(hsms, config->facts.hsms, config->facts.hsm_count);
 }
 
 void sr_hsms_end(struct sr_hsms *hsms) {

@@ -229,7 +229,7 @@ static bool reread_addresses(struct sr_cluster *cluster) {
   const struct sr_cluster_config *own =
       config != NULL ? sr_config_cluster(config, cluster->index, cluster->config->cluster_id) : NULL;
   pthread_mutex_lock(&cluster->lock);
-  bool has_changed = own != NULL && sr_hsms_configure(&cluster->hsms, own->hsms, own->hsm_count);
+  bool has_changed = own != NULL && sr_hsms_configure(&cluster->hsms, own->facts.hsms, own->facts.hsm_count);
   pthread_mutex_unlock(&cluster->lock);
   sr_config_free(config);
   if (has_changed) sr_log(SR_LOG_INFO, "the HSMs in the configuration have changed");

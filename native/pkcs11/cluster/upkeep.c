@@ -3,6 +3,7 @@
 #include "base/system.h"
 #include "cluster/connect.h"
 #include "cluster/exchange.h"
+#include "cluster/follow.h"
 #include "cluster/pool.h"
 
 enum { RETURN_INTERVAL = 5000, HOME_INTERVAL = 15000 };  // milliseconds
@@ -76,6 +77,7 @@ void sr_cluster_keep_up(struct sr_cluster *cluster) {
   uint64_t now = sr_now(), due = atomic_load_explicit(&cluster->return_at, memory_order_relaxed);
   sr_cluster_renew_ticket(cluster);
   if (sr_is_list_due(cluster, now)) ask_for_list(cluster);
+  if (sr_follow_is_due(cluster, now)) sr_follow(cluster, healthy_hsm(cluster));
   if (now < due || !atomic_compare_exchange_strong(&cluster->return_at, &due, now + RETURN_INTERVAL)) return;
   keep_home_connected(cluster, now);
   return_to_best(cluster, now);

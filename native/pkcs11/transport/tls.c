@@ -116,6 +116,17 @@ static bool add_client(SSL_CTX *ssl, const struct sr_cluster_config *config) {
          (use_pem(ssl, &config->certificate, use_certificates) && use_pem(ssl, &config->key, use_key));
 }
 
+// For a client that follows the cluster. sr_trust_has_key identifies the server, so the CA can change.
+static int check_only_dates(X509_STORE_CTX *store, void *unused) {
+  (void)unused;
+  const X509 *certificate = X509_STORE_CTX_get0_cert(store);
+  int verdict = X509_V_OK;
+  if (X509_cmp_current_time(X509_get0_notBefore(certificate)) >= 0) verdict = X509_V_ERR_CERT_NOT_YET_VALID;
+  if (X509_cmp_current_time(X509_get0_notAfter(certificate)) <= 0) verdict = X509_V_ERR_CERT_HAS_EXPIRED;
+  X509_STORE_CTX_set_error(store, verdict);
+  return verdict == X509_V_OK;
+}
+
 struct sr_tls_context *sr_tls_context_new(const struct sr_cluster_config *config, char *error, size_t error_size) {
   struct sr_tls_context *context = calloc(1, sizeof *context);
   if (context == NULL) return NULL;
@@ -132,6 +143,7 @@ struct sr_tls_context *sr_tls_context_new(const struct sr_cluster_config *config
     SSL_CTX_set_mode(ssl, SSL_MODE_AUTO_RETRY | SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
     // The customer's CA may be an intermediate one, so trust each certificate in the file without its issuer.
     X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(ssl), X509_V_FLAG_PARTIAL_CHAIN);
+    if (config->learned_file[0] != '\0') SSL_CTX_set_cert_verify_callback(ssl, check_only_dates, NULL);
     good = add_anchors(ssl, config->ca.text, config->ca.size);
   }
   const char *file = config->ca_file;

@@ -130,14 +130,9 @@ static void get_mechanisms(sr_writer *w, struct request *q) {
   }
 }
 
-static void list_hsms(sr_writer *w, struct request *q) {
+static void put_places(sr_writer *w) {
   size_t count = 0;
   while (count < MOCK_PLACES && atomic_load(&mock_control->places[count].port) != 0) count++;
-  if (count == 0) {
-    mock_refuse(w, q, CKR_FUNCTION_NOT_SUPPORTED, "this HSM does not serve the function");
-    return;
-  }
-  mock_begin_reply(w, q, 1, CKR_OK);
   sr_put_array(w, count);
   for (size_t i = 0; i < count; i++) {
     char zone[32];
@@ -149,6 +144,27 @@ static void list_hsms(sr_writer *w, struct request *q) {
     sr_put_uint(w, (uint64_t)port);
     put_string(w, zone);
   }
+}
+
+static void list_hsms(sr_writer *w, struct request *q) {
+  if (atomic_load(&mock_control->places[0].port) == 0) {
+    mock_refuse(w, q, CKR_FUNCTION_NOT_SUPPORTED, "this HSM does not serve the function");
+    return;
+  }
+  mock_begin_reply(w, q, 1, CKR_OK);
+  put_places(w);
+}
+
+static void get_cluster_trust(sr_writer *w, struct request *q) {
+  if (mock_control->key[0] == '\0') {
+    mock_refuse(w, q, CKR_FUNCTION_NOT_SUPPORTED, "this HSM does not serve the function");
+    return;
+  }
+  mock_begin_reply(w, q, 4, CKR_OK);
+  put_string(w, mock_control->key);
+  put_string(w, mock_control->next_key);
+  put_string(w, "");
+  put_places(w);
 }
 
 static void open_session(sr_writer *w, struct request *q) {
@@ -214,6 +230,7 @@ static void (*const functions[256])(sr_writer *, struct request *) = {
     [SR_FUNCTION_CANCEL] = mock_continue_operation,
     [SR_FUNCTION_GENERATE_RANDOM] = generate_random,
     [SR_FUNCTION_LIST_HSMS] = list_hsms,
+    [SR_FUNCTION_GET_CLUSTER_TRUST] = get_cluster_trust,
 };
 
 void mock_reply(sr_writer *w, struct request *q) {

@@ -25,6 +25,8 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
 
     public InstanceKeyPair InstanceKey => _key;
 
+    public FollowedCluster? Followed => options.Trust.Followed;
+
     public HelloTimes Hellos { get; } = new(TimeProvider.System);
 
     public InstanceLogin Login { get; } = new();
@@ -100,6 +102,22 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
         catch (Exception e) when (e is HsmUnreachableException or HsmNotTrustedException or HsmRefusedException)
         {
             return e;
+        }
+    }
+
+    /// <summary>Returns an attached connection that leaves the login as it is.</summary>
+    public async Task<Connection> OpenWithoutTicketAsync(KnownHsm hsm, ClusterTrust trust, TimeSpan within)
+    {
+        var (connection, hello) = await GreetAsync(hsm, trust, within, isTimed: false, CancellationToken.None).InContext();
+        try
+        {
+            await AttachAsync(connection, hello, null, within, CancellationToken.None).InContext();
+            return connection;
+        }
+        catch
+        {
+            connection.Retire();
+            throw;
         }
     }
 

@@ -77,6 +77,7 @@ internal sealed class Home(TimeSpan listInterval, Connector connector, KnownHsms
         {
             var list = await connection.CallAsync<ListHsmsRequest, ListHsmsReply>(connector.NextId(), new(), within, CancellationToken.None).InContext();
             hsms.List(list.Hsms);
+            await Following.LearnAsync(connector, connection).InContext();
         }
         catch (Exception e) when (e is HsmRefusedException or HsmUnreachableException or HsmBehindException)
         {
