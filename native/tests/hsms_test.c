@@ -14,11 +14,11 @@ static struct sr_hsm_address at(const char *host) {
 // Starts again with a configuration that names so many HSMs: 10.0.0.1, 10.0.0.2 and so on.
 static void configure(unsigned count, uint64_t random) {
   memset(&hsms, 0, sizeof hsms);
-  config.hsm_count = count;
+  config.facts.hsm_count = count;
   for (unsigned i = 0; i < count; i++) {
     char host[32];
     snprintf(host, sizeof host, "10.0.0.%u", i + 1);
-    config.hsms[i] = at(host);
+    config.facts.hsms[i] = at(host);
   }
   sr_hsms_init(&hsms, &config, random);
 }

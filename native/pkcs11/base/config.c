@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/json.h"
+#include "base/learned.h"
 #include "pkcs11.h"
 #include "base/system.h"
 #include "base/text.h"
@@ -35,6 +36,11 @@ static bool parse_hash(const char *text, uint8_t out[32]) {
     n++;
   }
   return n == 64;
+}
+
+bool sr_key_hash_parse(const char *text, struct sr_key_hash *out) {
+  *out = (struct sr_key_hash){.is_set = text != NULL};
+  return text == NULL || parse_hash(text, out->bytes);
 }
 
 // The two forms of the file have different names for some members.
@@ -79,6 +85,16 @@ static bool read_hsms(const sr_json *cluster, const struct form *form, struct sr
   }
   if (*count == 0) *problem = "a cluster has no HSM";
   return *count > 0;
+}
+
+static bool read_facts(const sr_json *cluster, const struct form *form, struct sr_cluster_facts *out,
+                       const char **problem) {
+  if (!sr_key_hash_parse(sr_json_text(cluster, "cluster_key_sha256"), &out->key))
+    *problem = "cluster_key_sha256 is not 64 hexadecimal digits";
+  else if (!sr_key_hash_parse(sr_json_text(cluster, "next_cluster_key_sha256"), &out->next_key))
+    *problem = "next_cluster_key_sha256 is not 64 hexadecimal digits";
+  else return read_hsms(cluster, form, out->hsms, &out->hsm_count, problem);
+  return false;
 }
 
 static bool key_type_of(const char *name, uint64_t *type) {
@@ -138,21 +154,19 @@ static bool read_cluster(const sr_json *entry, struct sr_cluster_config *out, co
   const struct form *form;
   const sr_json *cluster = cluster_of(entry, &form);
   const char *id = sr_json_text(cluster, "cluster_id"), *label = sr_json_text(cluster, "label");
-  const char *hash = sr_json_text(cluster, "cluster_key_sha256"), *zone = sr_json_text(cluster, "zone");
-  const char *next_hash = sr_json_text(cluster, "next_cluster_key_sha256");
+  const char *zone = sr_json_text(cluster, "zone");
+  // A client that follows the cluster recognises it only by its key, so it needs one.
+  bool can_follow = form == &ours && id != NULL && sr_json_text(cluster, "cluster_key_sha256") != NULL;
+  const char *learned = can_follow ? sr_json_text(cluster, "learned_file") : NULL;
   if (id != NULL && !copy_text(out->cluster_id, sizeof out->cluster_id, id)) *problem = "cluster_id is too long";
   else if (zone != NULL && !copy_text(out->zone, sizeof out->zone, zone)) *problem = "zone is over 32 bytes";
   else if (!copy_text(out->label, sizeof out->label, label != NULL ? label : "hsm1"))
     *problem = "label is over 32 bytes";
   else if (!copy_text(out->ca_file, sizeof out->ca_file, sr_json_text(cluster, form->ca)))
     *problem = "a cluster has no file with its CA certificate (ca_file or hsm_ca_file)";
-  else if (hash != NULL && !parse_hash(hash, out->key_hash))
-    *problem = "cluster_key_sha256 is not 64 hexadecimal digits";
-  else if (next_hash != NULL && !parse_hash(next_hash, out->next_key_hash))
-    *problem = "next_cluster_key_sha256 is not 64 hexadecimal digits";
+  else if (learned != NULL && !copy_text(out->learned_file, sizeof out->learned_file, learned))
+    *problem = "learned_file is too long";
   else {
-    out->has_key_hash = hash != NULL;
-    out->has_next_key_hash = next_hash != NULL;
     const sr_json *options = sr_json_member(cluster, "options");
     out->default_key_uses = options != NULL && sr_json_flag(options, "enable_default_key_uses", false);
     const char *retry_mode = options != NULL ? sr_json_text(options, "retry_mode") : NULL;
@@ -160,7 +174,7 @@ static bool read_cluster(const sr_json *entry, struct sr_cluster_config *out, co
     out->only_tls = options != NULL && sr_json_flag(options, "disable_local_socket", false);
     out->zero_gcm_iv = options != NULL && sr_json_flag(options, "enable_zero_gcm_iv", false);
     return read_client(cluster, out, problem) && read_key_types(cluster, out, problem) &&
-           read_hsms(cluster, form, out->hsms, &out->hsm_count, problem);
+           read_facts(cluster, form, &out->configured, problem);
   }
   return false;
 }
@@ -220,6 +234,22 @@ static sr_json_document *parse_file(const char *path, char *error, size_t error_
   return document;
 }
 
+// Without a usable file, the configuration applies. The next change replaces such a file.
+static void read_learned(struct sr_cluster_config *c) {
+  char error[128];
+  c->facts = c->configured;
+  sr_json_document *document = c->learned_file[0] != '\0' ? parse_file(c->learned_file, error, sizeof error) : NULL;
+  if (document == NULL) return;
+  const sr_json *root = sr_json_root(document);
+  struct sr_cluster_facts basis, learned;
+  const char *problem;
+  if (sr_json_integer(root, "format", 0) == SR_LEARNED_FORMAT &&
+      read_facts(sr_json_member(root, "configured"), &ours, &basis, &problem) &&
+      read_facts(sr_json_member(root, "learned"), &ours, &learned, &problem) && learned.key.is_set)
+    sr_learned_apply(&c->facts, &basis, &learned);
+  sr_json_free(document);
+}
+
 static bool read_pem(const char *path, struct sr_pem *out, char *error, size_t error_size) {
   if (path[0] != '\0') out->text = sr_text_read(path, SR_MAX_CA_SIZE, &out->size, error, error_size);
   return path[0] == '\0' || out->text != NULL;
@@ -240,6 +270,7 @@ struct sr_config *sr_config_read(const char *path, char *error, size_t error_siz
   if (!read_clusters(root, config, error, error_size)) goto failed;
   for (unsigned i = 0; i < config->cluster_count; i++) {
     struct sr_cluster_config *c = &config->clusters[i];
+    read_learned(c);
     if (!read_pem(c->ca_file, &c->ca, error, error_size) ||
         !read_pem(c->client_certificate, &c->certificate, error, error_size) ||
         !read_pem(c->client_key, &c->key, error, error_size))

@@ -14,6 +14,7 @@
 // Client certificate: client_cert_path and client_key_path, or CloudHSM's client_cert_hsm_tls_path and
 // client_key_hsm_tls_path.
 // next_cluster_key_sha256: the key that will replace the one in cluster_key_sha256.
+// learned_file: makes the library follow the cluster's planned changes, and store them there (base/learned.h).
 // zone: the availability zone of this machine. HSMs in the same zone are preferred.
 // key_types: the application finds only keys of these types, unless it searches for another type explicitly. For
 // programs that fail when they find a key of an unknown type, as libp11 0.4.12 does (docs/use/openssl.md).
@@ -43,6 +44,19 @@ struct sr_hsm_address {
   uint16_t port;
 };
 
+// The SHA-256 of a SubjectPublicKeyInfo. It has no padding, and is all zeros if it is not set.
+struct sr_key_hash {
+  uint8_t bytes[32];
+  bool is_set;
+};
+
+// The parts of a configuration that planned changes of the cluster outdate.
+struct sr_cluster_facts {
+  struct sr_key_hash key, next_key;  // of the cluster's certificate; the second only while the key is being replaced
+  struct sr_hsm_address hsms[SR_MAX_HSMS];
+  unsigned hsm_count;
+};
+
 struct sr_pem {
   char *text;  // NULL: the configuration has no such file
   size_t size;
@@ -55,12 +69,9 @@ struct sr_cluster_config {
   char ca_file[1024];
   char client_certificate[1024], client_key[1024];  // paths, for clusters that enforce mTLS; empty: none
   struct sr_pem ca, certificate, key;               // the content of the three files
-  uint8_t key_hash[32];                             // SHA-256 of the SubjectPublicKeyInfo in the cluster's certificate
-  bool has_key_hash;
-  uint8_t next_key_hash[32];  // the same for the cluster's next key, while the key is being replaced
-  bool has_next_key_hash;
-  struct sr_hsm_address hsms[SR_MAX_HSMS];
-  unsigned hsm_count;
+  char learned_file[1024];                          // empty: the library does not follow the cluster
+  struct sr_cluster_facts configured;
+  struct sr_cluster_facts facts;         // the configured ones, with the changes in the learned file
   uint64_t key_types[SR_MAX_KEY_TYPES];  // CK_KEY_TYPE; the types that searches return
   unsigned key_type_count;               // 0: all
   bool tries_once;                       // calls that no HSM can serve are not repeated
@@ -89,6 +100,9 @@ const char *sr_config_path(const struct sr_config *before);
 // Reads the file, and the certificates and key that it refers to. If they are not valid, returns NULL and sets `error`.
 struct sr_config *sr_config_read(const char *path, char *error, size_t error_size);
 void sr_config_free(struct sr_config *config);
+
+// Reads 64 hexadecimal digits. NULL gives a hash that is not set.
+bool sr_key_hash_parse(const char *text, struct sr_key_hash *out);
 
 // Returns the cluster with this id, or the one at `index` if neither has an id. NULL: there is none.
 const struct sr_cluster_config *sr_config_cluster(const struct sr_config *config, unsigned index, const char *id);

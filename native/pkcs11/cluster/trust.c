@@ -1,8 +1,10 @@
 #include "cluster/trust.h"
 
+#include <errno.h>
 #include <stdio.h>
 #include <string.h>
 
+#include "base/learned.h"
 #include "base/log.h"
 
 // The first keys that were seen. They outlive the instance, and a forked child inherits them.
@@ -20,6 +22,8 @@ void sr_trust_after_fork(void) { pthread_mutex_init(&pins.lock, NULL); }
 
 void sr_trust_init(struct sr_trust *trust, const struct sr_config *config, unsigned index) {
   *trust = (struct sr_trust){.path = config->path, .index = index, .config = &config->clusters[index]};
+  trust->facts = trust->config->facts;
+  trust->follows = trust->config->learned_file[0] != '\0';
   pthread_mutex_init(&trust->lock, NULL);
 }
 
@@ -36,13 +40,14 @@ static bool is_same_pem(const struct sr_pem *a, const struct sr_pem *b) {
 // A renewed certificate always differs, so the private keys need not be compared.
 static bool is_same(const struct sr_cluster_config *a, const struct sr_cluster_config *b) {
   return is_same_pem(&a->ca, &b->ca) && is_same_pem(&a->certificate, &b->certificate) &&
-         memcmp(a->key_hash, b->key_hash, 32) == 0 && memcmp(a->next_key_hash, b->next_key_hash, 32) == 0;
+         sr_facts_equal(&a->facts, &b->facts) && sr_facts_equal(&a->configured, &b->configured) &&
+         strcmp(a->learned_file, b->learned_file) == 0;
 }
 
 // Without an id, only the CA's path shows that the file still describes this cluster. A known key is never forgotten.
 static bool is_same_cluster(const struct sr_cluster_config *old, const struct sr_cluster_config *next) {
   return next != NULL && (old->cluster_id[0] != '\0' || strcmp(old->ca_file, next->ca_file) == 0) &&
-         (next->has_key_hash || !old->has_key_hash);
+         (next->facts.key.is_set || !old->facts.key.is_set);
 }
 
 static void read_again(struct sr_trust *trust) {
@@ -62,7 +67,10 @@ static void read_again(struct sr_trust *trust) {
     sr_config_free(newer);
     return;
   }
-  sr_log(SR_LOG_INFO, "the certificates of %s have changed", trust->path);
+  sr_log(SR_LOG_INFO, "the certificates or addresses of %s have changed", trust->path);
+  // Facts that could not be stored must outlast the renewal of a certificate.
+  trust->follows = next->learned_file[0] != '\0';
+  if (!trust->follows || !sr_facts_equal(&trust->config->facts, &next->facts)) trust->facts = next->facts;
   sr_tls_context_free(trust->context);
   sr_config_free(trust->newer);
   trust->context = context;
@@ -100,12 +108,56 @@ static bool is_pinned(const struct sr_cluster_config *config, struct pin *pin, c
   return true;
 }
 
+static bool is_key(const struct sr_key_hash *key, const uint8_t hash[32]) {
+  return key->is_set && memcmp(key->bytes, hash, 32) == 0;
+}
+
+// The caller holds the lock.
+static bool has_key(const struct sr_trust *trust, const uint8_t hash[32]) {
+  if (!trust->facts.key.is_set && is_pinned(trust->config, &pins.of_slot[trust->index], hash)) return true;
+  return is_key(&trust->facts.key, hash) || is_key(&trust->facts.next_key, hash);
+}
+
 bool sr_trust_has_key(struct sr_trust *trust, const uint8_t hash[32]) {
   pthread_mutex_lock(&trust->lock);
-  const struct sr_cluster_config *config = trust->config;
-  bool is_present = config->has_key_hash ? memcmp(hash, config->key_hash, 32) == 0
-                                         : is_pinned(config, &pins.of_slot[trust->index], hash);
-  bool is_next = config->has_next_key_hash && memcmp(hash, config->next_key_hash, 32) == 0;
+  bool is_trusted = has_key(trust, hash);
   pthread_mutex_unlock(&trust->lock);
-  return is_present || is_next;
+  return is_trusted;
+}
+
+const char *sr_trust_refusal(const struct sr_trust *trust) {
+  return trust->follows ? "the server does not have the cluster's key. If that key was replaced, this client's bundle "
+                          "is stale: see `strongroom connect --help`"
+                        : "the server's certificate is valid under the customer CA, but does not have the cluster's key";
+}
+
+// The caller holds the lock.
+static bool knows(const struct sr_trust *trust, struct sr_cluster_facts *facts) {
+  if (facts->hsm_count == 0) {
+    memcpy(facts->hsms, trust->facts.hsms, sizeof facts->hsms);
+    facts->hsm_count = trust->facts.hsm_count;
+  }
+  return sr_facts_equal(&trust->facts, facts);
+}
+
+bool sr_trust_knows(struct sr_trust *trust, struct sr_cluster_facts *facts) {
+  pthread_mutex_lock(&trust->lock);
+  bool is_known = knows(trust, facts);
+  pthread_mutex_unlock(&trust->lock);
+  return is_known;
+}
+
+void sr_trust_learn(struct sr_trust *trust, struct sr_cluster_facts *facts) {
+  pthread_mutex_lock(&trust->lock);
+  read_again(trust);  // a new bundle may have been installed since the handshake
+  if (trust->follows && has_key(trust, facts->key.bytes) && !knows(trust, facts)) {
+    trust->facts = *facts;
+    if (sr_learned_write(trust->config, facts)) read_again(trust);
+    else
+      sr_log(SR_LOG_WARN,
+             "cannot store the cluster's new keys or addresses in %s: %s. Repeat `strongroom connect` now, or this "
+             "program may not reach the cluster after a restart",
+             trust->config->learned_file, strerror(errno));
+  }
+  pthread_mutex_unlock(&trust->lock);
 }

@@ -1,5 +1,5 @@
 # The library's tests as Windows programs, except for those about fork, ELF symbols, Unix sockets, Unix permissions, look-ups and /proc.
-LINUX_ONLY := $(patsubst %,tests/%_test.c,batches fork library local log lookup stress)
+LINUX_ONLY := $(patsubst %,tests/%_test.c,batches follow fork library local log lookup stress)
 WINE_TESTS := $(patsubst %.c,$(OUT)/%.exe,$(filter-out $(LINUX_ONLY),$(wildcard tests/*_test.c tests/wine/*_test.c)))
 WINE_SHARED := $(patsubst %.c,$(OUT)/%.o,$(filter-out %_test.c,$(wildcard tests/*.c tests/wine/*.c)) tests/mock/reset.c)
 

@@ -18,11 +18,30 @@ internal static class ClusterConfigurationFile
 
     public static HsmClientOptions Read(string path, string? cluster)
     {
-        var (options, fullPath) = (Read(path, cluster, ReadOptions), Path.GetFullPath(path));
+        var ((options, follows), fullPath) = (Read(path, cluster, entry => (ReadOptions(entry), entry["learned_file"] is not null)), Path.GetFullPath(path));
+        if (follows && options.ClusterId is { } id && FollowedCluster.Find(path, id) is { } followed)
+        {
+            return options with { Trust = followed.Trust, Hsms = Resolve(followed.Read().Hsms) };
+        }
+
         return options with { Trust = options.Trust.RenewedBy(_ => Task.FromResult(Read(fullPath, options.ClusterId, ReadTrust))) };
     }
 
-    private static T Read<T>(string path, string? cluster, Func<JsonNode, T> read)
+    public static T Read<T>(string path, string? cluster, Func<JsonNode, T> read) => Parse(path, root => {
+JsonNode[] known = [.. root["clusters"]!.AsArray().OfType<JsonNode>()];
+            JsonNode[] wanted = [.. known.Where(entry => cluster is null || Text(entry["cluster"] ?? entry, "cluster_id") == cluster)];
+            return wanted is [var only]
+                ? read(only)
+                : throw new InvalidDataException(
+                    $"{path} has {wanted.Length} clusters{(cluster is null ? "; specify the id of one of them" : $" with the id {cluster}")}."
+                );
+});
+
+    public static DnsEndPoint[] ReadAddresses(JsonNode hsms, string host) =>
+        [.. hsms.AsArray().Where(hsm => (bool?)hsm!["enable"] ?? true).Select(hsm => new DnsEndPoint(Text(hsm!, host)!, Port(hsm!["port"])))];
+
+    /// <exception cref="InvalidDataException">The file does not have the content that <paramref name="read"/> expects.</exception>
+    public static T Parse<T>(string path, Func<JsonNode, T> read)
     {
         if (new FileInfo(path) is { Exists: true, Length: > MaxSize })
         {
@@ -31,13 +50,7 @@ internal static class ClusterConfigurationFile
 
         try
         {
-            JsonNode[] known = [.. SavedJson.ReadNode(path)!["clusters"]!.AsArray().OfType<JsonNode>()];
-            JsonNode[] wanted = [.. known.Where(entry => cluster is null || Text(entry["cluster"] ?? entry, "cluster_id") == cluster)];
-            return wanted is [var only]
-                ? read(only)
-                : throw new InvalidDataException(
-                    $"{path} has {wanted.Length} clusters{(cluster is null ? "; specify the id of one of them" : $" with the id {cluster}")}."
-                );
+            return read(SavedJson.ReadNode(path)!);
         }
         catch (Exception damaged)
             when (damaged
@@ -69,7 +82,7 @@ internal static class ClusterConfigurationFile
         return new()
         {
             ClusterId = Text(cluster, "cluster_id"),
-            Hsms = Resolve([.. cluster[hsms]!.AsArray().Where(hsm => (bool?)hsm!["enable"] ?? true).Select(hsm => (Text(hsm!, host)!, Port(hsm!["port"])))]),
+            Hsms = Resolve(ReadAddresses(cluster[hsms]!, host)),
             Zone = Text(cluster, "zone"),
             TriesAgain = cluster["options"] is not JsonObject options || Text(options, "retry_mode") != "off",
             Trust = ReadTrust(entry),
@@ -80,15 +93,15 @@ internal static class ClusterConfigurationFile
     }
 
     // An HSM that was taken out of DNS is left out, unless it is the only one.
-    private static IPEndPoint[] Resolve((string Host, int Port)[] hsms)
+    private static IPEndPoint[] Resolve(IReadOnlyList<DnsEndPoint> hsms)
     {
         var found = new List<IPEndPoint>();
         SocketException? unknown = null;
-        foreach (var (host, port) in hsms)
+        foreach (var hsm in hsms)
         {
             try
             {
-                found.Add(NamedEndPoint.Resolve(host, port));
+                found.Add(NamedEndPoint.Resolve(hsm.Host, hsm.Port));
             }
             catch (SocketException error)
             {

@@ -9,6 +9,8 @@ namespace Strongroom.Client;
 /// </summary>
 public sealed class ClusterTrust
 {
+    internal const string Stale = "If the cluster's key was replaced, this client's bundle is stale: see `strongroom connect --help`";
+
     private const string Renewal = ". On an HSM's machine, `strongroom certificate list` shows how to renew it";
 
     private readonly X509Certificate2Collection _anchors;
@@ -42,6 +44,23 @@ public sealed class ClusterTrust
     public ClusterTrust(X509Certificate2Collection anchors, string clusterKeySha256, string? nextClusterKeySha256)
         : this(anchors, clusterKeySha256) => _nextKeySha256 = nextClusterKeySha256;
 
+    private ClusterTrust(string key, string? nextKey) => (_anchors, _keySha256, _nextKeySha256) = ([], key, nextKey);
+
+    private ClusterTrust(ClusterTrust other)
+    {
+        (_anchors, _keySha256, _nextKeySha256) = (other._anchors, other._keySha256, other._nextKeySha256);
+        (_ignoresDates, _file, Followed) = (other._ignoresDates, other._file, other.Followed);
+    }
+
+    /// <summary>Recognises the cluster only by its key, so that its CA can change. The certificate's dates still apply.</summary>
+    /// <param name="clusterKeySha256">SHA-256 of the current key.</param>
+    /// <param name="nextClusterKeySha256">SHA-256 of the next key. Null if the key is not being replaced.</param>
+    public static ClusterTrust FromKeys(string clusterKeySha256, string? nextClusterKeySha256)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(clusterKeySha256);
+        return new(clusterKeySha256, nextClusterKeySha256);
+    }
+
     /// <summary>Reads the certificates of the customer's CA from a PEM file. The client reads the file again for each new connection.</summary>
     public static ClusterTrust FromFile(string caFile, string? clusterKeySha256) => FromFile(caFile, clusterKeySha256!, null);
 
@@ -63,22 +82,34 @@ public sealed class ClusterTrust
     /// Returns a copy that also accepts the cluster after its certificate has expired, so that an admin can renew it. This has no effect if the
     /// cluster's key is not configured, because then only the certificate identifies the cluster.
     /// </summary>
-    public ClusterTrust IgnoringDates() => _keySha256 is null ? this : new(_anchors, _keySha256, _nextKeySha256) { _ignoresDates = true, _file = _file };
+    public ClusterTrust IgnoringDates() => _keySha256 is null ? this : new(this) { _ignoresDates = true };
 
     /// <summary>Returns a copy that can follow a new CA or key of the cluster.</summary>
     /// <param name="renew">Called after a server was not trusted. It returns the current trust from a source that the program trusts.</param>
     public ClusterTrust RenewedBy(Func<CancellationToken, Task<ClusterTrust>> renew) =>
-        new(_anchors, _keySha256!, _nextKeySha256)
-        {
-            _ignoresDates = _ignoresDates,
-            _file = _file,
-            Renew = renew,
-        };
+        new(this) { Renew = renew };
 
     internal Func<CancellationToken, Task<ClusterTrust>>? Renew { get; private init; }
 
-    /// <summary>Returns a copy with the CA's certificates as its file has them now.</summary>
-    internal ClusterTrust ReadAgain() => _file is null ? this : new(_file.ReadAgain(), _keySha256!, _nextKeySha256) { _ignoresDates = _ignoresDates };
+    /// <summary>Null if the client does not follow the cluster's planned changes.</summary>
+    internal FollowedCluster? Followed { get; private init; }
+
+    internal static ClusterTrust Following(FollowedCluster cluster)
+    {
+        var facts = cluster.Read();
+        return new(facts.Key, facts.NextKey) { Followed = cluster };
+    }
+
+    /// <summary>Returns a copy with the keys or the CA's certificates as their files have them now.</summary>
+    internal ClusterTrust ReadAgain()
+    {
+        if (Followed is not null)
+        {
+            return new(Followed.Trust) { _ignoresDates = _ignoresDates };
+        }
+
+        return _file is null ? this : new(_file.ReadAgain(), _keySha256!, _nextKeySha256) { _ignoresDates = _ignoresDates };
+    }
 
     /// <summary>Trusts only the customer's CA.</summary>
     internal X509ChainPolicy ChainPolicy()
@@ -108,6 +139,11 @@ public sealed class ClusterTrust
             return "the server presented no certificate";
         }
 
+        if (_anchors.Count == 0)
+        {
+            return RefuseByKey(certificate);
+        }
+
         using var chain = new X509Chain { ChainPolicy = ChainPolicy() };
 
         // Under Wine, Build also succeeds if the chain does not reach a root.
@@ -122,10 +158,28 @@ public sealed class ClusterTrust
         var configuredKeys = _nextKeySha256 is null ? _keySha256 : $"{_keySha256} and {_nextKeySha256}";
         return
             _keySha256 is null
-            || string.Equals(key, _keySha256, StringComparison.OrdinalIgnoreCase)
-            || string.Equals(key, _nextKeySha256, StringComparison.OrdinalIgnoreCase)
+            || HasKey(key)
             ? null
             : $"its certificate is valid under the customer CA, but belongs to another server or cluster: key SHA-256 {key}, configured {configuredKeys}";
+    }
+
+    private bool HasKey(string key) =>
+        string.Equals(key, _keySha256, StringComparison.OrdinalIgnoreCase) || string.Equals(key, _nextKeySha256, StringComparison.OrdinalIgnoreCase);
+
+    private string? RefuseByKey(X509Certificate2 certificate)
+    {
+        var key = KeySha256(certificate);
+        if (!HasKey(key))
+        {
+            return $"its key has the SHA-256 {key}. {Stale}";
+        }
+
+        if (!_ignoresDates && certificate.NotAfter < DateTime.Now)
+        {
+            return $"its certificate has expired{Renewal}";
+        }
+
+        return !_ignoresDates && certificate.NotBefore > DateTime.Now ? "its certificate is not valid yet. Check this machine's clock" : null;
     }
 
     private static X509Certificate2Collection ParseAnchors(string pem)

@@ -169,7 +169,7 @@ internal static class HealthCommand
     // Checks the CA that this client uses to verify the cluster, and the certificate that this client presents to the cluster.
     private static IEnumerable<string> OwnCertificates(ClusterConfiguration configuration)
     {
-        foreach (var path in new[] { configuration.CaFile, configuration.Client?.Certificate }.OfType<string>())
+        foreach (var path in new[] { configuration.Followed is null ? configuration.CaFile : null, configuration.Client?.Certificate }.OfType<string>())
         {
             foreach (var certificate in LogCertificates.Read(path))
             {

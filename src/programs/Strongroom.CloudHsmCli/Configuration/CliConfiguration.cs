@@ -52,13 +52,13 @@ internal sealed class CliConfiguration(string path, IReadOnlyList<ClusterConfigu
             var document = SavedJson.ReadNode(path);
             var clusters = document?["clusters"]?.AsArray() ?? throw new JsonException("it has no \"clusters\"");
             return clusters.Count is > 0 and <= MaxClusters
-                ? new CliConfiguration(path, [.. clusters.Select(entry => Read(entry ?? throw new JsonException("a cluster is null")))])
+                ? new CliConfiguration(path, [.. clusters.Select(entry => ReadFollowed(path, entry ?? throw new JsonException("a cluster is null")))])
                 {
                     Log = LogSettings.Of(document!),
                 }
                 : throw new JsonException($"it has {clusters.Count} clusters; 1 to {MaxClusters} are possible");
         }
-        catch (Exception e) when (e is JsonException or InvalidOperationException or FormatException)
+        catch (Exception e) when (e is JsonException or InvalidOperationException or FormatException or InvalidDataException)
         {
             throw new CommandRefusedException($"The configuration {path} is not usable: {e.Message}", e);
         }
@@ -80,6 +80,18 @@ internal sealed class CliConfiguration(string path, IReadOnlyList<ClusterConfigu
         return Clusters.FirstOrDefault(cluster => cluster.ClusterId == id)
             ?? (Clusters is [{ ClusterId: null } only] ? only with { ClusterId = id } : null)
             ?? throw new CommandRefusedException($"{path} has no cluster {id}");
+    }
+
+    private static ClusterConfiguration ReadFollowed(string path, JsonNode entry)
+    {
+        var configured = Read(entry);
+        if (entry["learned_file"] is null || configured.ClusterId is not { } id || FollowedCluster.Find(path, id) is not { } followed)
+        {
+            return configured;
+        }
+
+        var facts = followed.Read();
+        return configured with { Followed = followed, KeySha256 = facts.Key, NextKeySha256 = facts.NextKey, Hsms = [.. facts.Hsms.Select(hsm => new HostAndPort(hsm.Host, hsm.Port))] };
     }
 
     private static ClusterConfiguration Read(JsonNode entry)

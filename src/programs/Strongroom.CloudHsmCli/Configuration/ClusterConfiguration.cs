@@ -14,6 +14,9 @@ internal sealed record ClusterConfiguration(string? ClusterId, string CaFile, st
     /// <summary>The hash of the cluster's next key, while the key is being replaced. Null if it is not being replaced.</summary>
     public string? NextKeySha256 { get; init; }
 
+    /// <summary>Null if the client does not follow the cluster's planned changes.</summary>
+    public FollowedCluster? Followed { get; init; }
+
     /// <summary>The availability zone whose HSMs are preferred. Null if there is no preference.</summary>
     public string? Zone { get; init; }
 
@@ -50,7 +53,7 @@ internal sealed record ClusterConfiguration(string? ClusterId, string CaFile, st
                 WindowsDataFolder.Check(CaFile);
             }
 
-            var trust = KeySha256 is null ? ClusterTrust.FromFile(CaFile, null) : ClusterTrust.FromFile(CaFile, KeySha256, NextKeySha256);
+            var trust = Followed?.Trust ?? (KeySha256 is null ? ClusterTrust.FromFile(CaFile, null) : ClusterTrust.FromFile(CaFile, KeySha256, NextKeySha256));
             return IgnoresDates ? trust.IgnoringDates() : trust;
         }
         catch (Exception e) when (e is CryptographicException or IOException or UnauthorizedAccessException or ArgumentException)

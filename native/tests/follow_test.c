@@ -1,0 +1,154 @@
+// Tests how a library with a learned file follows its cluster. Each `serves` is a new run of a program.
+#include <unistd.h>
+
+#include "application.h"
+#include "check.h"
+
+static struct mock_hsm later;  // the cluster after a change of its key, its CA and its address
+static char path[128], learned[128], first_key[65], later_key[65];
+
+static void read_key(const struct mock_hsm *of, char hash[65]) {
+  char command[400];
+  snprintf(command, sizeof command,
+           "openssl x509 -in %s/cluster.pem -noout -pubkey | openssl pkey -pubin -outform DER | sha256sum",
+           of->directory);
+  FILE *output = popen(command, "r");
+  CHECK(fgets(hash, 65, output) != NULL);
+  pclose(output);
+}
+
+static void configure(const char *key, int port) {
+  FILE *file = fopen(path, "w");
+  fprintf(file,
+          "{\"clusters\":[{\"cluster_id\":\"cluster-mock\",\"ca_file\":\"%s/ca.crt\",\"cluster_key_sha256\":\"%s\","
+          "\"learned_file\":\"%s\",\"hsms\":[{\"address\":\"127.0.0.1\",\"port\":%d}],"
+          "\"options\":{\"retry_mode\":\"off\"}}],\"log\":{\"file\":\"%s/log\"}}",
+          hsm.directory, key, learned, port, hsm.directory);
+  fclose(file);
+}
+
+static void announce(struct mock_hsm *at, const char *key, const char *next_key) {
+  strcpy(at->control->key, key);
+  strcpy(at->control->next_key, next_key);
+}
+
+static bool serves(void) {
+  CK_SESSION_HANDLE session;
+  CHECK_EQUAL(C_Initialize(NULL), CKR_OK);
+  bool has_signed = C_OpenSession(slot, CKF_SERIAL_SESSION, NULL, NULL, &session) == CKR_OK && sign(session, 1) == CKR_OK;
+  CHECK_EQUAL(C_Finalize(NULL), CKR_OK);
+  return has_signed;
+}
+
+static bool serves_at(const struct mock_hsm *at) {
+  configure(first_key, at->port);
+  return serves();
+}
+
+static void begin(void) {
+  snprintf(learned, sizeof learned, "%s/learned.json", hsm.directory);
+  unlink(learned);
+  mock_reset(&hsm);
+  announce(&hsm, first_key, later_key);
+  announce(&later, later_key, "");
+}
+
+static void Announced_key_replaces_the_first_under_any_CA(void) {
+  begin();
+  CHECK(!serves_at(&later));
+  CHECK(is_logged("bundle is stale", ""));
+  CHECK(serves_at(&hsm));
+  CHECK(serves_at(&later));
+  CHECK(!serves_at(&hsm));
+}
+
+static void Discarded_next_key_is_forgotten(void) {
+  begin();
+  CHECK(serves_at(&hsm));
+  announce(&hsm, first_key, "");
+  CHECK(serves_at(&hsm));
+  CHECK(!serves_at(&later));
+}
+
+static void New_configured_key_ends_what_was_learned(void) {
+  begin();
+  CHECK(serves_at(&hsm));
+  configure(later_key, hsm.port);
+  CHECK(!serves());
+}
+
+static void Nothing_is_stored_without_a_proven_change(void) {
+  const char *answers[][2] = {{"", ""}, {first_key, ""}, {later_key, first_key}, {first_key, "junk"}};
+  for (size_t i = 0; i < sizeof answers / sizeof *answers; i++) {
+    begin();
+    announce(&hsm, answers[i][0], answers[i][1]);
+    CHECK(serves_at(&hsm));
+    CHECK(access(learned, F_OK) != 0);
+  }
+}
+
+static void Addresses_outlast_the_program(void) {
+  begin();
+  struct mock_hsm second;
+  mock_start_beside(&second, &hsm);
+  announce(&second, first_key, "");
+  hsm.control->places[0].port = second.control->places[0].port = hsm.port;
+  hsm.control->places[1].port = second.control->places[1].port = second.port;
+  CHECK(serves_at(&hsm));
+  hsm.control->refuse = 1;
+  CHECK(serves());
+  mock_stop(&second);
+}
+
+static void Damaged_file_is_replaced(void) {
+  const char *texts[] = {"", "[]", "{\"format\":1}", "{\"format\":1,\"configured\":{},\"learned\":7}"};
+  for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
+    begin();
+    FILE *file = fopen(learned, "w");
+    fputs(texts[i], file);
+    fclose(file);
+    CHECK(serves_at(&hsm));
+    CHECK(serves_at(&later));
+  }
+}
+
+static void Failure_to_store_is_logged(void) {
+  begin();
+  snprintf(learned, sizeof learned, "%s/missing/learned.json", hsm.directory);
+  CHECK(serves_at(&hsm));
+  CHECK(is_logged("Repeat `strongroom connect`", ""));
+}
+
+static void Expired_certificate_is_refused(void) {
+  struct mock_hsm expired;
+  char key[65];
+  begin();
+  mock_certificate_seconds = -30;
+  mock_start(&expired, 1);
+  setenv("STRONGROOM_PKCS11_CONFIG", path, 1);
+  read_key(&expired, key);
+  configure(key, expired.port);
+  CHECK(!serves());
+  CHECK(is_logged("certificate has expired", ""));
+  mock_stop(&expired);
+}
+
+int main(void) {
+  mock_start(&hsm, 0);
+  mock_start(&later, 0);
+  read_key(&hsm, first_key);
+  read_key(&later, later_key);
+  snprintf(path, sizeof path, "%s/config.json", hsm.directory);
+  setenv("STRONGROOM_PKCS11_CONFIG", path, 1);
+  RUN(Announced_key_replaces_the_first_under_any_CA);
+  RUN(Discarded_next_key_is_forgotten);
+  RUN(New_configured_key_ends_what_was_learned);
+  RUN(Nothing_is_stored_without_a_proven_change);
+  RUN(Addresses_outlast_the_program);
+  RUN(Damaged_file_is_replaced);
+  RUN(Failure_to_store_is_logged);
+  RUN(Expired_certificate_is_refused);
+  mock_stop(&hsm);
+  mock_stop(&later);
+  return CHECK_END();
+}

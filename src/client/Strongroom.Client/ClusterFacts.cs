@@ -1,0 +1,70 @@
+using System.ComponentModel;
+using System.Net;
+using System.Text.Json.Nodes;
+
+namespace Strongroom.Client;
+
+/// <summary>The parts of a client's configuration that planned changes of the cluster outdate.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class ClusterFacts
+{
+    private const string KeyMember = "cluster_key_sha256";
+    private const string NextKeyMember = "next_cluster_key_sha256";
+
+    /// <exception cref="FormatException">A value is not valid.</exception>
+    internal ClusterFacts(string? key, string? nextKey, IReadOnlyList<DnsEndPoint> hsms)
+    {
+        Key = ParseKey(key);
+        NextKey = string.IsNullOrEmpty(nextKey) ? null : ParseKey(nextKey);
+        Hsms = hsms.Count > 0 ? hsms : throw new FormatException("a cluster has no HSM");
+    }
+
+    /// <summary>The SHA-256 of the cluster's TLS key, in lower-case hex.</summary>
+    public string Key { get; }
+
+    /// <summary>The same for the key that will replace it. Null if none is announced.</summary>
+    public string? NextKey { get; }
+
+    /// <summary>The addresses of the HSMs.</summary>
+    public IReadOnlyList<DnsEndPoint> Hsms { get; }
+
+    internal static ClusterFacts Read(JsonNode cluster) =>
+        new((string?)cluster[KeyMember], (string?)cluster[NextKeyMember], ClusterConfigurationFile.ReadAddresses(cluster["hsms"]!, "address"));
+
+    internal JsonObject ToJson() =>
+        new()
+        {
+            [KeyMember] = Key,
+            [NextKeyMember] = NextKey,
+            ["hsms"] = new JsonArray([.. Hsms.Select(hsm => new JsonObject { ["address"] = hsm.Host, ["port"] = hsm.Port })]),
+        };
+
+    internal bool Trusts(string key) => key == Key || key == NextKey;
+
+    internal bool IsSame(ClusterFacts other) => Key == other.Key && NextKey == other.NextKey && Hsms.SequenceEqual(other.Hsms);
+
+    /// <summary>
+    /// Changes these configured facts to the learned ones. <paramref name="basis"/> was configured when they were learned. A value that has been
+    /// configured since then stays. If that is the key, all values stay, because the former key may be stolen.
+    /// </summary>
+    internal ClusterFacts With(ClusterFacts basis, ClusterFacts learned)
+    {
+        if (Key != basis.Key)
+        {
+            return this;
+        }
+
+        return new(learned.Key, NextKey == basis.NextKey ? learned.NextKey : NextKey, Hsms.SequenceEqual(basis.Hsms) ? learned.Hsms : Hsms);
+    }
+
+    /// <summary>If the reply lacks the address that was asked, the client comes through NAT. Then it keeps its addresses, as it keeps names.</summary>
+    internal ClusterFacts After(GetClusterTrustReply reply, IPEndPoint asked)
+    {
+        var listed = Array.ConvertAll(reply.Hsms, hsm => new DnsEndPoint(hsm.Address, (int)hsm.Port));
+        var isDirect = listed.Contains(new DnsEndPoint(asked.Address.ToString(), asked.Port)) && Hsms.All(hsm => IPAddress.TryParse(hsm.Host, out _));
+        return new(reply.Key, reply.NextKey, isDirect ? listed : Hsms);
+    }
+
+    private static string ParseKey(string? text) =>
+        text is { Length: 2 * SHA256.HashSizeInBytes } ? Convert.ToHexStringLower(Convert.FromHexString(text)) : throw new FormatException("a cluster's key is not 64 hexadecimal digits");
+}

@@ -1,0 +1,114 @@
+using System.ComponentModel;
+using System.Text;
+using System.Text.Json.Nodes;
+using Microsoft.Extensions.Logging;
+using Strongroom.Files;
+
+namespace Strongroom.Client;
+
+/// <summary>
+/// A cluster whose configuration has a <c>learned_file</c>. The programs of a machine store the cluster's planned changes in that file. The
+/// PKCS#11 library uses it by the same rules.
+/// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
+public sealed class FollowedCluster
+{
+    private const int Format = 1;
+    private const UnixFileMode Everyone = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
+
+    private readonly string _configuration;
+    private readonly string _cluster;
+
+    // Guards the two fields below. The facts differ from the stored ones only if they could not be written.
+    private readonly Lock _lock = new();
+    private Stored _stored;
+    private ClusterFacts _facts;
+
+    private FollowedCluster(string configuration, string cluster, Stored stored) =>
+        (_configuration, _cluster, _stored, _facts) = (configuration, cluster, stored, stored.Facts);
+
+    /// <summary>The trust for clients that follow this cluster.</summary>
+    public ClusterTrust Trust => ClusterTrust.Following(this);
+
+    /// <summary>Returns null if the configuration does not follow this cluster.</summary>
+    /// <param name="configuration">The path of the PKCS#11 library's configuration.</param>
+    /// <param name="cluster">The cluster's id.</param>
+    /// <exception cref="InvalidDataException">The file is not valid, or lacks the cluster.</exception>
+    public static FollowedCluster? Find(string configuration, string cluster) =>
+        ClusterConfigurationFile.Read(configuration, cluster, ReadStored) is { LearnedFile: not null } stored ? new(Path.GetFullPath(configuration), cluster, stored) : null;
+
+    /// <summary>Returns the configured facts with the learned changes. It reads the files again, because other programs change them.</summary>
+    public ClusterFacts Read()
+    {
+        lock (_lock)
+        {
+            try
+            {
+                var stored = ClusterConfigurationFile.Read(_configuration, _cluster, ReadStored) ?? _stored;
+                _facts = stored.Facts.IsSame(_stored.Facts) ? _facts : stored.Facts;
+                _stored = stored;
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)
+            {
+                // The last usable configuration stays in effect.
+            }
+
+            return _facts;
+        }
+    }
+
+    /// <summary>Takes the facts and stores them, if their key is trusted. Their sender must have proved that key.</summary>
+    internal void Learn(ClusterFacts facts, ILogger logger)
+    {
+        lock (_lock)
+        {
+            if (!Read().Trusts(facts.Key) || _stored.LearnedFile is not { } file)
+            {
+                return;
+            }
+
+            _facts = facts;
+            var content = new JsonObject { ["format"] = Format, ["configured"] = _stored.Configured.ToJson(), ["learned"] = facts.ToJson() };
+            try
+            {
+                // Several clients of one process may write at once, so the process id is not enough for the draft's name.
+                DurableFile.Replace(file, Encoding.UTF8.GetBytes(content.ToJsonString() + "\n"), Everyone, $"{file}.{Guid.NewGuid():N}");
+                _stored = _stored with { Facts = facts };
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+            {
+                logger.ChangeNotStored(file, e.Message);
+            }
+        }
+    }
+
+    // A client that follows the cluster recognises it only by its key, so it needs one.
+    private static Stored? ReadStored(JsonNode entry)
+    {
+        if (entry["cluster_key_sha256"] is null)
+        {
+            return null;
+        }
+
+        var configured = ClusterFacts.Read(entry);
+        return (string?)entry["learned_file"] is { Length: > 0 } file ? new(file, configured, ReadLearned(file, configured)) : new(null, configured, configured);
+    }
+
+    // Without a usable file, the configuration applies. The next change replaces such a file.
+    private static ClusterFacts ReadLearned(string file, ClusterFacts configured)
+    {
+        try
+        {
+            return File.Exists(file) ? ClusterConfigurationFile.Parse(file, Apply) : configured;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)
+        {
+            return configured;
+        }
+
+        ClusterFacts Apply(JsonNode root) =>
+            (int?)root["format"] == Format ? configured.With(ClusterFacts.Read(root["configured"]!), ClusterFacts.Read(root["learned"]!)) : configured;
+    }
+
+    private sealed record Stored(string? LearnedFile, ClusterFacts Configured, ClusterFacts Facts);
+}

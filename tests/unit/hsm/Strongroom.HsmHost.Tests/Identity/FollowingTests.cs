@@ -1,0 +1,112 @@
+using Strongroom.Client;
+using Strongroom.Wire;
+
+namespace Strongroom.HsmHost.Tests.Identity;
+
+/// <summary>A client whose configuration has a learned file. native/tests/follow_test.c tests the PKCS#11 library.</summary>
+[SystemTest(Needs.Processes)]
+public sealed class FollowingTests(TestHsm hsm) : IClassFixture<TestHsm>, IDisposable
+{
+    private readonly TestFolder _folder = new();
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    private string Configuration => _folder.File("configuration.json");
+
+    private string Learned => _folder.File("learned.json");
+
+    private ClusterFacts Facts => FollowedCluster.Find(Configuration, TestHsm.Cluster)!.Read();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [InlineData(null)]
+    [InlineData("")]
+    [InlineData("[]")]
+    [InlineData("""{"format":1,"configured":{},"learned":7}""")]
+    public async Task Announced_key_replaces_the_present_one(string? damagedFile)
+    {
+        Configure(hsm.KeySha256, Learned);
+        if (damagedFile is not null)
+        {
+            await File.WriteAllTextAsync(Learned, damagedFile, Cancel);
+        }
+
+        await AnnounceAsync();
+        await UseAsync();
+        await hsm.ExchangeKeyAsync();
+        await UseAsync();
+
+        Assert.Equal(hsm.KeySha256, Facts.Key);
+        Assert.Null(Facts.NextKey);
+    }
+
+    [Fact]
+    public async Task Client_that_has_missed_the_announcement_is_stale_until_it_is_configured_again()
+    {
+        var running = Configure(hsm.KeySha256, Learned);
+        await UseAsync(running);
+        Assert.False(File.Exists(Learned));
+        await hsm.ExchangeKeyAsync();
+
+        var refusal = await Assert.ThrowsAsync<HsmNotTrustedException>(() => UseAsync(running));
+        Assert.Contains("bundle is stale", refusal.Message, StringComparison.Ordinal);
+
+        Configure(hsm.KeySha256, Learned);
+        await UseAsync(running);
+    }
+
+    [Fact]
+    public async Task New_configured_key_ends_what_was_learned()
+    {
+        var running = Configure(hsm.KeySha256, Learned);
+        await AnnounceAsync();
+        await UseAsync(running);
+
+        Configure(new string('0', 64), Learned);
+
+        await Assert.ThrowsAsync<HsmNotTrustedException>(() => UseAsync(running));
+        await hsm.ExchangeKeyAsync();
+        await Assert.ThrowsAsync<HsmNotTrustedException>(() => UseAsync(running));
+    }
+
+    [Fact]
+    public async Task Program_that_cannot_write_follows_until_it_ends()
+    {
+        var running = Configure(hsm.KeySha256, _folder.File("missing/learned.json"));
+        await AnnounceAsync();
+        await UseAsync(running);
+        await hsm.ExchangeKeyAsync();
+
+        await UseAsync(running);
+        await Assert.ThrowsAsync<HsmNotTrustedException>(() => UseAsync());
+    }
+
+    private HsmClientOptions Configure(string key, string learned)
+    {
+        using var former = new TestAuthority("a former CA");
+        var authority = _folder.File("ca.crt");
+        File.WriteAllText(authority, former.Pem);
+        File.WriteAllText(
+            Configuration,
+            $$"""
+            {"clusters": [{"cluster_id": "{{TestHsm.Cluster}}", "ca_file": "{{authority}}", "cluster_key_sha256": "{{key}}",
+              "learned_file": "{{learned}}", "hsms": [{"address": "{{hsm.EndPoint.Address}}"}]}]}
+            """
+        );
+        return HsmClientOptions.FromFile(Configuration);
+    }
+
+    private async Task AnnounceAsync()
+    {
+        await using var admin = new HsmClient(hsm.Options);
+        await admin.LoginAsync(UserType.So, "admin", "adminpassword"u8.ToArray(), Cancel);
+        await admin.CallAsync<RequestNextKeyRequest, RequestNextKeyReply>(new(), Cancel);
+    }
+
+    private async Task UseAsync(HsmClientOptions? running = null)
+    {
+        await using var client = new HsmClient(running ?? HsmClientOptions.FromFile(Configuration));
+        await client.GetClusterInfoAsync(Cancel);
+    }
+}
