@@ -67,13 +67,8 @@ def certify_cluster(ca: str, key: str) -> Harm:
     )
 
 
-def announce_ca(scene: Scene, machine: Machine) -> None:
-    """The manual asks to give the clients both CAs first."""
+def create_ca(_: Scene, machine: Machine) -> None:
     machine.run("openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -days 3000 -subj /CN=next -keyout next.key -out /media/next.crt")
-    scene.lab.client.run(f"cat {VAULT}/ca/customerCA.crt /media/next.crt >both.crt && cp both.crt new.crt && mv new.crt strongroom/client/customerCA.crt")
-    scene.lab.client.run(
-        f"jq --rawfile both both.crt '.cluster_ca = $both' {VAULT}/admins/cluster.bundle >/media/new && mv /media/new {VAULT}/admins/cluster.bundle"
-    )
 
 
 EVENTS: dict[str, Event] = {
@@ -101,5 +96,5 @@ EVENTS: dict[str, Event] = {
             on_each("abc", steps(approved(f"certificate renew-hsms {ROOTS}"), approved("endpoint certificate"))),
         )
     ),
-    "new-customer-ca": planned(steps(announce_ca, certify_cluster("/media/next.crt", "-CAkey next.key"))),
+    "new-customer-ca": planned(steps(create_ca, certify_cluster("/media/next.crt", "-CAkey next.key"))),
 }

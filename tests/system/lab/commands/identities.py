@@ -125,6 +125,7 @@ USERS = Chain(
             needs_approval=True,
             on="b",
         ),
+        Row("app bundle --out /media/public.bundle", succeeds("jq -e '.cluster_key and (.pin | not)' /media/public.bundle"), "--out /proc/missing/x"),
         Row("connect /media/shop.bundle", succeeds("cloudhsm-cli key list"), "/media/allow.json", on="d", seen_on="d"),
         Row("connect /media/next.bundle", succeeds('grep -F "$STRONGROOM_PIN" /media/next.bundle'), f"{VAULT}/admins/cluster.bundle", on="d", seen_on="d"),
         Row(f"evidence --out /media/evidence {ALICE}", succeeds("grep -rq carol /media/evidence"), "--since never", on="c", seen_on="c"),
