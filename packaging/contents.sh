@@ -90,19 +90,22 @@ client_files() {
         put 644 "$texts/man/$name.1.gz" /usr/share/man/man1
     done
     completions cloudhsm-cli "$1"
+
+    # Applications' machines need `strongroom connect`, and admins' computers need `strongroom approve`.
+    put 755 "$built/strongroom" "$lib"
+    link "$lib/strongroom" /usr/bin/strongroom
+    put 644 "$texts/man/strongroom.1.gz" /usr/share/man/man1
+    completions strongroom "$1"
     documents strongroom-client
 }
 
 server_files() {
-    put 755 "$built/strongroom" "$built/strongroom-hsm" "$lib"
+    put 755 "$built/strongroom-hsm" "$lib"
     put 644 "$built/libe_sqlite3.so" "$lib"
-    link "$lib/strongroom" /usr/bin/strongroom
     put 755 packaging/prepare-service "$lib"
     put 644 packaging/systemd/*.service /usr/lib/systemd/system
     put 644 monitoring/* /usr/share/strongroom/monitoring
     link ../../strongroom/monitoring /usr/share/doc/strongroom/monitoring
-    put 644 "$texts/man/strongroom.1.gz" /usr/share/man/man1
-    completions strongroom vendor-completions
     documents strongroom "${manual[@]}"
 }
 

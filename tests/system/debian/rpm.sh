@@ -28,6 +28,11 @@ signs() {
         openssl dgst -sha256 -verify key.pem -signature signature spec
 }
 
+connects() {
+    strongroom app bundle --out cluster.bundle && root/usr/lib/strongroom/strongroom connect cluster.bundle --dir connected &&
+        (. connected/env && cloudhsm-cli user list)
+}
+
 removed() { in_root --erase strongroom-client strongroom-pkcs11 && ! find root/usr ! -type d -o -name '*strongroom*' | grep .; }
 
 check "RHEL 8 (glibc 2.28, OpenSSL 1.1.1) takes the library" eval 'system 2.28 1.1 && in_root --install "$made"/strongroom-pkcs11-*.rpm'
@@ -36,5 +41,6 @@ check "RHEL 8 refuses the client, which could not start there" refuses_client
 check "RHEL 9 and Amazon Linux 2023 (glibc 2.34, OpenSSL 3) take both" eval 'system 2.34 3 && in_root --install "$made"/*.rpm && in_root --verify --nouser --nogroup strongroom-pkcs11 strongroom-client'
 check "the modules are where OpenSSL looks on these systems" test -L root/usr/lib64/ossl-modules/cloudhsm.so -a -L root/usr/lib64/engines-3/cloudhsm.so
 check "the library signs, and cloudhsm-cli finds the key" signs
+check "connect works without the server's package" connects
 check "removal leaves nothing" removed
 finish
