@@ -21,8 +21,22 @@ public sealed record ClientConfiguration(ClientConfiguration.Cluster[] Clusters,
         string Label,
         string CaFile,
         [property: JsonPropertyName("cluster_key_sha256")] string ClusterKeySha256,
-        Hsm[] Hsms
-    );
+        Hsm[] Hsms)
+    {
+        [JsonPropertyName("next_cluster_key_sha256")]
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public string? NextClusterKeySha256 { get; init; }
+
+        /// <summary>The file in which programs store the cluster's planned changes. Null: they don't follow these.</summary>
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public string? LearnedFile { get; init; }
+
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public string? ClientCertPath { get; init; }
+
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public string? ClientKeyPath { get; init; }
+    }
 
     /// <summary>The address of an HSM.</summary>
     public sealed record Hsm(string Address, int Port);
@@ -35,6 +49,41 @@ public sealed record ClientConfiguration(ClientConfiguration.Cluster[] Clusters,
     /// <summary>Writes the file to the path that DIR/env names. Every user can read it.</summary>
     public void Write(Layout layout) =>
         PrivateFile.Write(PathIn(layout), JsonSerializer.Serialize(this, DeploymentJson.Default.ClientConfiguration) + "\n", PrivateFile.Everyone);
+
+    /// <summary>Like <see cref="Write"/>, but keeps the options that a configure tool or a person has set for the same cluster.</summary>
+    internal void WriteKeepingOptions(Layout layout)
+    {
+        var document = JsonSerializer.SerializeToNode(this, DeploymentJson.Default.ClientConfiguration)!;
+        if (FindEntry(layout, Clusters[0].ClusterId) is { } former)
+        {
+            Keep(former, document["clusters"]![0]!, ["zone", "key_types", "options"]);
+            Keep(former.Root, document, ["retry_seconds"]);
+        }
+
+        PrivateFile.Write(PathIn(layout), document.ToJsonString(new JsonSerializerOptions { WriteIndented = true }) + "\n", PrivateFile.Everyone);
+
+        static void Keep(JsonNode from, JsonNode to, string[] names)
+        {
+            foreach (var name in names.Where(name => from[name] is not null))
+            {
+                to[name] = from[name]!.DeepClone();
+            }
+        }
+    }
+
+    /// <summary>Returns a cluster's entry in the file. Null if there is none, or if the file is damaged.</summary>
+    internal static JsonNode? FindEntry(Layout layout, string cluster)
+    {
+        try
+        {
+            var clusters = File.Exists(PathIn(layout)) ? SavedJson.ReadNode(PathIn(layout))?["clusters"]?.AsArray() : null;
+            return clusters?.FirstOrDefault(entry => (string?)entry?["cluster_id"] == cluster);
+        }
+        catch (Exception damaged) when (damaged is JsonException or InvalidOperationException)
+        {
+            return null;
+        }
+    }
 
     /// <summary>
     /// The client certificate that a configure tool has set for the cluster's clients on this machine. The deployment's own services present it too. Null if

@@ -34,9 +34,15 @@ public static class InstalledPrograms
     /// <summary>Creates links to the programs in DIR/bin, which DIR/env adds to PATH.</summary>
     public static void Link(Layout layout)
     {
+        LinkClients(layout);
+        Link(layout, "strongroom-hsm", Hsm);
+    }
+
+    /// <summary>Like <see cref="Link(Layout)"/>, but only for the programs of the client's package.</summary>
+    internal static void LinkClients(Layout layout)
+    {
         Directory.CreateDirectory(layout.Programs);
         Link(layout, "strongroom", Strongroom);
-        Link(layout, "strongroom-hsm", Hsm);
         foreach (var name in CloudHsmNames)
         {
             Link(layout, name, CloudHsmCli);

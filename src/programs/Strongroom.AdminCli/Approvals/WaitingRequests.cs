@@ -35,7 +35,7 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
     private ApprovalKey? _key;
     private byte[]? _passphrase;
 
-    public static Option[] Options => [Code, Reject, BundleFile, ConnectCommand.Address, .. RootsOption.All];
+    public static Option[] Options => [Code, Reject, BundleFile, .. BundleOptions.All, .. RootsOption.All];
 
     public async Task<int> RunAsync(string keyFile, CancellationToken cancel)
     {
@@ -43,17 +43,16 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
         if ((parsed.GetValue(BundleFile) ?? (File.Exists(beside) ? beside : null)) is { } file)
         {
             var bundle = Bundle.Read(file);
-            var present = await bundle.UseAsync(
-                parsed.GetValue(ConnectCommand.Address),
+            var present = await BundleOptions.ReadConnection(parsed).UseAsync(BundleOptions.ReadNewer(parsed) is { } newer ? bundle.UpdateFrom(newer) : bundle,
                 async client => isDone = await AskAsync(client, bundle.Cluster, cancel),
                 cancel
             );
-            ConnectCommand.Update(parsed, file, _approved.Aggregate(present, RequestApproval.WithMachineOf));
+            BundleOptions.Update(parsed, file, _approved.Aggregate(present, RequestApproval.WithMachineOf));
             return isDone ? 0 : 1;
         }
 
         var layout = new Layout(CommandLineOptions.FindDirectory(mayBeInstalled: true));
-        if (!File.Exists(layout.DeploymentFile) || parsed.GetValue(ConnectCommand.Address) is not null)
+        if (!File.Exists(layout.DeploymentFile) || BundleOptions.AreGiven(parsed))
         {
             throw new RefusalException(
                 $"There is no {beside}, which names the cluster.",

@@ -1,5 +1,6 @@
 using Strongroom.AdminCli.Approvals;
 using Strongroom.AdminCli.Clusters;
+using Strongroom.Deployment.Clients.Bundles;
 using Strongroom.Deployment.Clients.Credentials;
 using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Deployment.Disk.Setup;
@@ -35,12 +36,30 @@ internal static class AppCommand
             (parsed, cancel) => RunAsync(parsed, DurationOption.Read(parsed, Overlap, maxDays: 30), cancel),
             [.. CommandApprovals.LoginOptions, Out, Overlap]
         );
+        var bundle = CommandLineOptions.Command(
+            "bundle",
+            "Write a bundle without credentials, with the cluster's present key, CAs and addresses. It repairs the stale bundles of all clients and admins.",
+            "strongroom app bundle --out new.bundle",
+            WriteBundleAsync, CommandLineOptions.Directory, ClusterCommand.Cluster,
+            Out
+        );
         create.Add(Name);
         rotate.Add(Name);
         return ExampleHelp.Add(
-            new Command("app", "Write one file with an application's credentials, both CAs and all addresses.") { create, rotate },
+            new Command("app", "Write one file with an application's credentials, both CAs and all addresses.") { create, rotate, bundle },
             "strongroom app create web --out web.bundle"
         );
+    }
+
+    private static async Task<int> WriteBundleAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var (layout, file) = (parsed.Layout(), OutputFile.Check(Path.GetFullPath(parsed.GetValue(Out)!)));
+        var bundle = await Bundle.OfAsync(layout, new ClusterControl(layout).Find(parsed.GetValue(ClusterCommand.Cluster)), cancel);
+        bundle.Write(file);
+        Screen.Done($"{file} describes {bundle.Cluster}. It has no secret");
+        Screen.Line("Copy it over a channel that you trust. Admins use the same option with `approve`. On each client, run:");
+        Screen.Command($"strongroom connect NAME.bundle --update-from {ShellWord.Quote(Path.GetFileName(file))}");
+        return 0;
     }
 
     private static async Task<int> RunAsync(ParseResult parsed, TimeSpan? overlap, CancellationToken cancel)

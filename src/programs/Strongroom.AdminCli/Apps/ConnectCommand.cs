@@ -1,5 +1,3 @@
-using System.Net;
-using Strongroom.AdminCli.Clusters;
 using Strongroom.Deployment.Clients.Bundles;
 
 namespace Strongroom.AdminCli.Apps;
@@ -16,61 +14,33 @@ internal static class ConnectCommand
         HelpName = "FOLDER",
     };
 
-    public static Option<IPAddress?> Address { get; } =
-        AddressOption.Of("use only the HSM at this IP address, and leave the bundle unchanged: for a restored copy, or if the bundle's machines are gone");
-
     public static Command Create()
     {
         var command = CommandLineOptions.Command(
             "connect",
-            "On a client: check an application's bundle, and write DIR/env for PKCS#11, cloudhsm-cli and AWS's clients. Repeat it after machines were replaced.",
+            "On a client: check an application's bundle, and write DIR/env for PKCS#11, cloudhsm-cli and AWS's clients. Programs in use then follow planned changes of the cluster. After a theft, or if the bundle is stale, repeat it with --update-from.",
             "strongroom connect web.bundle --dir /etc/strongroom/web",
             RunAsync,
-            Folder,
-            Address
-        );
+            [Folder, .. BundleOptions.All]);
         command.Add(File);
         return command;
-    }
-
-    /// <summary>Stores the present HSMs in a bundle's file, so that it outlives the machines that it named first.</summary>
-    public static void Update(ParseResult parsed, string file, Bundle present)
-    {
-        // The address may be that of a drill, which a client can't distinguish from a restored site.
-        if (parsed.GetValue(Address) is not null)
-        {
-            if (!Bundle.Read(file).Hsms.Intersect(present.Hsms).Any())
-            {
-                Screen.Note($"{file} is unchanged. If the cluster has moved for good, set its member \"hsms\" to [\"{string.Join("\", \"", present.Hsms)}\"].");
-            }
-
-            return;
-        }
-
-        try
-        {
-            if (!Bundle.Read(file).Hsms.SequenceEqual(present.Hsms))
-            {
-                present.Write(file);
-            }
-        }
-        catch (Exception denied) when (denied is IOException or UnauthorizedAccessException)
-        {
-            Screen.Note($"{file} keeps its old addresses: {denied.Message}");
-        }
     }
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         var (layout, file) = (new Layout(parsed.GetValue(Folder) ?? CommandLineOptions.FindDirectory(mayBeInstalled: false)), parsed.GetValue(File)!);
-        var bundle = await BundleInstallation.RunAsync(layout, Bundle.Read(file), parsed.GetValue(Address), cancel);
-        Update(parsed, file, bundle);
+        var (bundle, failure) = await BundleInstallation.RunAsync(layout, Bundle.Read(file), BundleOptions.ReadNewer(parsed), BundleOptions.ReadConnection(parsed), cancel);
+        BundleOptions.Update(parsed, file, bundle);
         Screen.Done(
             $"{bundle.Cluster} answers{(bundle.Pin is null ? "" : $", and accepts {bundle.Pin.Split(':')[0]}")}. Its HSMs: {string.Join(", ", bundle.Hsms)}"
         );
-        if (bundle.Endpoint is not null)
+        if (failure is not null)
         {
-            Screen.Line($"AWS's clients will use {bundle.Endpoint}. To test it, run the next line, and then `aws sts get-caller-identity`.");
+            Screen.Warning($"AWS's clients will use {bundle.Endpoint}, but a call with the access key has failed: {failure.TrimEnd('.')}. To test it again, repeat this command.");
+        }
+        else if (bundle.Endpoint is not null)
+        {
+            Screen.Line($"AWS's clients will use {bundle.Endpoint}.{(bundle.AccessKeyId is null ? "" : " It accepts the access key.")}");
         }
 
         Screen.Command($". {ShellWord.Quote(layout.EnvironmentFile)}");

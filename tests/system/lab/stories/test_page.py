@@ -1,6 +1,5 @@
 """The commands of the page "Three machines" that the snapshots have not run. alice and bob approve on their own computers."""
 
-import json
 import re
 
 from commands.clusters import follow_removal, lose
@@ -88,11 +87,12 @@ def test_site_is_restored_elsewhere(scene: Scene) -> None:
     for name in ("alice", "bob"):
         lab[name].run(f"strongroom approve --key {name}.key --address {x.address}")
 
-    for bundle in (lab["alice"].disk / "cluster.bundle", lab["bob"].disk / "cluster.bundle", lab.client.disk / "web.bundle"):
-        bundle.write_text(json.dumps(json.loads(bundle.read_text()) | {"hsms": [f"{x.address}:2223"]}))
+    x.run("strongroom app bundle --out /media/new.bundle")
+    for name in ("alice", "bob"):
+        lab[name].run(f"strongroom approve --key {name}.key --update-from /media/new.bundle")
     run_while_admins_approve(lab, y, lab.invite(y, x))
     lab.members = "xy"
     lab.balance()
-    lab.client.run(page("client", "connect"))
+    lab.client.run("strongroom connect web.bundle --update-from /media/new.bundle")
     scene.settle()
     assert "Two machines don't survive the loss of x" in y.run(STATUS)

@@ -33,7 +33,9 @@ block 1 2
 [ "$(hsm epoch)" -gt "$epoch" ]
 new_hash=$(grep -oE -m 1 '[0-9a-f]{64}' out)
 HASH=$new_hash ADDRESS=$address block 3
-edit_json vault/admins/cluster.bundle ".cluster_key = \"$new_hash\""
+refused "is stale" strongroom connect vault/admins/cluster.bundle --dir updated
+strongroom app bundle --out new.bundle
+strongroom connect vault/admins/cluster.bundle --dir updated --update-from new.bundle
 diff <(tls_key "$address") <(openssl x509 -in next.crt -noout -pubkey)
 cat srv/a/client/*.json >out
 lacks "$old_hash"

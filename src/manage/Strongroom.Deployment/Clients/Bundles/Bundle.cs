@@ -7,7 +7,6 @@ using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Disk.Clients;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Servers.Endpoint;
-using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Clients.Bundles;
 
@@ -21,6 +20,15 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
     public const string OfAdmins = "cluster.bundle";
 
     internal const int CurrentFormat = 1;
+
+    /// <summary>The next step if a bundle no longer describes its cluster.</summary>
+    internal const string Renewal = "If the bundle is stale, run `strongroom app bundle --out new.bundle` on a machine of the cluster. Then repeat this command with --update-from new.bundle.";
+
+    /// <summary>The SHA-256 of the key that the cluster has announced as its next one.</summary>
+    public string? NextClusterKey { get; init; }
+
+    /// <summary>Only in DIR/installed.json: the keys that this client has trusted before.</summary>
+    public IReadOnlyList<string>? FormerClusterKeys { get; init; }
 
     /// <summary>The URL for AWS's clients. Null if the deployment has no endpoint.</summary>
     public string? Endpoint { get; init; }
@@ -61,42 +69,23 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
 
     public void Write(string file) => BundleFiles.Write(file, this);
 
-    /// <summary>Connects without a login, and returns this bundle with the cluster's present HSMs.</summary>
-    /// <param name="only">The only address to use. Null: those in the bundle, and the HSMs that these list.</param>
-    /// <param name="use">Gets the connected client.</param>
-    public async Task<Bundle> UseAsync(IPAddress? only, Func<HsmClient, Task> use, CancellationToken cancel)
+    /// <summary>Returns the keys, CAs and addresses of <paramref name="newer"/> with the credentials of this bundle.</summary>
+    public Bundle UpdateFrom(Bundle newer)
     {
-        IPEndPoint[] known = only is null ? [.. Hsms.Select(IPEndPoint.Parse).Distinct()] : [new(only, HsmAddress.Port)];
-        await using var client = new HsmClient(
-            new HsmClientOptions
-            {
-                ClusterId = Cluster,
-                Hsms = known,
-                FollowCluster = only is null,
-                Trust = new ClusterTrust(Parse(ClusterCa), ClusterKey),
-                Application = "strongroom",
-                ReachWithin = TimeSpan.FromSeconds(15),
-            }
-        );
-        var listed = await ListAsync(client, known, cancel);
-        await use(client);
-        var places = Array.ConvertAll(listed, hsm => new IPEndPoint(IPAddress.Parse(hsm.Address), (int)hsm.Port));
-
-        // Other machines don't reach an HSM on a loopback address.
-        var reachable = Array.FindAll(places, place => !IPAddress.IsLoopback(place.Address));
-        var present = this with { Hsms = [.. (reachable is [] ? places : reachable).Select(place => place.ToString())] };
-
-        // A restored copy has the identity of its original, but none of its HSMs. Its clients must not call the original's endpoint.
-        if (only is null || Endpoint is null || Hsms.Select(IPEndPoint.Parse).Intersect(places).Any())
+        if (newer.Cluster != Cluster)
         {
-            return present;
+            throw new RefusalException($"The bundles are for different clusters: {Cluster} and {newer.Cluster}.", $"Run `strongroom app bundle` on a machine of {Cluster}.");
         }
 
-        return present with
+        if (newer.Endpoint is null && AccessKeyId is not null)
         {
-            Endpoint = new UriBuilder(Endpoint) { Host = only.ToString() }.Uri.GetLeftPart(UriPartial.Authority),
-        };
+            throw new RefusalException("The new bundle has no endpoint for the access key.", "Run `strongroom app bundle` on a machine that serves the KMS.");
+        }
+
+        return newer with { Pin = Pin, AccessKeyId = AccessKeyId, SecretAccessKey = SecretAccessKey, Issued = Issued };
     }
+
+    public bool IsSame(Bundle other) => Hsms.SequenceEqual(other.Hsms) && this == other with { Hsms = Hsms };
 
     // The default implementation would print the credentials.
     public override string ToString() => Cluster;
@@ -115,22 +104,6 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
         return all;
     }
 
-    private async Task<WireHsmPlace[]> ListAsync(HsmClient client, IPEndPoint[] known, CancellationToken cancel)
-    {
-        try
-        {
-            return (await client.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), cancel)).Hsms;
-        }
-        catch (HsmUnreachableException silent)
-        {
-            throw new RefusalException(
-                $"No HSM of {Cluster} serves at {string.Join(", ", known.Select(hsm => hsm.ToString()))}: {silent.Message}",
-                "Name a machine of the cluster that works with --address.",
-                silent
-            );
-        }
-    }
-
     internal string? FindInvalidMember()
     {
         if (Format != CurrentFormat)
@@ -143,10 +116,9 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
             return "cluster";
         }
 
-        if (ClusterKey.Length != 64 || !ClusterKey.All(char.IsAsciiHexDigit))
-        {
-            return "cluster_key";
-        }
+        if (!IsKey(ClusterKey)) { return "cluster_key"; }
+
+        if (NextClusterKey is not null && !IsKey(NextClusterKey)) { return "next_cluster_key"; }
 
         if (Parse(ClusterCa).Count == 0)
         {
@@ -175,6 +147,8 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
 
         return null;
     }
+
+    private static bool IsKey(string text) => text.Length == 64 && text.All(char.IsAsciiHexDigit);
 
     private bool HasValidEndpoint()
     {

@@ -1,17 +1,21 @@
 using System.Net;
 using System.Text;
+using Strongroom.Client;
 using Strongroom.Deployment.Disk.Clients;
 using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Clients.Bundles;
 
-/// <summary>On a client: writes DIR/client and DIR/env from a <see cref="Bundle"/>. Repeating it brings the addresses of the HSMs up to date.</summary>
+/// <summary>On a client: writes DIR/client and DIR/env from a <see cref="Bundle"/>. Repeating it brings the keys, the CA and the addresses up to date.</summary>
 public static class BundleInstallation
 {
-    /// <param name="only">The only address at which to ask the cluster. Null: those in the bundle.</param>
-    /// <returns>The bundle with the present HSMs. Its PIN has worked.</returns>
-    public static async Task<Bundle> RunAsync(Layout layout, Bundle given, IPAddress? only, CancellationToken cancel)
+    internal const string NewCredentials = "Use the application's newest bundle, or create one with `strongroom app rotate`.";
+
+    /// <param name="newer">A bundle that replaces everything that <paramref name="given"/> and this client know of the cluster.</param>
+    /// <returns>The bundle as it is now, whose PIN has worked. If its access key could not be confirmed, also the reason.</returns>
+    public static async Task<(Bundle Bundle, string? EndpointFailure)> RunAsync(Layout layout, Bundle given, Bundle? newer, BundleConnection connection, CancellationToken cancel)
     {
         var folder = new ClientFolder(layout);
         if (folder.IsInDeployment)
@@ -20,22 +24,84 @@ public static class BundleInstallation
         }
 
         RefuseOlderBundle(layout, given);
-        var bundle = await given.UseAsync(
-            only,
-            client =>
-                given.Pin?.Split(':', 2) is [var user, var password]
-                    ? client.LoginAsync(UserType.User, user, Encoding.UTF8.GetBytes(password), cancel)
-                    : Task.CompletedTask,
-            cancel
-        );
+        var installed = BundleFiles.ReadInstalled(layout) is { } found && found.Cluster == given.Cluster ? found : null;
+        if (connection.CertificateFile is null && folder.FindClientCertificate(given.Cluster) is ({ } certificate, { } key))
+        {
+            connection = connection with { CertificateFile = certificate, KeyFile = key };
+        }
+
+        var known = newer is null ? WithLearned(given, installed, folder.ReadFacts(given.Cluster)) : given.UpdateFrom(newer);
+        var bundle = await connection.UseAsync(known, client => LoginAsync(client, given, UserType.UnattendedUser, cancel), cancel);
+        var failure = bundle is { Endpoint: not null, AccessKeyId: not null } ? await EndpointTrial.RunAsync(bundle, TimeProvider.System, cancel) : null;
+
+        Write(layout, bundle, connection);
+        string[] former = installed is null ? [] : [.. installed.FormerClusterKeys ?? [], installed.ClusterKey];
+        BundleFiles.WriteInstalled(layout, bundle with
+        {
+            Pin = bundle.Pin is null ? null : UserOf(bundle) + ":",
+            AccessKeyId = null,
+            SecretAccessKey = null,
+            FormerClusterKeys = [.. former.Append(given.ClusterKey).Except([bundle.ClusterKey])],
+        });
+        return (bundle, failure);
+    }
+
+    // A copy of an earlier bundle must keep working, and must not bring back a key that may be stolen. A bundle with an unknown key starts again.
+    private static Bundle WithLearned(Bundle given, Bundle? installed, ClusterFacts? facts)
+    {
+        if (installed is null || facts is null || !(installed.FormerClusterKeys ?? []).Append(installed.ClusterKey).Contains(given.ClusterKey, StringComparer.OrdinalIgnoreCase))
+        {
+            return given;
+        }
+
+        var isOfSameKey = given.ClusterKey.Equals(facts.Key, StringComparison.OrdinalIgnoreCase);
+        var known = given with { ClusterKey = facts.Key, NextClusterKey = facts.NextKey ?? (isOfSameKey ? given.NextClusterKey : null) };
+
+        // Without a common HSM, this folder may be set up for a drill.
+        if (!installed.Hsms.Intersect(given.Hsms).Any())
+        {
+            return known;
+        }
+
+        var learned = facts.Hsms.Select(hsm => IPAddress.TryParse(hsm.Host, out var address) ? new IPEndPoint(address, hsm.Port).ToString() : null);
+        return known with { Hsms = [.. learned.OfType<string>().Union(given.Hsms)] };
+    }
+
+    // The stale password of an unattended user counts only once, so a daily `connect` does not lock the application.
+    private static async Task LoginAsync(HsmClient client, Bundle bundle, UserType type, CancellationToken cancel)
+    {
+        if (bundle.Pin?.Split(':', 2) is not [var user, var password])
+        {
+            return;
+        }
+
+        try
+        {
+            await client.LoginAsync(type, user, Encoding.UTF8.GetBytes(password), cancel);
+        }
+        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.UserTypeInvalid && type != UserType.User)
+        {
+            // HSMs before 0.8.0 don't know the other type.
+            await LoginAsync(client, bundle, UserType.User, cancel);
+        }
+        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.PinIncorrect)
+        {
+            throw new RefusalException($"The bundle is stale: the cluster refuses its password for {user}.", NewCredentials, refusal);
+        }
+    }
+
+    private static void Write(Layout layout, Bundle bundle, BundleConnection connection)
+    {
+        var folder = new ClientFolder(layout);
         folder.Create();
-        InstalledPrograms.Link(layout);
+        InstalledPrograms.LinkClients(layout);
         folder.WriteAuthority(bundle.ClusterCa);
         ClientConfiguration.Hsm[] hsms = [.. bundle.Hsms.Select(IPEndPoint.Parse).Select(hsm => new ClientConfiguration.Hsm(hsm.Address.ToString(), hsm.Port))];
         new ClientConfiguration(
-            [new(bundle.Cluster, ClientFiles.TokenLabel, folder.Authority, bundle.ClusterKey, hsms)],
+            [new(bundle.Cluster, ClientFiles.TokenLabel, folder.Authority, bundle.ClusterKey, hsms) { NextClusterKeySha256 = bundle.NextClusterKey, LearnedFile = folder.Learned, ClientCertPath = connection.CertificateFile, ClientKeyPath = connection.KeyFile }],
             new(Path.Combine(layout.Client, "pkcs11.log"), "info")
-        ).Write(layout);
+        ).WriteKeepingOptions(layout);
+        folder.DeleteLearned();
         if (bundle is { Endpoint: { } url, Region: { } region })
         {
             var endpoint = new EndpointFiles(layout);
@@ -45,8 +111,6 @@ public static class BundleInstallation
         }
 
         ShellEnvironment.Write(layout, ClientFiles.TokenLabel, bundle.Pin);
-        BundleFiles.WriteInstalled(layout, bundle with { Pin = bundle.Pin is null ? null : UserOf(bundle) + ":", AccessKeyId = null, SecretAccessKey = null });
-        return bundle;
     }
 
     private static string? UserOf(Bundle bundle) => bundle.Pin?.Split(':')[0];

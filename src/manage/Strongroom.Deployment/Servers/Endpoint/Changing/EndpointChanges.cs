@@ -99,7 +99,7 @@ public sealed class EndpointChanges(Layout layout, IProgress<ProgressReport> pro
         if (present.Trim() != trusted.Trim())
         {
             progress.Warning(
-                "The CA in this file has changed. Copy the file to the clients on other machines. Also put it into `endpoint_ca` of each bundle, or `connect` installs the old CA again."
+                "The CA in this file has changed. Copy the file to the clients on other machines. For clients with a bundle, use `strongroom app bundle` instead."
             );
         }
 

@@ -100,6 +100,17 @@ public sealed class BundleTests : IDisposable
         AssertRefused("has format 2; this version knows 1");
     }
 
+    [Fact]
+    public void UpdateFrom_keeps_only_the_credentials()
+    {
+        var moved = _bundle with { ClusterKey = new string('b', 64), Hsms = ["192.0.2.9:2223"], Endpoint = "https://other.example" };
+        var stale = _bundle with { NextClusterKey = new string('c', 64) };
+
+        Assert.Equal(moved, stale.UpdateFrom(moved with { Pin = "other:password", AccessKeyId = null, SecretAccessKey = null }));
+        Assert.Throws<RefusalException>(() => stale.UpdateFrom(moved with { Cluster = ClusterId.New().Value }));
+        Assert.Throws<RefusalException>(() => stale.UpdateFrom(moved with { Endpoint = null }));
+    }
+
     private void Change(string member, string? json)
     {
         var content = JsonNode.Parse(File.ReadAllText(BundleFile))!.AsObject();

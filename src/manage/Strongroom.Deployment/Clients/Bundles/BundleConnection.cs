@@ -1,0 +1,128 @@
+using System.Net;
+using System.Net.Security;
+using System.Security.Cryptography;
+using Strongroom.Client;
+using Strongroom.Pkcs11;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Clients.Bundles;
+
+/// <summary>Reaches the cluster of a <see cref="Bundle"/>, and learns its planned changes.</summary>
+/// <param name="Only">The only address to use. Null: those in the bundle, and the HSMs that these list.</param>
+/// <param name="CertificateFile">The full path of the client's certificate, for a cluster that enforces mTLS.</param>
+/// <param name="KeyFile">The full path of its private key.</param>
+public sealed record BundleConnection(IPAddress? Only, string? CertificateFile, string? KeyFile)
+{
+    /// <summary>Connects without a login, and returns the bundle with the cluster's present keys, CA and HSMs.</summary>
+    /// <param name="use">Gets the connected client.</param>
+    public async Task<Bundle> UseAsync(Bundle bundle, Func<HsmClient, Task> use, CancellationToken cancel)
+    {
+        // One key must vouch for the whole answer. So first find out which of the two the cluster has.
+        if (bundle.NextClusterKey is { } next)
+        {
+            await using var either = Connect(bundle, ClusterTrust.FromKeys(bundle.ClusterKey, next));
+            bundle = IsKey(await AskAsync(either, bundle, cancel), next) ? bundle with { ClusterKey = next } : bundle;
+        }
+
+        await using var client = Connect(bundle, ClusterTrust.FromKeys(bundle.ClusterKey, null));
+        var answer = await AskAsync(client, bundle, cancel);
+        if (!IsKey(answer, bundle.ClusterKey))
+        {
+            throw new RefusalException($"{bundle.Cluster} is just replacing its TLS key.", "Repeat the command.");
+        }
+
+        await use(client);
+        return Apply(bundle, answer);
+    }
+
+    private static bool IsKey(GetClusterTrustReply answer, string key) => answer.Key.Equals(key, StringComparison.OrdinalIgnoreCase);
+
+    private static async Task<GetClusterTrustReply> AskAnyReleaseAsync(HsmClient client, Bundle bundle, CancellationToken cancel)
+    {
+        try
+        {
+            return await client.CallAsync<GetClusterTrustRequest, GetClusterTrustReply>(new(), cancel);
+        }
+        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.FunctionNotSupported)
+        {
+            var list = await client.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), cancel);
+            return new(bundle.ClusterKey, bundle.NextClusterKey ?? "", bundle.ClusterCa, list.Hsms);
+        }
+    }
+
+    private Bundle Apply(Bundle bundle, GetClusterTrustReply answer)
+    {
+        var places = Array.ConvertAll(answer.Hsms, hsm => new IPEndPoint(IPAddress.Parse(hsm.Address), (int)hsm.Port));
+
+        // Other machines don't reach an HSM on a loopback address.
+        var reachable = Array.FindAll(places, place => !IPAddress.IsLoopback(place.Address));
+        var present = bundle with
+        {
+            ClusterKey = answer.Key,
+            NextClusterKey = answer.NextKey is "" ? null : answer.NextKey,
+
+            // An operator may have added the next CA for libraries before 0.10.0.
+            ClusterCa = bundle.ClusterCa.StartsWith(answer.TrustAnchor.Trim(), StringComparison.Ordinal) ? bundle.ClusterCa : answer.TrustAnchor,
+            Hsms = [.. (reachable is [] ? places : reachable).Select(place => place.ToString())],
+        };
+
+        // A restored copy has the identity of its original, but none of its HSMs. Its clients must not call the original's endpoint.
+        if (Only is null || bundle.Endpoint is null || bundle.Hsms.Select(IPEndPoint.Parse).Intersect(places).Any())
+        {
+            return present;
+        }
+
+        return present with { Endpoint = new UriBuilder(bundle.Endpoint) { Host = Only.ToString() }.Uri.GetLeftPart(UriPartial.Authority) };
+    }
+
+    private IPEndPoint[] AddressesOf(Bundle bundle) => Only is null ? [.. bundle.Hsms.Select(IPEndPoint.Parse).Distinct()] : [new(Only, HsmAddress.Port)];
+
+    private HsmClient Connect(Bundle bundle, ClusterTrust trust) =>
+        new(new HsmClientOptions
+        {
+            ClusterId = bundle.Cluster,
+            Hsms = AddressesOf(bundle),
+            FollowCluster = Only is null,
+            Trust = trust,
+            ClientCertificate = ReadCertificate(),
+            StopsWhenCertificateIsRefused = true,
+            Application = "strongroom",
+            ReachWithin = TimeSpan.FromSeconds(15),
+        });
+
+    private SslStreamCertificateContext? ReadCertificate()
+    {
+        try
+        {
+            return CertificateFile is null ? null : ClientCertificateFile.Read(CertificateFile, KeyFile);
+        }
+        catch (Exception broken) when (broken is CryptographicException or ArgumentException or InvalidDataException or IOException)
+        {
+            throw new RefusalException($"Cannot read the certificate {CertificateFile} with the key {KeyFile}: {broken.Message}", "Name PEM files with --client-cert and --client-key. The key must not be encrypted.", broken);
+        }
+    }
+
+    private async Task<GetClusterTrustReply> AskAsync(HsmClient client, Bundle bundle, CancellationToken cancel)
+    {
+        try
+        {
+            return await AskAnyReleaseAsync(client, bundle, cancel);
+        }
+        catch (HsmUnreachableException refused) when (refused.IsCertificateRefused)
+        {
+            throw new RefusalException($"{refused.Message}.", "Name a valid certificate with --client-cert and --client-key.", refused);
+        }
+        catch (HsmUnreachableException silent)
+        {
+            throw new RefusalException(
+                $"No HSM of {bundle.Cluster} serves at {string.Join(", ", AddressesOf(bundle).Select(hsm => hsm.ToString()))}: {silent.Message}",
+                $"Name a machine of the cluster that works with --address. {Bundle.Renewal}",
+                silent
+            );
+        }
+        catch (HsmNotTrustedException other)
+        {
+            throw new RefusalException($"{other.Message}.", Bundle.Renewal, other);
+        }
+    }
+}

@@ -1,0 +1,87 @@
+using System.Net.Security;
+using System.Xml;
+using System.Xml.Linq;
+using Strongroom.Deployment.Procedures.Reporting;
+
+namespace Strongroom.Deployment.Clients.Bundles;
+
+/// <summary>Calls GetCallerIdentity with a bundle's endpoint, CA and access key. That call needs no permission.</summary>
+internal static class EndpointTrial
+{
+    private static readonly TimeSpan Within = TimeSpan.FromSeconds(5);
+
+    // The server of another machine learns a new access key within a second.
+    private static readonly TimeSpan Spreading = TimeSpan.FromSeconds(2);
+
+    /// <returns>Null if the call has worked. Otherwise a failure that is not the bundle's fault: the load balancer may not exist yet.</returns>
+    /// <exception cref="RefusalException">The bundle's CA or access key is stale.</exception>
+    public static async Task<string?> RunAsync(Bundle bundle, TimeProvider time, CancellationToken cancel)
+    {
+        var errors = SslPolicyErrors.None;
+        using var handler = new Outgoing().CreateHandler();
+        handler.SslOptions.CertificateChainPolicy = PrivateCa.Policy(bundle.EndpointCa ?? "", offline: true);
+        handler.SslOptions.RemoteCertificateValidationCallback = (_, _, _, found) => (errors = found) == SslPolicyErrors.None;
+        using var http = new HttpClient(handler, disposeHandler: false) { Timeout = Within, MaxResponseContentBufferSize = 1 << 16 };
+        try
+        {
+            return await CallAsync(http, bundle, time, cancel);
+        }
+        catch (HttpRequestException failed) when (errors.HasFlag(SslPolicyErrors.RemoteCertificateChainErrors))
+        {
+            throw new RefusalException($"The certificate of {bundle.Endpoint} has expired, or is not from the bundle's CA. Nothing was changed.", Bundle.Renewal, failed);
+        }
+        catch (HttpRequestException failed)
+        {
+            return errors == SslPolicyErrors.None ? failed.GetBaseException().Message : "its certificate does not have this name";
+        }
+        catch (TaskCanceledException) when (!cancel.IsCancellationRequested)
+        {
+            return $"no answer within {Within.TotalSeconds:0} s";
+        }
+    }
+
+    private static async Task<string?> CallAsync(HttpClient http, Bundle bundle, TimeProvider time, CancellationToken cancel)
+    {
+        var signer = new RequestSigner(bundle.AccessKeyId!, bundle.SecretAccessKey!, bundle.Region!, "sts");
+        var timer = new PollTimer(Spreading, time) { Interval = Spreading / 2 };
+        while (true)
+        {
+            using var request = signer.Post(new Uri(bundle.Endpoint!), "Action=GetCallerIdentity&Version=2011-06-15"u8.ToArray(), time.GetUtcNow());
+            request.Content!.Headers.ContentType = new("application/x-www-form-urlencoded");
+            using var response = await http.SendAsync(request, cancel);
+            var answer = Parse(await response.Content.ReadAsStringAsync(cancel));
+            if (Find(answer, "Arn") is not null)
+            {
+                return null;
+            }
+
+            // A wrong secret has the same code as a wrong clock, so it does not prove that the bundle is stale.
+            if (Find(answer, "Code") != "InvalidClientTokenId")
+            {
+                return Printable.Text(Find(answer, "Message") ?? $"HTTP status {(int)response.StatusCode}");
+            }
+
+            if (timer.IsOver)
+            {
+                throw new RefusalException($"The bundle is stale: {bundle.Endpoint} refuses its access key {bundle.AccessKeyId}. Nothing was changed.", BundleInstallation.NewCredentials);
+            }
+
+            await timer.PauseAsync(cancel);
+        }
+    }
+
+    private static XElement? Parse(string text)
+    {
+        try
+        {
+            using var reader = XmlReader.Create(new StringReader(text));
+            return XElement.Load(reader);
+        }
+        catch (XmlException)
+        {
+            return null;
+        }
+    }
+
+    private static string? Find(XElement? answer, string name) => answer?.Descendants().FirstOrDefault(element => element.Name.LocalName == name)?.Value;
+}

@@ -1,0 +1,64 @@
+using System.Net;
+using Strongroom.AdminCli.Clusters;
+using Strongroom.Deployment.Clients.Bundles;
+
+namespace Strongroom.AdminCli.Apps;
+
+/// <summary>The options with which <c>connect</c> and <c>approve</c> use a bundle.</summary>
+internal static class BundleOptions
+{
+    private static readonly Option<IPAddress?> Address = AddressOption.Of("use only the HSM at this IP address, and leave the bundle unchanged: for a restored copy, or if the bundle's machines are gone");
+    private static readonly Option<string?> UpdateFrom = new("--update-from")
+    {
+        Description = "repair a stale bundle: take the cluster's key, CAs and addresses from this file, which `strongroom app bundle` writes",
+        HelpName = "FILE",
+    };
+    private static readonly Option<string?> Certificate = new("--client-cert") { Description = "this client's certificate, if the cluster enforces mTLS", HelpName = "FILE" };
+    private static readonly Option<string?> Key = new("--client-key") { Description = "its private key, if that is in another file", HelpName = "FILE" };
+
+    public static Option[] All => [Address, UpdateFrom, Certificate, Key];
+
+    public static bool AreGiven(ParseResult parsed) => All.Any(option => parsed.GetResult(option) is { Implicit: false });
+
+    public static Bundle? ReadNewer(ParseResult parsed) => parsed.GetValue(UpdateFrom) is { Length: > 0 } file ? Bundle.Read(file) : null;
+
+    public static BundleConnection ReadConnection(ParseResult parsed)
+    {
+        var (certificate, key) = (FullPath(Certificate), FullPath(Key));
+        if (certificate is null && key is not null)
+        {
+            throw new RefusalException($"{Key.Name} needs {Certificate.Name}.");
+        }
+
+        return new(parsed.GetValue(Address), certificate, key ?? certificate);
+
+        string? FullPath(Option<string?> option) => parsed.GetValue(option) is { Length: > 0 } file ? Path.GetFullPath(file) : null;
+    }
+
+    /// <summary>Stores the cluster's changes in a bundle's file, so that it outlives the key and the machines that it named first.</summary>
+    public static void Update(ParseResult parsed, string file, Bundle present)
+    {
+        // The address may be that of a drill, which a client can't distinguish from a restored site.
+        if (parsed.GetValue(Address) is not null)
+        {
+            if (!Bundle.Read(file).Hsms.Intersect(present.Hsms).Any())
+            {
+                Screen.Note($"{file} is unchanged. If the cluster has moved for good, use {UpdateFrom.Name} instead of {Address.Name}.");
+            }
+
+            return;
+        }
+
+        try
+        {
+            if (!Bundle.Read(file).IsSame(present))
+            {
+                present.Write(file);
+            }
+        }
+        catch (Exception denied) when (denied is IOException or UnauthorizedAccessException)
+        {
+            Screen.Note($"{file} keeps its old addresses and keys: {denied.Message}");
+        }
+    }
+}

@@ -1,0 +1,126 @@
+"""The page "Keep clients up to date": clients with a bundle meet planned changes, thefts and mTLS."""
+
+import json
+from contextlib import closing
+
+from checks.events import create_ca, replace_machine, unseal
+from checks.load import Load
+from machines.admins import ADMINS, VAULT, key_of
+from machines.lab import Lab, copy, find
+from machines.machine import HSM, ROOT
+from probe.promises import access_key_of
+from probe.signers import COMMANDS, Application
+from snapshots import Scene
+from stories.site import ADMIN, Site
+
+LEARNED = "strongroom/client/learned.json"
+CONNECT = "strongroom connect web.bundle"
+APPROVE = f"strongroom approve {key_of('alice')}"
+
+
+def page(name: str) -> str:
+    return find(rf"^{name}\$ (.*)", (ROOT / "docs/operate/bundles.md").read_text())
+
+
+def announce_key(lab: Lab) -> str:
+    admin = f"CLOUDHSM_ROLE=admin CLOUDHSM_PIN=alice:$(cat {VAULT}/alice.password)"
+    return find("([0-9a-f]{64})", lab["b"].run(f"{admin} cloudhsm-cli cluster certificate request --next-key --path next.csr"))
+
+
+def install_key(scene: Scene) -> None:
+    """Also changes the customer's CA."""
+    b = scene.lab["b"]
+    create_ca(scene, b)
+    b.run("openssl x509 -req -in next.csr -CA /media/next.crt -CAkey next.key -days 999 -out cluster.crt")
+    b.run(f"strongroom certificate renew-cluster --signed-cert cluster.crt --trust-anchor /media/next.crt {ADMINS}")
+
+
+def start_program(scene: Scene, kind: str) -> None:
+    with closing(Application(scene.lab, kind)) as program:
+        program.log_in(scene.promises.logins["web"])
+        assert program.signs("old", scene.promises.hsm_keys["old"])
+
+
+def test_clients_follow_planned_changes(scene: Scene) -> None:
+    lab, client = scene.lab, scene.lab.client
+    client.run("cp web.bundle first.bundle")
+    with closing(Load(scene)) as load:
+        replace_machine(scene, lab["a"])
+        key = announce_key(lab)
+        client.wait_until_succeeds(f"grep {key} {LEARNED} | grep -F {lab['d'].address}")
+        client.run(APPROVE)
+        install_key(scene)
+        for name in lab.members:
+            lab[name].signal("KILL", HSM)
+            unseal(scene, lab[name])
+            load.wait_for_calls()
+    assert not [outcome.failure for kind in COMMANDS for outcome in load.outcomes[kind] if outcome.failure]
+
+    # The bundle names none of the HSMs that still serve.
+    for name in "bc":
+        lab[name].signal("KILL", HSM)
+    for kind in COMMANDS:
+        start_program(scene, kind)
+    client.run("cloudhsm-cli key list")
+    client.run(APPROVE)
+    client.run(CONNECT)
+    client.run("cmp /media/next.crt strongroom/client/customerCA.crt")
+    assert json.loads((client.disk / "web.bundle").read_text())["cluster_key"] == key
+    client.run(f"strongroom connect first.bundle --address {lab['d'].address}")
+
+
+def test_each_client_learns_by_itself(scene: Scene) -> None:
+    key = announce_key(scene.lab)
+    for kind in COMMANDS:
+        start_program(scene, kind)
+        scene.lab.client.run(f"grep {key} {LEARNED} && rm {LEARNED}")
+
+
+def test_stale_bundle_says_so_and_is_repaired(scene: Scene) -> None:
+    lab, a, client = scene.lab, scene.lab["a"], scene.lab.client
+    client.run("configure-pkcs11 --enable-default-key-uses")
+    assert "accepts the access key" in client.run(CONNECT)
+    client.run("jq -e '.clusters[0].options.enable_default_key_uses' $STRONGROOM_PKCS11_CONFIG")
+    a.run("strongroom endpoint certificate --new-ca")
+    for name in "bc":
+        lab[name].run("strongroom endpoint certificate")
+    client.wait_until_refuses(CONNECT, "not from the bundle's CA")
+
+    announce_key(lab)
+    install_key(scene)
+    for line in (CONNECT, APPROVE, "cloudhsm-cli key list"):
+        client.assert_refuses(line, "bundle is stale")
+
+    a.run(page("a"))
+    copy(a.disk / "new.bundle", client.disk)
+    assert "accepts the access key" in client.run(page("client"))
+    client.run(page("alice").replace("--key alice.key", key_of("alice")))
+    client.run(APPROVE)
+    for kind in COMMANDS:
+        start_program(scene, kind)
+
+    a.run(f"strongroom iam key delete --access-key-id {access_key_of(client).split(':')[0]}")
+    client.wait_until_refuses(CONNECT, "stale: .* refuses its access key")
+    client.run("""jq '.pin = "web:former-password"' web.bundle >old.bundle""")
+    for _ in range(6):
+        client.assert_refuses("strongroom connect old.bundle", "stale: .* refuses its password")
+    start_program(scene, "C")
+
+
+def test_bundles_work_with_mtls(lab: Lab) -> None:
+    """Only the user named admin can enforce mTLS, so this uses the set-up that has one."""
+    site, client, files = Site(lab), lab.client, "--client-cert /media/all.crt --client-key /media/all.key"
+    site.create()
+    lab["a"].run(f"strongroom app create web --out /media/web.bundle {ADMIN}")
+    copy(lab.media / "web.bundle", client.disk)
+    client.run(f"{CONNECT} {files}")
+    for command in ("register-trust-anchor --path /media/ca.crt", "set-enforcement --level cluster"):
+        client.run(f"CLOUDHSM_ROLE=admin CLOUDHSM_PIN=admin:admin-password cloudhsm-cli cluster mtls {command}")
+
+    client.assert_refuses(f"{CONNECT} --dir other", "--client-cert")
+    client.assert_refuses(f"{CONNECT} --client-cert /media/all.crt", "Cannot read the certificate")
+    client.run(CONNECT)
+    for kind in COMMANDS:
+        with closing(Application(lab, kind)) as program:
+            program.log_in(client.run('echo "$STRONGROOM_PIN"').strip())
+    assert "No request waits" in client.run(f"cp /media/all.key admin.key && strongroom approve --key admin.key --bundle web.bundle {files}")
