@@ -24,7 +24,7 @@ public static class Jwk
             byte[] Need(string name) =>
                 members.TryGetValue(name, out var text)
                     ? Decode(path, name, text)
-                    : throw new KeyFileException($"{path}: the JWK has no \"{name}\", so it is not a private or secret key");
+                    : throw new KeyFileException($"{path}: the JWK has no \"{name}\"{ExplainMissing(name)}");
             return Name(members, "kty") switch
             {
                 "oct" => new ClearKey(Cko.SecretKey, secretType, Need("k")),
@@ -34,7 +34,12 @@ public static class Jwk
                 _ => throw new KeyFileException($"{path}: this kty and crv can't be imported. Supported: RSA, EC, OKP with Ed25519, and oct"),
             };
         }
-        catch (Exception e) when (e is JsonException or CryptographicException or InvalidOperationException or FormatException)
+        catch (JsonException e)
+        {
+            // The library's message can quote the secret.
+            throw new KeyFileException($"{path} is not a valid JWK: its JSON has an error on line {e.LineNumber + 1}, at byte {e.BytePositionInLine + 1}");
+        }
+        catch (Exception e) when (e is CryptographicException or InvalidOperationException or FormatException)
         {
             throw new KeyFileException($"{path} is not a valid JWK: {e.Message}", e);
         }
@@ -52,7 +57,7 @@ public static class Jwk
     // section 5), the keys are objects in the array "keys".
     private static void ReadMembers(string path, byte[] text, Dictionary<string, byte[]> members)
     {
-        var json = new Utf8JsonReader(text, new JsonReaderOptions { MaxDepth = 8 });
+        var json = new Utf8JsonReader(text, new JsonReaderOptions { MaxDepth = 8, AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip });
         string? name = null;
         var (depth, keys) = (1, 0);
         while (json.Read())
@@ -82,6 +87,13 @@ public static class Jwk
             );
         }
     }
+
+    private static string ExplainMissing(string name) => name switch
+    {
+        "d" or "k" => ", so it is not a private or secret key",
+        "p" or "q" or "dp" or "dq" or "qi" => ". The HSM needs an RSA key with its primes. Export the key again with p, q, dp, dq and qi, or in PKCS#8",
+        _ => ", so it is incomplete. Export the key again",
+    };
 
     private static string? Name(Dictionary<string, byte[]> members, string name) =>
         members.TryGetValue(name, out var text) ? System.Text.Encoding.UTF8.GetString(text) : null;

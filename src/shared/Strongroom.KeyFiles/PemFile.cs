@@ -36,8 +36,9 @@ public sealed class PemFile : IDisposable
         Blocks.ForEach(block => CryptographicOperations.ZeroMemory(block.Der));
     }
 
-    private static List<(string Label, byte[] Der)> Decode(ReadOnlySpan<char> text)
+    private static List<(string Label, byte[] Der)> Decode(Span<char> text)
     {
+        QuotedPem.Unquote(text);
         List<(string, byte[])> blocks = [];
         for (; PemEncoding.TryFind(text, out var fields); text = text[fields.Location.End..])
         {

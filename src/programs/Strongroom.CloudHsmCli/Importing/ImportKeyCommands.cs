@@ -29,6 +29,7 @@ internal static class ImportKeyCommands
         Description = "password of an encrypted file (default: ask)",
         HelpName = "PASSPHRASE",
     };
+    private static readonly Option<bool> KeepText = new(RawKeyFile.KeepText) { Description = "use the file's text as the key, even if it looks like Base64 or hexadecimal digits" };
     private static readonly Option<string[]> Attributes = CommonOptions.Attributes();
     private static readonly Option<string[]> PublicAttributes = CommonOptions.Attributes("--public-attributes");
     private static readonly Option<string> SecretClass = new Option<string>("--key-type-class")
@@ -65,9 +66,7 @@ internal static class ImportKeyCommands
             Path,
             Label,
             NewKey.Session,
-            Attributes,
-            SecretClass
-        );
+            Attributes, SecretClass, KeepText);
     }
 
     private static Command Define(CommandShell shell, string name, string description, Func<Call, string, byte[], ClearKey> read, params Option[] options) =>
@@ -81,8 +80,8 @@ internal static class ImportKeyCommands
     private static ClearKey RawKey(Call call, string path, byte[] file)
     {
         var kind = call.Need(SecretClass);
-        RawKeyFile.Check(path, file, kind);
-        return new(Cko.SecretKey, SecretClasses[kind].Number, [.. file]);
+        var notes = RawKeyFile.Check(path, file, kind, call.Get(KeepText));
+        return new(Cko.SecretKey, SecretClasses[kind].Number, [.. file]) { Notes = notes };
     }
 
     private static async Task<JsonNode> RunAsync(Call call, Func<Call, string, byte[], ClearKey> read)

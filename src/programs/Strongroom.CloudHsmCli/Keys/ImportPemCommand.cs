@@ -28,8 +28,8 @@ internal static class ImportPemCommand
     {
         var path = call.Need(Path);
         var template = NewKey.Public(call.Need(Label), call.Get(NewKey.Session)).Set(Cka.Class, KeyClass.Public.Number);
-        var wanted = call.Need(KeyTypeClass) == RsaPublic ? KeyKind.Rsa : KeyKind.Ec;
-        template.Set(SecretFile.ReadPublicKey(path, wanted.Numbers)).Set(call.Get(Attributes) ?? []);
+        ulong[] wanted = call.Need(KeyTypeClass) == RsaPublic ? [Ckk.Rsa] : [Ckk.Ec, Ckk.EcEdwards, Ckk.EcMontgomery];
+        template.Set(SecretFile.ReadPublicKey(path, wanted)).Set(call.Get(Attributes) ?? []);
         var cluster = await call.LoggedInAsync();
         var session = await cluster.SessionAsync(call.Cancel);
         var key = await session.CreateObjectAsync(template.ToArray(), call.Cancel);

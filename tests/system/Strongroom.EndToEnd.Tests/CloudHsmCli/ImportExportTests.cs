@@ -131,6 +131,17 @@ public sealed class ImportExportTests : IDisposable
         Assert.Equal(OpenSslCommand.Run("pkey", "-in", pem, "-pubout").MustSucceed().Output.Trim(), File.ReadAllText(_scratch["public.pem"]).Trim());
     }
 
+    [Theory]
+    [InlineData("RSA", "rsa-public")]
+    [InlineData("EC -pkeyopt ec_paramgen_curve:secp256k1", "ec-public")]
+    [InlineData("ED25519", "ec-public")]
+    [InlineData("X25519", "ec-public")]
+    public void Import_accepts_the_public_key_of_each_type_of_private_key(string algorithm, string kind)
+    {
+        OpenSslCommand.Run("pkey", "-in", Generate($"-algorithm {algorithm}"), "-pubout", "-out", _scratch["key.pub"]).MustSucceed();
+        _cli.AsUser("key", "import", "pem", "--path", _scratch["key.pub"], "--label", _label, "--key-type-class", kind);
+    }
+
     [Fact]
     public void Import_accepts_a_JWK_set_with_one_key()
     {

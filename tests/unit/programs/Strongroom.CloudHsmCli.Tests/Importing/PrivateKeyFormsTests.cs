@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Security.Cryptography;
 using System.Text;
+using System.Text.Json.Nodes;
 using Strongroom.CloudHsmCli.Importing;
 using Strongroom.KeyFiles;
 
@@ -167,6 +168,48 @@ public sealed class PrivateKeyFormsTests : IDisposable
         File.WriteAllBytes(Made, both);
         Assert.Contains("may be damaged", Assert.Throws<KeyFileException>(() => Read("")).Message, StringComparison.Ordinal);
     }
+
+    [Theory]
+    [InlineData("pkcs8 -topk8 -nocrypt")]
+    [InlineData("rsa -traditional -aes128 -passout pass:secret1")]
+    public void PEM_is_read_from_a_string_of_JSON_or_of_an_env_file(string command)
+    {
+        using var key = RSA.Create(RsaKey);
+        Make(command, key);
+        var pem = File.ReadAllText(Made);
+        string[] forms =
+        [
+            pem.ReplaceLineEndings(@"\n"),
+            pem.ReplaceLineEndings(@"\\n"),
+            $"KEY={pem.ReplaceLineEndings(@"\r\n")}",
+            $"KEY='{pem.Trim()}'",
+            $"\"{pem.ReplaceLineEndings(@"\n").Replace("/", @"\/", StringComparison.Ordinal).Replace("=", @"\u003d", StringComparison.Ordinal)}\"",
+            new JsonObject { ["private_key"] = $"{key.ExportSubjectPublicKeyInfoPem()}\n{pem}" }.ToJsonString(),
+        ];
+        Assert.All(forms, form =>
+        {
+            File.WriteAllText(Made, form);
+            using var read = Read("secret1");
+            Assert.Equal(key.ExportSubjectPublicKeyInfo(), read.PublicKey);
+        });
+    }
+
+    [Theory]
+    [InlineData("// old: \"k\":\"AAAA\"\n{\"kty\":\"oct\",\"k\":/* new */\"a2V5\"}")]
+    [InlineData("""{"keys":[{"kty":"oct","k":"a2V5",},],}""")]
+    public void JWK_can_have_comments_and_trailing_commas(string text)
+    {
+        using var key = Jwk.Read("", Encoding.UTF8.GetBytes(text), 0);
+        Assert.Equal("key"u8.ToArray(), key.Bytes.ToArray());
+    }
+
+    [Theory]
+    [InlineData("""{"kty":"RSA","n":"AQAB","e":"AQAB"}""", "not a private")]
+    [InlineData("""{"kty":"RSA","n":"AQAB","e":"AQAB","d":"AQAB"}""", "with its primes")]
+    [InlineData("""{"kty":"EC","crv":"P-256","d":"AQAB"}""", "incomplete")]
+    [InlineData("{\n\"k\":topsecret}", "on line 2")]
+    public void Refusal_of_a_JWK_names_the_cause(string text, string cause) =>
+        Assert.Contains(cause, Assert.Throws<KeyFileException>(() => Jwk.Read("", Encoding.UTF8.GetBytes(text), 0)).Message, StringComparison.Ordinal);
 
     // The key of RFC 8037, A.1.
     [Theory]

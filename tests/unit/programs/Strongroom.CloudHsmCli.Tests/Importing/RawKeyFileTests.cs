@@ -9,6 +9,11 @@ public sealed class RawKeyFileTests
     [Theory]
     [InlineData("aes", "00112233445566778899aabbccddeeff00112233445566778899aabbccddeeff\n", "has 65 bytes, which are hexadecimal digits")]
     [InlineData("aes", "00112233445566778899AABBCCDDEEFF", "hexadecimal digits")]
+    [InlineData("aes", "ABEiM0RVZneImaq7zN3u/w==", "Base64")]
+    [InlineData("des3", "ABEiM0RVZneImaq7zN3u/w==", "Base64")]
+    [InlineData("aes", "ABEiM0RVZneImaq7zN3u_w\r\n", "base64url")]
+    [InlineData("aes", "\"ABEiM0RVZneImaq7zN3u/w\"", "Base64")]
+    [InlineData("aes", "ABEiM0RVZneImaq7zN3u/wARIjNEVWZ3", "--keep-text")]
     [InlineData("aes", "seventeen letters", "has 17 bytes; a key of the class aes has 16, 24 or 32")]
     [InlineData("des3", "sixteen letters!", "has 16 bytes; a key of the class des3 has 24")]
     public void File_that_cannot_be_the_raw_key_is_refused(string kind, string file, string cause) =>
@@ -21,5 +26,17 @@ public sealed class RawKeyFileTests
     [Theory]
     [InlineData("aes", "sixteen letters!")]
     [InlineData("generic-secret", "00112233445566778899aabbccddeeff\n")]
-    public void Other_files_are_accepted(string kind, string file) => RawKeyFile.Check("key", Encoding.ASCII.GetBytes(file), kind);
+    [InlineData("generic-secret", "ABEiM0RVZneImaq7zN3u/w==")]
+    [InlineData("generic-secret", "\uFEFFGr\u00FC\u00DFe")]
+    [InlineData("generic-secret", "a\0b\0\r\0\n\0")]
+    [InlineData("aes", "ABEiM0RVZneImaq7zN3u/w==", true)]
+    [InlineData("aes", "00112233445566778899aabbccddeeff", true)]
+    public void Other_text_is_accepted_with_a_note(string kind, string file, bool keepsText = false) =>
+        Assert.Contains("is text", Assert.Single(RawKeyFile.Check("key", Encoding.UTF8.GetBytes(file), kind, keepsText)), StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData("00000000000000000000000000000000")]
+    [InlineData("41004e4f505152535455565758595a5b")]
+    [InlineData("fffe4e4f505152535455565758595a5b")]
+    public void Bytes_get_no_note_even_if_they_are_valid_Utf16(string bytes) => Assert.Empty(RawKeyFile.Check("key", Convert.FromHexString(bytes), "aes"));
 }

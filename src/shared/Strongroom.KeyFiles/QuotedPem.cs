@@ -1,0 +1,81 @@
+namespace Strongroom.KeyFiles;
+
+/// <summary>Restores PEM blocks that are written as strings, as in JSON and .env files. PEM has no backslash, so each one begins an escape.</summary>
+internal static class QuotedPem
+{
+    private const string Begin = "-----BEGIN ", End = "-----END ", Dashes = "-----";
+
+    // Besides line ends, some writers of JSON escape the three signs of Base64.
+    private static readonly (string Escape, char Meaning)[] Escapes = [(@"\n", '\n'), (@"\r", '\r'), (@"\/", '/'), (@"\u002B", '+'), (@"\u003D", '=')];
+
+    /// <summary>Changes the text in place, so that no copy of a secret remains.</summary>
+    public static void Unquote(Span<char> text)
+    {
+        while (TryFindBlock(text, out var start, out var end))
+        {
+            var block = text[start..end];
+            if (block.Contains('\\') || text[..start] is [.., '"' or '\''])
+            {
+                Unescape(block);
+                Separate(text, start - 1);
+                Separate(text, end);
+            }
+
+            text = text[end..];
+        }
+    }
+
+    private static bool TryFindBlock(ReadOnlySpan<char> text, out int start, out int end)
+    {
+        (start, end) = (text.IndexOf(Begin), 0);
+        foreach (var mark in (ReadOnlySpan<string>)[Begin, End, Dashes])
+        {
+            var distance = text[end..].IndexOf(mark);
+            if (distance < 0)
+            {
+                return false;
+            }
+
+            end += distance + mark.Length;
+        }
+
+        return true;
+    }
+
+    // PemEncoding finds a block only between white space. A dash belongs to the next block.
+    private static void Separate(Span<char> text, int at)
+    {
+        if (at >= 0 && at < text.Length && text[at] != '-')
+        {
+            text[at] = '\n';
+        }
+    }
+
+    private static void Unescape(Span<char> block)
+    {
+        var written = 0;
+        for (var read = 0; read < block.Length; )
+        {
+            var (letter, length) = ReadLetter(block[read..]);
+            block[written++] = letter;
+            read += length;
+        }
+
+        block[written..].Fill('\n');
+    }
+
+    private static (char Letter, int Length) ReadLetter(ReadOnlySpan<char> text)
+    {
+        // A string within another string has two backslashes.
+        var extra = text is ['\\', '\\', ..] ? 1 : 0;
+        foreach (var (escape, meaning) in Escapes)
+        {
+            if (text[extra..].StartsWith(escape, StringComparison.OrdinalIgnoreCase))
+            {
+                return (meaning, extra + escape.Length);
+            }
+        }
+
+        return (text[0], 1);
+    }
+}
