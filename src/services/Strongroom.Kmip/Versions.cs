@@ -31,5 +31,5 @@ public static class Versions
                 14 => 0x420124,
                 _ => int.MaxValue,
             }
-        && (tag != KmipTag.OperationPolicyName || version < 20);
+        && (version < 20 || tag is not (KmipTag.OperationPolicyName or KmipTag.CertificateIdentifier or KmipTag.CertificateSubject or KmipTag.CertificateIssuer));
 }

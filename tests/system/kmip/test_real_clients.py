@@ -1,5 +1,6 @@
 """PyKMIP in each of its versions, and libmongocrypt."""
 import os
+import ssl
 import subprocess
 import sys
 from pathlib import Path
@@ -11,7 +12,7 @@ from kmip.core.enums import AttributeType, CryptographicAlgorithm, Cryptographic
 from kmip.core.factories.attributes import AttributeFactory
 from kmip.pie.client import ProxyKmipClient
 from kmip.pie.exceptions import KmipOperationFailure
-from kmip.pie.objects import OpaqueObject, SecretData, SymmetricKey
+from kmip.pie.objects import OpaqueObject, SecretData, SymmetricKey, X509Certificate
 
 from client import attribute
 
@@ -68,6 +69,14 @@ def test_pykmip_registers_each_kind_of_object(pykmip):
     for one in (public, private, SymmetricKey(AES, 256, secret), SecretData(secret, enums.SecretDataType.PASSWORD), OpaqueObject(secret, enums.OpaqueDataType.NONE)):
         # PyKMIP gives all objects of a kind the same name.
         assert pykmip.get(pykmip.register(one)) == one
+
+
+def test_pykmip_reads_the_attributes_of_a_certificate(pykmip, client):
+    der = ssl.PEM_cert_to_DER_cert((client.folder / "client.crt").read_text())
+    certificate = pykmip.register(X509Certificate(der, name=unique()))
+    assert "Certificate Type" in pykmip.get_attribute_list(certificate)
+    found = values(pykmip, certificate)
+    assert pykmip.kmip_version == KMIPVersion.KMIP_1_0 or found["Certificate Length"].value == len(der)
 
 
 def test_pykmip_finds_the_new_key_by_name_after_a_rekey(pykmip):

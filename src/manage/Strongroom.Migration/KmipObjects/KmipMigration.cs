@@ -50,6 +50,8 @@ public sealed class KmipMigration
             }
         }
 
+        // These follow from the certificate, and many servers refuse them in Import.
+        known.Remove(one => one.IsOfCertificate);
         unknown.RemoveAll(name => Array.Exists(Derived, start => name.StartsWith(start, StringComparison.Ordinal)));
         return (known, unknown);
     }

@@ -30,7 +30,7 @@ public static class ObjectContent
                 attributes.Include(given.Items.Select(KmipAttribute.Read).Where(one => one.Value.Tag == Name));
                 return given;
             case ObjectType.Certificate:
-                given.Only(CertificateType, CertificateValue);
+                CertificateAttributes.Derive(attributes, given.Only(CertificateType, CertificateValue));
                 return Ttlv.Of(given.Tag, given.Require(CertificateType, ItemType.Enumeration), given.Require(CertificateValue, ItemType.ByteString));
             case ObjectType.SplitKey:
                 ReadBlock(given, attributes);

@@ -83,6 +83,7 @@ internal sealed record AttributeRule(KmipTag Tag, ItemType Type, Settable Settab
         new(ShortUniqueIdentifier, ItemType.ByteString, Never),
         new(State, ItemType.Enumeration, Never),
         new(UsageLimits, ItemType.Structure, AtCreation, One, UsageLimitsTotal, UsageLimitsCount, UsageLimitsUnit),
+        .. CertificateAttributes.Rules.Select(rule => rule with { IsOfCertificate = true }),
     ];
 
     public static Dictionary<KmipTag, AttributeRule> ByTag { get; } = All.ToDictionary(rule => rule.Tag);
@@ -90,7 +91,9 @@ internal sealed record AttributeRule(KmipTag Tag, ItemType Type, Settable Settab
     public static Dictionary<string, AttributeRule> ByName { get; } = All.ToDictionary(rule => rule.Name);
 
     /// <summary>The name in KMIP 1.x, such as Activation Date.</summary>
-    public string Name { get; } = string.Concat(Tag.ToString().Select(letter => char.IsUpper(letter) ? $" {letter}" : $"{letter}"))[1..];
+    public string Name { get; init; } = string.Concat(Tag.ToString().Select(letter => char.IsUpper(letter) ? $" {letter}" : $"{letter}"))[1..];
+
+    public bool IsOfCertificate { get; private init; }
 
     /// <summary>The attribute's place in lists.</summary>
     public int Rank => Array.FindIndex(All, rule => rule.Tag == Tag);
@@ -100,11 +103,17 @@ internal sealed record AttributeRule(KmipTag Tag, ItemType Type, Settable Settab
     {
         foreach (var field in structure.Only(Fields).Items)
         {
-            structure.Find(field.Tag, TypeOf(field.Tag));
+            field.Expect(TypeOf(field.Tag));
+            if (!CanRepeat(field.Tag))
+            {
+                structure.Find(field.Tag, null);
+            }
         }
 
         return structure;
     }
+
+    private static bool CanRepeat(KmipTag field) => field is SubjectAlternativeName or IssuerAlternativeName or CertificateSubjectAlternativeName or CertificateIssuerAlternativeName;
 
     private static ItemType TypeOf(KmipTag field) =>
         field switch
@@ -113,6 +122,9 @@ internal sealed record AttributeRule(KmipTag Tag, ItemType Type, Settable Settab
             Qlength or IvLength or TagLength or SaltLength => ItemType.Integer,
             UsageLimitsTotal or UsageLimitsCount => ItemType.LongInteger,
             DigestValue or PSource => ItemType.ByteString,
+            SubjectDistinguishedName or SubjectAlternativeName or IssuerDistinguishedName or IssuerAlternativeName or CertificateSerialNumber => ItemType.ByteString,
+            CertificateSubjectDistinguishedName or CertificateSubjectAlternativeName or SerialNumber => ItemType.TextString,
+            CertificateIssuerDistinguishedName or CertificateIssuerAlternativeName or Issuer => ItemType.TextString,
             RandomIv => ItemType.Boolean,
             _ => ItemType.Enumeration,
         };

@@ -100,7 +100,7 @@ public static class ClientAttributes
         };
 
     // The other attributes are few and small, and the server adds most of them.
-    private static bool IsOptional(KmipAttribute one) => one.Rule is null or { Settable: Settable.Always };
+    private static bool IsOptional(KmipAttribute one) => one.Rule is null or { Settable: Settable.Always } or { IsOfCertificate: true };
 
     private static void RequireCount(AttributeSet set)
     {

@@ -10,11 +10,16 @@ public sealed record KmipAttribute(string Name, Ttlv Value, int Index = 0)
     private const int MaxNameLength = 256,
         MaxValueSize = 8192;
 
+    // Servers before 0.10.0 can't read a record with a certificate's attributes. So records have them as custom attributes of this vendor.
+    private const string OwnVendor = "Strongroom";
+
     /// <summary>Null for a custom attribute.</summary>
     internal AttributeRule? Rule => AttributeRule.ByTag.GetValueOrDefault(Value.Tag);
 
     /// <summary>Whether only servers set this attribute.</summary>
     public bool IsOfServer => Rule?.Settable == Settable.Never;
+
+    public bool IsOfCertificate => Rule?.IsOfCertificate == true;
 
     /// <summary>Reads an attribute in the form of any version.</summary>
     public static KmipAttribute Read(Ttlv item)
@@ -59,7 +64,12 @@ public sealed record KmipAttribute(string Name, Ttlv Value, int Index = 0)
         : Ttlv.Of(AttributeReference, Value.Tag);
 
     /// <summary>The form in records, which <see cref="Read"/> reads too.</summary>
-    internal Ttlv Store() => Rule is not null && Index == 0 ? Value : Wrap(Rule is null ? VendorAndName() : [Ttlv.Of(AttributeName, Name)], Index, Value);
+    internal Ttlv Store() => Rule switch
+    {
+        null => Wrap(VendorAndName(), Index, Value),
+        { IsOfCertificate: true } => Wrap([Ttlv.Of(VendorIdentification, OwnVendor), Ttlv.Of(AttributeName, Name)], Index, Value),
+        _ => Index == 0 ? Value : Wrap([Ttlv.Of(AttributeName, Name)], Index, Value),
+    };
 
     private static Ttlv Wrap(Ttlv[] name, int index, Ttlv value) =>
         Ttlv.Of(KmipTag.Attribute, [.. name, index == 0 ? null : Ttlv.Of(AttributeIndex, index), value.As(AttributeValue)]);
@@ -75,6 +85,11 @@ public sealed record KmipAttribute(string Name, Ttlv Value, int Index = 0)
         {
             value = value.As(rule.Tag).Expect(rule.Type);
             return new(name, rule.Type == ItemType.Structure ? rule.CheckFields(value) : value, index);
+        }
+
+        if (name.Split('\n') is [OwnVendor, var standard] && AttributeRule.ByName.TryGetValue(standard, out rule) && rule.IsOfCertificate && rule.Type == value.Type)
+        {
+            return new(standard, value.As(rule.Tag), index);
         }
 
         return name.StartsWith("x-", StringComparison.Ordinal) || name.Contains('\n')

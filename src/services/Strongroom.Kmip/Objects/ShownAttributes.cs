@@ -30,7 +30,7 @@ public sealed class ShownAttributes
     public IEnumerable<Ttlv> Get(Ttlv request, int version)
     {
         string[] names = [.. request.Items.Where(item => item.Tag != UniqueIdentifier).Select(KmipAttribute.ReadName).Distinct()];
-        var chosen = names is [] ? _set.All.Where(one => version >= 21 || IsSentUnasked(one)).OrderBy(one => one.Rule?.Rank) : names.SelectMany(Named);
+        var chosen = names is [] ? _set.All.Where(one => IsSentUnasked(one, version)).OrderBy(one => one.Rule?.Rank) : names.SelectMany(Named);
         var written = chosen.Where(one => one.IsIn(version)).Select(one => one.Write(version));
         return version < 20 ? written : [Ttlv.Of(Attributes, written)];
     }
@@ -46,9 +46,11 @@ public sealed class ShownAttributes
 
     // PyKMIP fails on these attributes, and on nearly all others that are newer than KMIP 1.1. So they are sent without being named only if a
     // client has used a newer attribute on this object. PyKMIP does not speak 2.1.
-    private bool IsSentUnasked(KmipAttribute one) =>
-        one.Value.Tag switch
-        {
+    private bool IsSentUnasked(KmipAttribute one, int version) => one.Value.Tag switch {
+            _ when version >= 21 || (version == 20 && _hasNewerOnes) => true,
+            CertificateLength => true,
+            CertificateType => version < 20,
+            _ when one.IsOfCertificate => _hasNewerOnes,
             Sensitive => one.Value.Number == 1,
             Extractable => one.Value.Number == 0,
             AlwaysSensitive or NeverExtractable => _hasNewerOnes && one.Value.Number == 1,
