@@ -114,6 +114,13 @@ own_endpoints() {
         yes | true; [ "${PIPESTATUS[0]}" = 141 ]'
 }
 
+kms_endpoint() {
+    PATH=$work/fake:$PATH strongroom dev --endpoints kms -- bash -ec '
+        [ "${!AWS_ENDPOINT_URL*}" = AWS_ENDPOINT_URL_KMS ]
+        aws kms list-keys | grep -F "$AWS_ENDPOINT_URL_KMS "
+        [ "$(aws iam list-roles)" = "iam list-roles" ]'
+}
+
 in_container() { STRONGROOM_DIR=$work/kept STRONGROOM_DEV_ADDRESS=127.0.0.1 sh "$root/packaging/container-start" dev "$@"; }
 without_locked_memory() (ulimit -l 0 && setpriv --bounding-set -ipc_lock strongroom "$@")
 
@@ -126,6 +133,7 @@ check "the example for pytest and a project for SoftHSM pass, without locked mem
     without_locked_memory dev --pin 1234 --label tests -- "${pytest[@]}" "$root/examples/tests" "$projects"
 check "a project for LocalStack works" sh "$projects/localstack/init.sh"
 check "other services keep their endpoint, and commands get SIGPIPE" own_endpoints
+check "IAM and STS can keep their endpoint too" kms_endpoint
 check "a command keeps the machine's CAs" env -u SSL_CERT_DIR SSL_CERT_FILE=mine strongroom dev -- sh -c '[ "$SSL_CERT_FILE ${SSL_CERT_DIR-unset}" = "mine unset" ]'
 check "it can't be a key partner" eval 'echo password >password && refused "development mode" strongroom kms partner address --dir "$dir" --file address --as-password-file password'
 check "the lines for SoftHSM's users work" manual "From SoftHSM"

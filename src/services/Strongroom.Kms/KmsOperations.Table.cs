@@ -62,7 +62,7 @@ internal static class KmsOperations
         {
             ["CreateKey"] = creation.CreateAsync,
             ["CreateKeyWithId"] = creation.CreateAsync,
-            ["SeedKey"] = new KeySeeding(records, access, creation, fleet, time, setup.TakesSeeds).SeedAsync,
+            ["SeedKey"] = new KeySeeding(records, access, creation, fleet, time, setup.TakesSeeds, setup.IsDevelopment).SeedAsync,
             ["DescribeKey"] = reading.DescribeAsync,
             ["ListKeys"] = reading.ListAsync,
             ["DescribeKeyAccess"] = new KeyAccessReport(state, access).DescribeAsync,

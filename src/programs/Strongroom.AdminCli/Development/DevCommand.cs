@@ -49,8 +49,8 @@ internal static class DevCommand
     private static readonly Option<string?> Label = Text("--label", "TEXT", "the label of the PKCS#11 token (default: hsm1)");
     private static readonly Option<string?> Endpoints = Text(
         "--endpoints",
-        "all|own",
-        "the AWS services that the variables send here; own leaves all but KMS, STS, IAM and CloudHSM to your other mocks (default: all)"
+        "all|own|kms",
+        "the AWS services that the variables send here; own means KMS, STS, IAM and CloudHSM. Your other mocks keep the rest (default: all)"
     );
 
     private static readonly Option<bool> Reset = new("--reset") { Description = "first delete the keys and users that --dir has kept" };
@@ -110,11 +110,12 @@ internal static class DevCommand
                     Region = parsed.Value(Region, "KMS_REGION") ?? usual.Region,
                     Pin = ChoosePin(parsed, usual),
                     Label = parsed.Value(Label) ?? usual.Label,
+                    SetsOnlyKmsEndpoint = parsed.Value(Endpoints) == "kms",
                     SetsOnlyOwnEndpoints = parsed.Value(Endpoints) switch
                     {
                         null or "all" => false,
-                        "own" => true,
-                        var other => throw new RefusalException($"--endpoints must be all or own, not '{other}'."),
+                        "own" or "kms" => true,
+                        var other => throw new RefusalException($"--endpoints must be kms, all or own, not '{other}'."),
                     },
                 }
         );

@@ -13,8 +13,7 @@ internal sealed class KeySeeding(
     KeyCreation creation,
     KeyFleet fleet,
     TimeProvider time,
-    Func<CancellationToken, Task<bool>>? takesSeeds
-)
+    Func<CancellationToken, Task<bool>>? takesSeeds, bool isDevelopment)
 {
     private KmsState State => records.State;
 
@@ -110,7 +109,7 @@ internal sealed class KeySeeding(
         void Require(string operation)
         {
             call.Rights.Context["aws:RequestedRegion"] = [old.Region];
-            access.Authorise(call, operation, old.Service is null ? State.Key(old.Name)! : throw KmsErrors.Managed(old.Arn), context: null);
+            AuthoriseChange(call, operation, old.Service is null ? State.Key(old.Name)! : throw KmsErrors.Managed(old.Arn));
         }
     }
 
@@ -135,9 +134,21 @@ internal sealed class KeySeeding(
             call.Rights.Require($"kms:{operation}", alias.Arn);
             foreach (var target in new[] { alias, old ?? alias }.Select(one => State.Key(new KeyName(one.Region, one.Key))).OfType<KnownKey>())
             {
-                access.Authorise(call, operation, target, context: null);
+                AuthoriseChange(call, operation, target);
             }
         }
+    }
+
+    // The development mode applies its seed at each start. A key policy that a test has left must not prevent that.
+    private void AuthoriseChange(AwsCall call, string operation, KnownKey key)
+    {
+        if (isDevelopment)
+        {
+            call.Rights.Require($"kms:{operation}", key.Arn);
+            return;
+        }
+
+        access.Authorise(call, operation, key, context: null);
     }
 
     private void Check(KeyRecord key, bool isNew)

@@ -41,7 +41,7 @@ public static class EndpointEnvironment
                 --*=* | --debug | --no-* | --cli-auto-prompt) ;;
                 --*) is_value=/ ;;
                 /*) is_value= ;;
-                kms | sts | iam | cloudhsmv2) AWS_ENDPOINT_URL=$AWS_ENDPOINT_URL_KMS; break ;;
+                COMMANDS) AWS_ENDPOINT_URL=$AWS_ENDPOINT_URL_KMS; break ;;
                 *) break ;;
             esac
         done
@@ -62,7 +62,7 @@ public static class EndpointEnvironment
         if (DevelopmentRecord.Exists(layout) && DevelopmentMode.IsOn(layout))
         {
             // An issued access key is checked, so it would fail beside a fixture's dummy session token.
-            Write(layout, endpoint.Url, endpoint.Region, ("test", "test"), DevelopmentRecord.Read(layout).SetsOnlyOwnEndpoints);
+            Write(layout, endpoint.Url, endpoint.Region, ("test", "test"), ChosenServices(DevelopmentRecord.Read(layout)));
             return;
         }
 
@@ -70,7 +70,7 @@ public static class EndpointEnvironment
     }
 
     /// <summary>Writes these files for any endpoint and access key.</summary>
-    internal static void Write(Layout layout, string url, string region, (string Id, string Secret)? key, bool onlyOwn = false)
+    internal static void Write(Layout layout, string url, string region, (string Id, string Secret)? key, string[]? only = null)
     {
         var files = new EndpointFiles(layout);
         string[] credentials = key is { } given
@@ -84,7 +84,7 @@ public static class EndpointEnvironment
                     "# Written by strongroom. DIR/env sources it. AWS's clients use this deployment, whatever the shell had set before.",
                     "unset AWS_SESSION_TOKEN AWS_SECURITY_TOKEN AWS_PROFILE AWS_DEFAULT_PROFILE",
                     .. credentials,
-                    .. onlyOwn ? OwnAddresses(url, region) : Address(url, region),
+                    .. only is null ? Address(url, region) : OwnAddresses(url, region, only),
                     "",
                 ]
             ),
@@ -92,7 +92,7 @@ public static class EndpointEnvironment
         );
         WriteChanged(
             Path.Combine(layout.Programs, "aws"),
-            onlyOwn ? Wrapper.Replace("IFS=:", ChooseEndpoint + "IFS=:", StringComparison.Ordinal) : Wrapper,
+            only is null ? Wrapper : WrapperFor(only),
             PrivateFile.Everyone | UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute
         );
         ShellEnvironment.IncludeEndpoint(layout);
@@ -156,11 +156,25 @@ public static class EndpointEnvironment
             };
     }
 
-    private static string[] OwnAddresses(string url, string region) =>
+    // Null if the requests of all services go to the endpoint.
+    private static string[]? ChosenServices(DevelopmentRecord record) => record switch
+    {
+        { SetsOnlyKmsEndpoint: true } => ["KMS"],
+        { SetsOnlyOwnEndpoints: true } => [.. Services, "IAM"],
+        _ => null,
+    };
+
+    private static string WrapperFor(string[] services)
+    {
+        var commands = string.Join(" | ", services).Replace("_", "", StringComparison.Ordinal).ToLowerInvariant();
+        return Wrapper.Replace("IFS=:", ChooseEndpoint.Replace("COMMANDS", commands, StringComparison.Ordinal) + "IFS=:", StringComparison.Ordinal);
+    }
+
+    private static string[] OwnAddresses(string url, string region, string[] services) =>
         [
             $"export AWS_REGION={ShellWord.Quote(region)}",
             "export AWS_DEFAULT_REGION=\"$AWS_REGION\"",
-            .. Services.Append("IAM").Select(service => $"export AWS_ENDPOINT_URL_{service}={ShellWord.Quote(url)}"),
+            .. services.Select(service => $"export AWS_ENDPOINT_URL_{service}={ShellWord.Quote(url)}"),
             "export AWS_IGNORE_CONFIGURED_ENDPOINT_URLS=false",
         ];
 

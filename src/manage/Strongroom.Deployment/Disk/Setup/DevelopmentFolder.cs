@@ -82,7 +82,7 @@ public sealed class DevelopmentFolder : IDisposable
             {
                 folder.Clear(choose(DevelopmentRecord.Default));
             }
-            else if (choose(stored) with { SetsOnlyOwnEndpoints = stored.SetsOnlyOwnEndpoints } != stored)
+            else if (choose(stored) with { SetsOnlyOwnEndpoints = stored.SetsOnlyOwnEndpoints, SetsOnlyKmsEndpoint = stored.SetsOnlyKmsEndpoint } != stored)
             {
                 throw new RefusalException(
                     $"{layout.Root} keeps its account {stored.Account}, its region {stored.Region}, its label and its PIN.",

@@ -34,6 +34,10 @@ public sealed record DevelopmentRecord(int Format, string Account, string Region
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool SetsOnlyOwnEndpoints { get; init; }
 
+    /// <summary>Whether DIR/env also keeps the endpoints of IAM, STS and the CloudHSM API.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool SetsOnlyKmsEndpoint { get; init; }
+
     public byte[] Password() => Encoding.UTF8.GetBytes(Pin.Split(':', 2)[^1]);
 
     public static bool Exists(Layout layout) => File.Exists(layout.DevelopmentFile);

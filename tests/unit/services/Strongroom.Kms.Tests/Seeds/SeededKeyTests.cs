@@ -90,8 +90,9 @@ public sealed class SeededKeyTests(KmsWorld world) : IClassFixture<KmsWorld>
     }
 
     [Fact]
-    public async Task Changed_seed_updates_policy_and_tags_only_if_the_present_policy_allows_it()
+    public async Task Changed_seed_updates_policy_and_tags_only_if_the_present_policy_allows_it_or_in_the_development_mode()
     {
+        await world.RestartAsync(() => world.IsDevelopment = false);
         var (key, request) = (new SeedKey("changed", Tags: new() { ["team"] = "red" }), new JsonObject { ["KeyId"] = "changed", ["Plaintext"] = "aGk=" });
         Assert.Equal("ok", await world.SeedAsync(key));
         key = key with
@@ -105,6 +106,12 @@ public sealed class SeededKeyTests(KmsWorld world) : IClassFixture<KmsWorld>
         Assert.Contains("kms:TagResource", await world.SeedAsync(key with { Tags = new() { ["team"] = "red" } }), StringComparison.Ordinal);
         Assert.Equal("AccessDeniedException", (await world.CallAsync("Encrypt", request)).Result);
         Assert.Equal("blue", (string?)(await world.CallAsync("ListResourceTags", request)).Ok["Tags"]![0]!["TagValue"]);
+
+        await world.RestartAsync(() => world.IsDevelopment = true);
+        var inDevelopment = await world.SeedAsync(key with { Policy = Allowing("kms:*"), Tags = new() { ["team"] = "red" }, Aliases = ["alias/changed"] });
+        await world.RestartAsync(() => world.IsDevelopment = false);
+        Assert.Equal("ok", inDevelopment);
+        _ = (await world.CallAsync("Encrypt", request)).Ok;
 
         static string Allowing(string action) => $$"""{"Statement":[{"Effect":"Allow","Principal":"*","Action":"{{action}}","Resource":"*"}]}""";
     }
