@@ -1,6 +1,7 @@
 // ENCODER (provider-encoder(7)): keys as text, for `openssl pkey -text`. The default provider can't print a key of the
 // HSM, because it would first have to get its private half.
 // Also public EC keys, because `openssl ec -conv_form` would lose its effect when the key is copied to that provider.
+// And public RSA keys, because .NET loads this provider without the default one.
 #include <stdio.h>
 #include <string.h>
 

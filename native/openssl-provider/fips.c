@@ -3,7 +3,7 @@
 #include <pthread.h>
 #include <stdio.h>
 
-enum { OPERATIONS = OSSL_OP_STORE + 1, MAX_ALGORITHMS = 8 };
+enum { OPERATIONS = OSSL_OP_STORE + 1 };
 
 // OpenSSL keeps pointers into a list, so each is written once, under the lock.
 static struct list {

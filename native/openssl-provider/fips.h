@@ -4,6 +4,8 @@
 
 #include "host.h"
 
+enum { MAX_ALGORITHMS = 9 };  // of one operation
+
 // Returns the algorithms of an operation, with `fips=yes` if the program requires it. The property only makes the keys
 // visible. The cluster's mode decides what the HSM allows, and host_library() gives all other work to OpenSSL's FIPS
 // provider.

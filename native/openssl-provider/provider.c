@@ -62,13 +62,15 @@ static const OSSL_ALGORITHM old_decoder[] = {FROM_FILE, DECODER(0, "RSA"), DECOD
 
 #define ENCODER(name) \
   { name, OURS ",output=text", encoder_to_text, "key of the HSM as text" }
-#define PUBLIC_EC(form) \
-  { "EC", OURS ",output=" #form ",structure=SubjectPublicKeyInfo", encoder_to_##form, "public EC key" }
-static const OSSL_ALGORITHM encoder[] = {PUBLIC_EC(der),       PUBLIC_EC(pem),       ENCODER("RSA"),
-                                         ENCODER("EC"),        ENCODER("ED25519"),   ENCODER("ML-DSA-44"),
-                                         ENCODER("ML-DSA-65"), ENCODER("ML-DSA-87"), END};
-static const OSSL_ALGORITHM old_encoder[] = {PUBLIC_EC(der), PUBLIC_EC(pem),     ENCODER("RSA"),
-                                             ENCODER("EC"),  ENCODER("ED25519"), END};
+#define PUBLIC_KEY(name, form) \
+  { name, OURS ",output=" #form ",structure=SubjectPublicKeyInfo", encoder_to_##form, "public key" }
+#define OLD_ENCODERS                                                                                   \
+  PUBLIC_KEY("RSA", der), PUBLIC_KEY("EC", der), PUBLIC_KEY("EC", pem), ENCODER("RSA"), ENCODER("EC"), \
+      ENCODER("ED25519")
+static const OSSL_ALGORITHM encoder[] = {OLD_ENCODERS, ENCODER("ML-DSA-44"), ENCODER("ML-DSA-65"), ENCODER("ML-DSA-87"),
+                                         END};
+static const OSSL_ALGORITHM old_encoder[] = {OLD_ENCODERS, END};
+_Static_assert(sizeof encoder / sizeof *encoder <= MAX_ALGORITHMS + 1, "fips_mark would cut the longest list");
 
 static const OSSL_ALGORITHM *algorithms_of(int operation) {
   bool has_ml_dsa = host.OpenSSL_version_num() >= FIRST_WITH_ML_DSA;

@@ -10,15 +10,24 @@ public sealed class KestrelTests(QuickstartDeployment deployment) : IDisposable
 {
     private const string Script = """
         . "$DIR/env"
-        export OPENSSL_ENGINES=$REPOSITORY/artifacts/strongroom/engines
-        cloudhsm-cli key generate-asymmetric-pair ec --curve secp256r1 --public-label kestrel --private-label kestrel --private-attributes sign=true >/dev/null
-        cloudhsm-cli key generate-file --encoding reference-pem --path server.key --filter attr.label=kestrel attr.class=private-key >/dev/null
-        openssl req -new -x509 -engine cloudhsm -key server.key -subj /CN=localhost -addext subjectAltName=IP:127.0.0.1 -out server.pem
+        export OPENSSL_ENGINES=$REPOSITORY/artifacts/strongroom/engines OPENSSL_MODULES=$REPOSITORY/artifacts/strongroom/ossl-modules
         cp "$REPOSITORY/examples/kestrel/server.cs" .
         (. "$REPOSITORY/tools/build.sh" && RunAnalyzers=false sdk build server.cs --output built) >build.log || { cat build.log; exit 1; }
-        dotnet built/server.dll server.pem server.key "$PORT" >server.log 2>&1 &
-        trap "kill $!" EXIT
-        curl --silent --show-error --retry 200 --retry-connrefused --retry-delay 1 --cacert server.pem "https://127.0.0.1:$PORT/"
+        serve() (
+            dotnet built/server.dll server.pem "$1" "$PORT" >&2 &
+            trap "kill $!; wait" EXIT
+            for version in 1.2 1.3; do
+                curl -sS --retry 200 --retry-connrefused --retry-delay 1 --tlsv$version --tls-max $version --cacert server.pem "https://127.0.0.1:$PORT/"
+            done
+        )
+        for kind in "ec --curve secp256r1" "rsa --modulus-size-bits 2048 --public-exponent 65537"; do
+            label=kestrel-${kind%% *}
+            cloudhsm-cli key generate-asymmetric-pair $kind --public-label $label --private-label $label --private-attributes sign=true >/dev/null
+            cloudhsm-cli key generate-file --encoding reference-pem --path $label.key --filter attr.label=$label attr.class=private-key >/dev/null
+            openssl req -new -x509 -engine cloudhsm -key $label.key -subj /CN=localhost -addext subjectAltName=IP:127.0.0.1 -out server.pem
+            serve $label.key
+            serve pkcs11:object=$label
+        done
         """;
 
     private readonly Scratch _scratch = new();
@@ -37,7 +46,7 @@ public sealed class KestrelTests(QuickstartDeployment deployment) : IDisposable
             ["DOTNET_NOLOGO"] = "1",
         };
         Assert.Equal(
-            "served by a key in the HSM\n",
+            string.Concat(Enumerable.Repeat("served by a key in the HSM\n", 8)),
             Programs.Run("bash", ["-e", "-o", "pipefail", "-c", Script], environment, folder: _scratch.Folder).MustSucceed().Output
         );
     }
