@@ -17,7 +17,12 @@ internal sealed class KeyRingWatch : IDisposable
     private readonly CancellationTokenSource _disposed = new();
     private volatile CancellationTokenSource _changed = new();
 
-    public KeyRingWatch(IKeyManager stored, IServiceProvider services) => _ = WatchAsync(stored, services);
+    public KeyRingWatch(IKeyManager stored, IServiceProvider services)
+    {
+        // A request can be the first user of the keys. The loop must not keep its AsyncLocal values alive.
+        using var detached = ExecutionContext.SuppressFlow();
+        _ = WatchAsync(stored, services);
+    }
 
     /// <summary>Cancelled at the next change.</summary>
     public CancellationToken Changed => _changed.Token;

@@ -146,7 +146,7 @@ public sealed class HsmKeyStore : IAsyncDisposable, IDisposable
     public Task DeleteKeyAsync(string label, HsmKeyKind kind, CancellationToken cancel = default) =>
         CallAsync("Delete", label, () => _labelled.DeleteOneAsync(new(label, kind), cancel), cancel);
 
-    /// <summary>Deletes <b>all</b> of the user's own keys with a label, of every kind. Certificates stay. To delete one key, use <see cref="DeleteKeyAsync"/>.</summary>
+    /// <summary>Deletes <b>all</b> of the user's own keys with a label, of every kind, with their certificates. To delete one key, use <see cref="DeleteKeyAsync"/>.</summary>
     /// <exception cref="KeyNotFoundException">The user has no key with this label.</exception>
     public Task DeleteAsync(string label, CancellationToken cancel = default) =>
         CallAsync("Delete", label, () => _labelled.DeleteAllAsync(label, cancel), cancel);

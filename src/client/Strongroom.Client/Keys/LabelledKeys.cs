@@ -93,7 +93,6 @@ internal sealed class LabelledKeys(StandingLogin login, KeyCertificates certific
         return keys;
     }
 
-    /// <summary>The key goes first. So if the HSM refuses to delete it, its public key and its certificate stay too.</summary>
     public async Task<bool> DeleteOneAsync(KeyName name, CancellationToken cancel)
     {
         RequireLabel(name.Label);
@@ -112,11 +111,7 @@ internal sealed class LabelledKeys(StandingLogin login, KeyCertificates certific
             }
         }
 
-        await login.DestroyAsync(handle, cancel).InContext();
-        foreach (var companion in companions)
-        {
-            await login.DestroyAsync(companion, CancellationToken.None).InContext();
-        }
+        await DestroyAsync(handle, companions, cancel).InContext();
 
         return true;
     }
@@ -129,12 +124,24 @@ internal sealed class LabelledKeys(StandingLogin login, KeyCertificates certific
         {
             foreach (var handle in await login.FindOwnAsync([KeyTemplate.Number(Cka.Class, objectClass), KeyTemplate.Label(label)], cancel).InContext())
             {
-                await login.DestroyAsync(handle, cancel).InContext();
+                var companions = objectClass == Cko.PrivateKey && await login.TryReadAsync(handle, [Cka.PublicKeyInfo], cancel).InContext() is [var publicKey]
+                    ? await certificates.FindOwnAsync(label, publicKey, cancel).InContext() : [];
+                await DestroyAsync(handle, companions, cancel).InContext();
                 isFound = true;
             }
         }
 
         return isFound ? true : throw new KeyNotFoundException($"The user has no key with the label {label}.");
+    }
+
+    // The key goes first. So if the HSM refuses to delete it, its public key and its certificate stay too.
+    private async Task DestroyAsync(ulong key, IEnumerable<ulong> companions, CancellationToken cancel)
+    {
+        await login.DestroyAsync(key, cancel).InContext();
+        foreach (var companion in companions)
+        {
+            await login.DestroyAsync(companion, CancellationToken.None).InContext();
+        }
     }
 
     // An empty label usually comes from a missing setting, and would match all keys without a label.

@@ -88,6 +88,8 @@ internal sealed class OwnThreads : SynchronizationContext
     /// <inheritdoc cref="Start(Func{Task})"/>
     public static Task<T> Start<T>(Func<Task<T>> work)
     {
+        // Background work outlives the call that starts it, and must not keep that caller's AsyncLocal values alive.
+        using var detached = ExecutionContext.SuppressFlow();
         return AreCurrent ? LaterAsync() : Task.Run(work);
 
         async Task<T> LaterAsync()

@@ -18,6 +18,10 @@ public static partial class MachineCas
     // Any thread may replace this. Two threads that read the same files get equal results.
     private static volatile Tuple<(string, DateTime)[], X509Certificate2[]>? _last;
 
+    private static string Bundle => Environment.GetEnvironmentVariable(FileVariable) ?? Marshal.PtrToStringUTF8(X509_get_default_cert_file())!;
+
+    private static string Folders => Environment.GetEnvironmentVariable(FolderVariable) ?? Marshal.PtrToStringUTF8(X509_get_default_cert_dir())!;
+
     /// <summary>Call this before the program starts a thread. Afterwards, a connection trusts the machine's CAs only through <see cref="Policy"/>.</summary>
     public static void Defer()
     {
@@ -26,34 +30,41 @@ public static partial class MachineCas
             NativeEnvironment.Set(FileVariable, "/dev/null");
             NativeEnvironment.Set(FolderVariable, "/dev/null");
             _isDeferred = true;
-            CertificateContext.HiddenCas = Policy;
+            CertificateContext.HiddenCas = issuer => ReadIfNamed(issuer, Bundle, Folders);
         }
     }
 
     /// <summary>Returns the policy for a server with a public certificate. Null stands for .NET's default.</summary>
-    public static X509ChainPolicy? Policy() =>
-        _isDeferred
-            ? Read(
-                Environment.GetEnvironmentVariable(FileVariable) ?? Marshal.PtrToStringUTF8(X509_get_default_cert_file())!,
-                Environment.GetEnvironmentVariable(FolderVariable) ?? Marshal.PtrToStringUTF8(X509_get_default_cert_dir())!
-            )
-            : null;
+    public static X509ChainPolicy? Policy() => _isDeferred ? Read(Bundle, Folders) : null;
+
+    /// <summary>Returns null if no CA contains this name. Searching their bytes is much faster than parsing them.</summary>
+    internal static X509ChainPolicy? ReadIfNamed(X500DistinguishedName issuer, string bundle, string folders)
+    {
+        var encoded = BlocksIn(FilesIn(bundle, folders)).Select(Convert.FromBase64String);
+        return encoded.Any(ca => ca.AsSpan().IndexOf(issuer.RawData) >= 0) ? Read(bundle, folders) : null;
+    }
 
     /// <param name="folders">Separated by colons.</param>
     internal static X509ChainPolicy Read(string bundle, string folders)
     {
-        var files = folders.Split(':').SelectMany(folder => OrNone(() => Directory.GetFiles(folder))).Append(bundle).Where(File.Exists);
+        var files = FilesIn(bundle, folders);
         (string Path, DateTime)[] versions = [.. files.SelectMany(file => OrNone(() => new[] { VersionOf(file) })).Distinct()];
         if (_last is not { } last || !last.Item1.SequenceEqual(versions))
         {
-            var blocks = versions.SelectMany(file => OrNone(() => BlocksOf(File.ReadAllText(file.Path)))).Distinct();
-            _last = last = new(versions, [.. blocks.SelectMany(block => OrNone(() => new[] { X509Certificate2.CreateFromPem(block) }))]);
+            var blocks = BlocksIn(versions.Select(file => file.Path));
+            _last = last = new(versions, [.. blocks.SelectMany(block => OrNone(() => new[] { X509CertificateLoader.LoadCertificate(Convert.FromBase64String(block)) }))]);
         }
 
         var policy = PrivateCa.Policy("");
         policy.CustomTrustStore.AddRange(last.Item2);
         return policy;
     }
+
+    private static IEnumerable<string> FilesIn(string bundle, string folders) =>
+        folders.Split(':').SelectMany(folder => OrNone(() => Directory.GetFiles(folder))).Append(bundle).Where(File.Exists);
+
+    // Returns each certificate once, in Base64.
+    private static IEnumerable<string> BlocksIn(IEnumerable<string> files) => files.SelectMany(file => OrNone(() => BlocksOf(File.ReadAllText(file)))).Distinct();
 
     private static (string, DateTime) VersionOf(string path)
     {
@@ -69,7 +80,7 @@ public static partial class MachineCas
         {
             if (text[found.Label] is "CERTIFICATE")
             {
-                blocks.Add(text[found.Location].ToString());
+                blocks.Add(text[found.Base64Data].ToString());
             }
         }
 

@@ -39,13 +39,14 @@ public sealed class MachineCasTests
     {
         using var folder = new TemporaryDirectory();
         using var root = Issue("root", null);
-        using var intermediate = Issue("intermediate", root);
+        using var intermediate = Issue("Strongroom intermediate", root);
         using var own = Issue("client", intermediate);
         File.WriteAllText(folder["bundle"], isInFile ? Create("other") : $"{intermediate.ExportCertificatePem()}\n{Create("other")}");
 
-        var context = CertificateContext.Create(own, isInFile ? [own, intermediate] : [own], () => MachineCas.Read(folder["bundle"], ""));
+        var context = CertificateContext.Create(own, isInFile ? [own, intermediate] : [own], issuer => MachineCas.ReadIfNamed(issuer, folder["bundle"], ""));
 
-        Assert.Equal("CN=intermediate", Assert.Single(context.IntermediateCertificates).Subject);
+        Assert.Equal("CN=Strongroom intermediate", Assert.Single(context.IntermediateCertificates).Subject);
+        Assert.Null(MachineCas.ReadIfNamed(own.SubjectName, folder["bundle"], ""));
     }
 
     private static string Create(string name) => Issue(name, null).ExportCertificatePem();
