@@ -2,16 +2,19 @@
 import json
 import os
 import re
+import shutil
 import socket
 import subprocess
 import time
 import urllib.request
+import zipfile
 from pathlib import Path
 
 import pytest
 from conftest import ROOT, Deployment
 
 PACKAGES = os.environ.get("STRONGROOM_PACKAGES", str(ROOT / "artifacts/packages"))
+VERSION = (ROOT / "VERSION").read_text().strip()
 DOTNET_PAGES = ["docs/use/dotnet.md", "src/client/Strongroom.Client/README.md", "src/client/Strongroom.AspNetCore/README.md"]
 
 
@@ -25,18 +28,32 @@ def credentials(deployment: Deployment) -> dict[str, str]:
     return dict(zip(("HSM_USER", "HSM_PASSWORD"), deployment.variables["STRONGROOM_PIN"].split(":", 1)))
 
 
-@pytest.fixture(scope="module")
-def project(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    folder = tmp_path_factory.mktemp("page")
-    (folder / "Page.csproj").write_text(f"""<Project Sdk="Microsoft.NET.Sdk.Web">
+def write_project(file: Path, *items: str) -> None:
+    file.parent.mkdir(exist_ok=True)
+    file.write_text(f"""<Project Sdk="Microsoft.NET.Sdk.Web">
       <PropertyGroup>
         <TargetFramework>net10.0</TargetFramework><ImplicitUsings>enable</ImplicitUsings><Nullable>enable</Nullable>
         <TreatWarningsAsErrors>true</TreatWarningsAsErrors><NoWarn>NU1603</NoWarn><NuGetAudit>false</NuGetAudit><RunAnalyzers>false</RunAnalyzers>
-        <RestoreAdditionalProjectSources>{PACKAGES}</RestoreAdditionalProjectSources><RestorePackagesPath>obj/packages</RestorePackagesPath>
+        <RestorePackagesPath>../packages</RestorePackagesPath>
       </PropertyGroup>
-      <ItemGroup><PackageReference Include="Strongroom.AspNetCore" Version="{(ROOT / "VERSION").read_text().strip()}" /></ItemGroup>
+      <ItemGroup>{"".join(items)}</ItemGroup>
     </Project>""")
+
+
+def package(name: str, version: str = "10.0.*") -> str:
+    return f'<PackageReference Include="{name}" Version="{version}" />'
+
+
+def create_application(folder: Path, *items: str) -> Path:
+    write_project(folder / "Page.csproj", *items)
+    commands = next(block for block in blocks("docs/start/installing.md", "sh") if "dotnet add package" in block)
+    subprocess.run(["bash", "-euc", commands], cwd=folder, env={**os.environ, "PACKAGES": PACKAGES, "VERSION": VERSION}, check=True)
     return folder
+
+
+@pytest.fixture(scope="module")
+def project(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    return create_application(tmp_path_factory.mktemp("page"))
 
 
 def serve_until_healthy(command: Path, folder: Path, variables: dict[str, str]) -> None:
@@ -58,14 +75,50 @@ def serve_until_healthy(command: Path, folder: Path, variables: dict[str, str]) 
 
 @pytest.mark.parametrize("code", [pytest.param(code, id=f"{page}-{number}") for page in DOTNET_PAGES for number, code in enumerate(blocks(page, "csharp"))])
 def test_dotnet_code_runs_twice(deployment: Deployment, project: Path, code: str) -> None:
+    has_document = "AddOpenApi" in code
+    if has_document:
+        project = create_application(project.parent / "openapi", package("Microsoft.AspNetCore.OpenApi"), package("Microsoft.Extensions.ApiDescription.Server"))
     (project / "Program.cs").write_text(code)
-    deployment.run("dotnet", "build", "--disable-build-servers", "--output", "bin", cwd=project)
+    deployment.run("dotnet", "build", "--disable-build-servers", "--output", "bin", cwd=project, CLOUDHSM_PIN="", STRONGROOM_PKCS11_CONFIG="")
+    assert not has_document or "/keys" in json.loads((project / "obj/Page.json").read_text())["paths"]
     for _ in range(2):
         if "app.Run()" in code:
             serve_until_healthy(project / "bin/Page", project, deployment.variables)
             assert all("<encryptedKey label=" in file.read_text() for file in project.glob("keys/*.xml"))
         else:
             assert deployment.run(project / "bin/Page", cwd=project, **credentials(deployment))
+
+
+def test_application_works_after_each_reset(deployment: Deployment, project: Path, tmp_path: Path) -> None:
+    (project / "Program.cs").write_text(blocks("src/client/Strongroom.AspNetCore/README.md", "csharp")[0])
+    application = f'<ProjectReference Include="{project}/Page.csproj" />'
+    write_project(tmp_path / "Tests.csproj", application, package("Strongroom.Testing", VERSION), package("Microsoft.AspNetCore.Mvc.Testing"))
+    shutil.copy(project / "nuget.config", tmp_path)
+    (tmp_path / "Tests.cs").write_text("""
+        using Microsoft.AspNetCore.DataProtection;
+        using Microsoft.AspNetCore.Mvc.Testing;
+
+        static class Tests
+        {
+            static async Task Main()
+            {
+                await using var strongroom = await Strongroom.Testing.StrongroomProcess.StartAsync();
+                for (var test = 0; test < 3; test++)
+                {
+                    RECIPE
+                    factory.Services.GetDataProtector("cookies").Protect("ana");
+                    Console.WriteLine($"result: {await client.GetStringAsync("/health")}");
+                }
+            }
+        }""".replace("RECIPE", blocks("docs/use/tests.md", "csharp")[0]))
+    deployment.run("dotnet", "build", "--disable-build-servers", "--output", "bin", cwd=tmp_path)
+    assert deployment.run(tmp_path / "bin/Tests", cwd=tmp_path / "bin").count("result: Healthy") == 3
+
+
+def test_each_package_has_a_description() -> None:
+    for file in Path(PACKAGES).glob(f"*.{VERSION}.nupkg"):
+        with zipfile.ZipFile(file) as archive:
+            assert b"Package Description" not in archive.read(file.name.replace(f"{VERSION}.nupkg", "nuspec"))
 
 
 def test_trimmed_application_reads_its_key_after_a_restart(deployment: Deployment, project: Path, tmp_path: Path) -> None:
