@@ -88,9 +88,14 @@ internal sealed class OwnThreads : SynchronizationContext
     /// <inheritdoc cref="Start(Func{Task})"/>
     public static Task<T> Start<T>(Func<Task<T>> work)
     {
-        // Background work outlives the call that starts it, and must not keep that caller's AsyncLocal values alive.
+        if (!AreCurrent)
+        {
+            return Task.Run(work);
+        }
+
+        // A key store's background work outlives the request that starts it, and must not keep its AsyncLocal values alive.
         using var detached = ExecutionContext.SuppressFlow();
-        return AreCurrent ? LaterAsync() : Task.Run(work);
+        return LaterAsync();
 
         async Task<T> LaterAsync()
         {
