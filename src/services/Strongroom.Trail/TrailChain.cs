@@ -11,14 +11,17 @@ internal sealed class TrailChain
 {
     private const int HashSize = 32;
 
-    // The value of the newest line, followed by room for the next line's text, because both are hashed together.
-    private byte[] _hashed = new byte[4096];
+    // Creating a context in libcrypto takes about as long as hashing a line.
+    [ThreadStatic]
+    private static IncrementalHash? _hash;
+
+    private readonly byte[] _value = new byte[HashSize];
 
     /// <summary>The value of the newest line, as hexadecimal digits.</summary>
     public string Last => Convert.ToHexStringLower(Value);
 
     /// <summary>The value of the newest line. It changes with the next line.</summary>
-    public Span<byte> Value => _hashed.AsSpan(0, HashSize);
+    public Span<byte> Value => _value;
 
     /// <summary>The characters between a line's own text and its value.</summary>
     public static ReadOnlySpan<byte> Separator => ",\"chain\":\""u8;
@@ -59,15 +62,9 @@ internal sealed class TrailChain
 
     private void Advance(ReadOnlySpan<byte> text)
     {
-        var length = HashSize + text.Length;
-        if (_hashed.Length < length)
-        {
-            Array.Resize(ref _hashed, 2 * length);
-        }
-
-        text.CopyTo(_hashed.AsSpan(HashSize));
-        Span<byte> value = stackalloc byte[HashSize];
-        SHA256.HashData(_hashed.AsSpan(0, length), value);
-        value.CopyTo(_hashed);
+        var hash = _hash ??= IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        hash.AppendData(Value);
+        hash.AppendData(text);
+        hash.GetHashAndReset(Value);
     }
 }

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Strongroom.Aws.Serving;
@@ -38,8 +37,6 @@ public sealed class CallLog(Func<string> prepare, TimeProvider time) : IDisposab
 
     public void Append(JsonObject logged) => Open().Append(JsonText.Bytes(logged));
 
-    public static string TimeText(DateTimeOffset now) => now.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
-
     /// <summary>Returns an event that no API's caller has caused.</summary>
     /// <param name="actor">A person, or the part of Strongroom that has acted.</param>
     public static JsonObject EventOf(string actor, string type, string name, JsonObject parameters, DateTimeOffset now) =>
@@ -47,7 +44,7 @@ public sealed class CallLog(Func<string> prepare, TimeProvider time) : IDisposab
         {
             ["eventVersion"] = Version,
             ["userIdentity"] = new JsonObject { ["invokedBy"] = actor },
-            ["eventTime"] = TimeText(now),
+            ["eventTime"] = EventWriter.TimeText(now),
             ["eventSource"] = "strongroom",
             ["eventName"] = name,
             ["requestParameters"] = parameters,
@@ -73,8 +70,14 @@ public sealed class CallLog(Func<string> prepare, TimeProvider time) : IDisposab
 
         try
         {
-            place?.Append(Write(call));
-            await (place is null ? Opened().Queue.AppendAsync(Write(call), Stages.ShouldYield) : Task.CompletedTask);
+            if (place is null)
+            {
+                await Opened().Queue.AppendAsync(Write(call), Stages.ShouldYield);
+            }
+            else
+            {
+                place.Append(Write(call));
+            }
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException && call.Error is not null)
         {
@@ -90,7 +93,7 @@ public sealed class CallLog(Func<string> prepare, TimeProvider time) : IDisposab
         }
     }
 
-    private static void WriteText(Utf8JsonWriter json, string name, string? text)
+    private static void WriteText(Utf8JsonWriter json, ReadOnlySpan<byte> name, string? text)
     {
         if (text is not null)
         {
@@ -106,14 +109,14 @@ public sealed class CallLog(Func<string> prepare, TimeProvider time) : IDisposab
         }
     }
 
-    private byte[] Write(ServedCall call)
+    // The result is valid until this thread writes the next event.
+    private ReadOnlySpan<byte> Write(ServedCall call)
     {
-        using var bytes = new MemoryStream(1024);
-        using var json = new Utf8JsonWriter(bytes);
+        var json = EventWriter.Begin();
         var (id, region) = (call.RequestId ?? RequestId.Next(), call.Origin.Region ?? "");
         json.WriteStartObject();
-        json.WriteString("eventVersion", Version);
-        json.WritePropertyName("userIdentity");
+        json.WriteString("eventVersion"u8, Version);
+        json.WritePropertyName("userIdentity"u8);
         if (call.WebIdentity is { } web)
         {
             web.Write(json);
@@ -125,31 +128,30 @@ public sealed class CallLog(Func<string> prepare, TimeProvider time) : IDisposab
         else
         {
             json.WriteStartObject();
-            json.WriteString("type", call.Principal is null ? "Unknown" : "AWSAccount");
-            WriteText(json, "arn", call.Principal);
-            WriteText(json, "accessKeyId", call.AccessKeyId);
+            json.WriteString("type"u8, call.Principal is null ? "Unknown" : "AWSAccount");
+            WriteText(json, "arn"u8, call.Principal);
+            WriteText(json, "accessKeyId"u8, call.AccessKeyId);
             json.WriteEndObject();
         }
 
-        json.WriteString("eventTime", TimeText(time.GetUtcNow()));
-        json.WriteString("eventSource", call.Api is "kms" or "sts" or "iam" or "cloudhsm" ? $"{call.Api}.amazonaws.com" : $"{call.Api}.strongroom");
-        json.WriteString("eventName", call.Operation);
-        json.WriteString("awsRegion", region);
-        WriteText(json, "sourceIPAddress", call.Origin.Address);
-        WriteText(json, "userAgent", call.Origin.UserAgent);
-        WriteText(json, "errorCode", call.Error);
-        WriteText(json, "errorMessage", call.Error is null ? null : call.Message);
-        json.WritePropertyName("requestParameters");
+        EventWriter.WriteTime(json, time.GetUtcNow());
+        json.WriteString("eventSource"u8, call.Api is "kms" or "sts" or "iam" or "cloudhsm" ? $"{call.Api}.amazonaws.com" : $"{call.Api}.strongroom");
+        json.WriteString("eventName"u8, call.Operation);
+        json.WriteString("awsRegion"u8, region);
+        WriteText(json, "sourceIPAddress"u8, call.Origin.Address);
+        WriteText(json, "userAgent"u8, call.Origin.UserAgent);
+        WriteText(json, "errorCode"u8, call.Error);
+        WriteText(json, "errorMessage"u8, call.Error is null ? null : call.Message);
+        json.WritePropertyName("requestParameters"u8);
         (call.Parameters ?? []).WriteTo(json);
-        json.WritePropertyName("responseElements");
+        json.WritePropertyName("responseElements"u8);
         (call.Response ?? []).WriteTo(json);
-        json.WriteString("requestID", id);
-        json.WriteString("eventID", id);
-        json.WriteBoolean("readOnly", !call.IsChange);
-        json.WriteString("eventType", "AwsApiCall");
-        json.WriteString("recipientAccountId", call.WebIdentity?.Account ?? call.Caller?.AccountId ?? "");
+        json.WriteString("requestID"u8, id);
+        json.WriteString("eventID"u8, id);
+        json.WriteBoolean("readOnly"u8, !call.IsChange);
+        json.WriteString("eventType"u8, "AwsApiCall");
+        json.WriteString("recipientAccountId"u8, call.WebIdentity?.Account ?? call.Caller?.AccountId ?? "");
         json.WriteEndObject();
-        json.Flush();
-        return bytes.ToArray();
+        return EventWriter.End().Span;
     }
 }

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text.Json;
 
 namespace Strongroom.Aws.Logging;
@@ -5,6 +6,8 @@ namespace Strongroom.Aws.Logging;
 /// <summary>Writes the member userIdentity of an event.</summary>
 public static class LoggedCaller
 {
+    private static readonly SearchValues<char> KeyIdLetters = SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789");
+
     public static void Write(Utf8JsonWriter json, Caller caller, string region)
     {
         json.WriteStartObject();
@@ -30,8 +33,22 @@ public static class LoggedCaller
     }
 
     /// <summary>Whether a text that a caller has given as an access key's id may be logged. Another text may be a secret in the wrong place.</summary>
-    public static bool IsKeyId(string text) =>
-        text.Length is >= 16 and <= 30 && text.All(letter => char.IsAsciiLetterUpper(letter) || char.IsAsciiDigit(letter));
+    public static bool IsKeyId(ReadOnlySpan<char> text) => text.Length is >= 16 and <= 30 && !text.ContainsAnyExcept(KeyIdLetters);
+
+    /// <summary>Returns the access key that a header Authorization names, even if the header is not valid. Null if there is none that may be logged.</summary>
+    internal static string? KeyIdIn(ReadOnlySpan<char> authorization)
+    {
+        const string Start = "Credential=";
+        if (authorization.Count(Start.AsSpan()) != 1)
+        {
+            return null;
+        }
+
+        var credential = authorization[(authorization.IndexOf(Start, StringComparison.Ordinal) + Start.Length)..];
+        var end = credential.IndexOf('/');
+        var id = end < 0 ? credential : credential[..end];
+        return IsKeyId(id) ? id.ToString() : null;
+    }
 
     private static ReadOnlySpan<char> NameIn(string arn) => arn.AsSpan(arn.LastIndexOf('/') + 1);
 

@@ -59,12 +59,7 @@ public sealed class WatchedServer(string api, CallCounters calls, CachedCheck<Tr
         }
 
         call.Origin = CallOrigin.Of(http, call.Origin.Region);
-        call.AccessKeyId =
-            http.Request.Headers.Authorization.ToString().Split("Credential=") is [_, var credential]
-            && credential.Split('/')[0] is var id
-            && LoggedCaller.IsKeyId(id)
-                ? id
-                : null;
+        call.AccessKeyId = LoggedCaller.KeyIdIn(http.Request.Headers.Authorization.ToString());
         return Log.WriteAsync(call);
     }
 

@@ -1,6 +1,4 @@
-using System.Buffers;
 using System.Collections.Frozen;
-using System.Globalization;
 using System.Text.Json;
 using Strongroom.Aws.ApiModels;
 using Strongroom.Aws.Logging;
@@ -54,13 +52,6 @@ internal static class TrailEvent
         )
         .ToFrozenDictionary(StringComparer.Ordinal);
 
-    // Each thread has its own, and uses them again for each event.
-    [ThreadStatic]
-    private static ArrayBufferWriter<byte>? _output;
-
-    [ThreadStatic]
-    private static Utf8JsonWriter? _json;
-
     // The member userIdentity of this thread's last event. Most calls come from the same caller as the call before.
     [ThreadStatic]
     private static (Caller Caller, string Region, byte[] Json) _last;
@@ -73,25 +64,19 @@ internal static class TrailEvent
     /// <returns>A JSON object in one line. It is valid until this thread writes the next event.</returns>
     public static ReadOnlyMemory<byte> Write(AwsCall call, DateTimeOffset time, JsonObject? answer, AwsException? refusal)
     {
-        var output = _output ??= new ArrayBufferWriter<byte>(1024);
-        var json = _json ??= new Utf8JsonWriter(output, new JsonWriterOptions { SkipValidation = true });
         var operation = Operations[call.Operation];
         if (!ReferenceEquals(_last.Caller, call.Caller) || _last.Region != call.Region)
         {
-            output.ResetWrittenCount();
-            json.Reset();
-            LoggedCaller.Write(json, call.Caller, call.Region);
-            json.Flush();
-            _last = (call.Caller, call.Region, output.WrittenSpan.ToArray());
+            LoggedCaller.Write(EventWriter.Begin(), call.Caller, call.Region);
+            _last = (call.Caller, call.Region, EventWriter.End().ToArray());
         }
 
-        output.ResetWrittenCount();
-        json.Reset();
+        var json = EventWriter.Begin();
         json.WriteStartObject();
         json.WriteString("eventVersion"u8, CallLog.Version);
         json.WritePropertyName("userIdentity"u8);
         json.WriteRawValue(_last.Json, skipInputValidation: true);
-        WriteTime(json, time);
+        EventWriter.WriteTime(json, time);
         json.WriteString("eventSource"u8, "kms.amazonaws.com"u8);
         json.WriteString("eventName"u8, call.Operation);
         json.WriteString("awsRegion"u8, call.Region);
@@ -124,17 +109,7 @@ internal static class TrailEvent
         json.WriteString("eventType"u8, "AwsApiCall"u8);
         json.WriteString("recipientAccountId"u8, call.Caller.AccountId);
         json.WriteEndObject();
-        json.Flush();
-        return output.WrittenMemory;
-    }
-
-    // The time has milliseconds. The format O writes four more digits, which are removed here. Every other format is slower.
-    private static void WriteTime(Utf8JsonWriter json, DateTimeOffset time)
-    {
-        Span<char> text = stackalloc char["yyyy-MM-ddTHH:mm:ss.fffffffZ".Length];
-        time.UtcDateTime.TryFormat(text, out _, "O", CultureInfo.InvariantCulture);
-        text[^5] = 'Z';
-        json.WriteString("eventTime"u8, text[..^4]);
+        return EventWriter.End();
     }
 
     private static void WriteRequest(Utf8JsonWriter json, JsonObject input, Operation operation)
