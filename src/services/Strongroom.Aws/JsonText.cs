@@ -22,11 +22,14 @@ public static class JsonText
     internal static JsonValue Blob(byte[] bytes) => JsonValue.Create(bytes, Nodes.ByteArray)!;
 
     /// <summary>Serializes an object as UTF-8. The result is the only copy, unless the buffer had to grow.</summary>
-    public static byte[] Bytes(JsonObject json)
+    public static byte[] Bytes(JsonObject json) => Bytes(json, static (writer, members) => members.WriteTo(writer, Nodes.Options));
+
+    /// <summary>Like the other overload, for JSON that a function writes.</summary>
+    public static byte[] Bytes<T>(T value, Action<Utf8JsonWriter, T> write)
     {
         var (output, writer) = _kept ?? NewWriter();
         _kept = null;
-        json.WriteTo(writer, Nodes.Options);
+        write(writer, value);
         writer.Flush();
         var bytes = output.WrittenSpan.ToArray();
         output.Clear();

@@ -5,9 +5,6 @@ namespace Strongroom.Xks;
 /// <summary>Log messages of the external key store proxy; event ids 1300 to 1399. They never contain the encrypted data.</summary>
 internal static partial class Log
 {
-    [LoggerMessage(1302, LogLevel.Information, "{Use} with {Key} for {Principal}, request {Request}")]
-    public static partial void Used(this ILogger log, string use, string key, string principal, string request);
-
     [LoggerMessage(1303, LogLevel.Warning, "{Path}: {Name}: {Cause}")]
     public static partial void Refused(this ILogger log, string path, string name, string cause);
 

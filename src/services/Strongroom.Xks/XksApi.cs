@@ -9,23 +9,27 @@ using Strongroom.Aws.SigV4;
 namespace Strongroom.Xks;
 
 /// <summary>Answers requests of AWS KMS, as defined in the external key store proxy API specification.</summary>
-/// <param name="log">logs each use of a key with the id that AWS has given to the request</param>
+/// <param name="log">gets refusals and failures; the uses of keys are in the trail</param>
 /// <param name="time">to check the time of signatures</param>
 internal sealed class XksApi(DeploymentRecords records, string cluster, XksKeys keys, ILogger log, TimeProvider time)
 {
     private const string Service = "kms-xks-proxy";
 
+    // Replaced by any request that reads other records.
+    private volatile XksRoutes _routes = new(RecordSet.Empty);
+
     public async Task AnswerAsync(HttpContext http, ServedCall call)
     {
         try
         {
-            await WriteAsync(http, StatusCodes.Status200OK, await AskAsync(http, call));
+            using var answer = new ClearedBytes(await AskAsync(http, call));
+            await WriteAsync(http, StatusCodes.Status200OK, answer.Bytes);
         }
         catch (XksRefusal refusal)
         {
             log.Refused(http.Request.Path, refusal.Name, refusal.Message);
             (call.Error, call.Message) = (refusal.Name, refusal.Message);
-            await WriteAsync(http, refusal.Status, new JsonObject { ["errorName"] = refusal.Name, ["errorMessage"] = Printable(refusal.Message) });
+            await WriteAsync(http, refusal.Status, JsonText.Bytes(new JsonObject { ["errorName"] = refusal.Name, ["errorMessage"] = Printable(refusal.Message) }));
         }
         catch (Exception) when (http.RequestAborted.IsCancellationRequested)
         {
@@ -37,16 +41,16 @@ internal sealed class XksApi(DeploymentRecords records, string cluster, XksKeys 
         {
             log.Failed(failed, http.Request.Path);
             call.Error = "InternalException";
-            await WriteAsync(http, StatusCodes.Status500InternalServerError, new JsonObject { ["errorName"] = call.Error });
+            await WriteAsync(http, StatusCodes.Status500InternalServerError, JsonText.Bytes(new JsonObject { ["errorName"] = call.Error }));
         }
     }
 
-    private async Task<JsonObject> AskAsync(HttpContext http, ServedCall call)
+    private async Task<byte[]> AskAsync(HttpContext http, ServedCall call)
     {
         var path = http.Request.Path.Value ?? "";
         await FollowAsync(http.RequestAborted);
-        XksStore[] stores = [.. records.Read().All(XksStore.Kind).Where(store => path.StartsWith(store.Path + "/", StringComparison.Ordinal))];
-        var store = stores.FirstOrDefault() ?? throw XksRefusal.NoPath();
+        var routes = ReadRoutes();
+        var store = routes.Find(path) ?? throw XksRefusal.NoPath();
         var route = path[(store.Path.Length + 1)..].Split('/');
         call.Operation = NameOf(route);
         if (!HttpMethods.IsPost(http.Request.Method))
@@ -55,41 +59,43 @@ internal sealed class XksApi(DeploymentRecords records, string cluster, XksKeys 
         }
 
         var body = await ReadAsync(http);
+        using var received = new ClearedBytes(body);
         if (IncomingSignature.Refuse(http.Request, body, Service, SecretOf, time.GetUtcNow()) is { } cause)
         {
             throw new XksRefusal(StatusCodes.Status401Unauthorized, "AuthenticationFailedException", cause);
         }
 
-        return route switch
+        if (Stages.ShouldYield)
         {
-            ["health"] => await HealthAsync(new XksRequest(body, "kmsRequestId", "kmsOperation"), http.RequestAborted),
-            ["keys", var key, "metadata"] => await keys.DescribeAsync(
-                Admit(call, store, key, new XksRequest(body, "awsPrincipalArn", "kmsOperation", "kmsRequestId"), "metadata"),
-                http.RequestAborted
-            ),
-            ["keys", var key, "encrypt"] when ReadUse(body) is var request => await keys.EncryptAsync(
-                Admit(call, store, key, request, "encrypt"),
-                request,
-                http.RequestAborted
-            ),
-            ["keys", var key, "decrypt"] when ReadUse(body) is var request => await keys.DecryptAsync(
-                Admit(call, store, key, request, "decrypt"),
-                request,
-                http.RequestAborted
-            ),
-            _ => throw XksRefusal.NoPath(),
+            await Task.Yield();
+        }
+
+        using var request = Parse(call.Operation, body);
+        return call.Operation switch
+        {
+            "Encrypt" => await keys.EncryptAsync(Admit(call, store, route[1], request), request, http.RequestAborted),
+            "Decrypt" => await keys.DecryptAsync(Admit(call, store, route[1], request), request, http.RequestAborted),
+            "GetKeyMetadata" => JsonText.Bytes(await keys.DescribeAsync(Admit(call, store, route[1], request), http.RequestAborted)),
+            _ => JsonText.Bytes(await HealthAsync(request, http.RequestAborted)),
         };
 
-        // If several key stores have this path, the credential chooses among them.
         string? SecretOf(string id)
         {
-            var found = stores
-                .Where(one => one.Path == store.Path)
-                .SelectMany(one => one.Credentials, (one, credential) => (one, credential))
-                .FirstOrDefault(pair => pair.credential.AccessKeyId == id);
-            store = found.one ?? store;
-            return found.credential?.Secret;
+            var found = routes.FindCredential(store.Path, id);
+            store = found?.Store ?? store;
+            return found?.Secret;
         }
+    }
+
+    private XksRoutes ReadRoutes()
+    {
+        var (routes, current) = (_routes, records.Read());
+        if (routes.Records != current)
+        {
+            _routes = routes = new(current);
+        }
+
+        return routes;
     }
 
     private async ValueTask FollowAsync(CancellationToken cancel)
@@ -115,10 +121,17 @@ internal sealed class XksApi(DeploymentRecords records, string cluster, XksKeys 
             _ => ServedCall.Unknown,
         };
 
-    private static XksRequest ReadUse(byte[] body) => new(body, "awsPrincipalArn", "kmsOperation", "kmsRequestId", "kmsKeyArn");
+    private static XksRequest Parse(string operation, byte[] body) =>
+        operation switch
+        {
+            "Encrypt" or "Decrypt" => new(body, "awsPrincipalArn", "kmsOperation", "kmsRequestId", "kmsKeyArn"),
+            "GetKeyMetadata" => new(body, "awsPrincipalArn", "kmsOperation", "kmsRequestId"),
+            "GetHealthStatus" => new(body, "kmsRequestId", "kmsOperation"),
+            _ => throw XksRefusal.NoPath(),
+        };
 
     // All uses of keys must be allowed here.
-    private string Admit(ServedCall call, XksStore store, string key, XksRequest request, string use)
+    private static string Admit(ServedCall call, XksStore store, string key, XksRequest request)
     {
         call.Principal = request.Principal;
         call.Parameters = new()
@@ -142,7 +155,6 @@ internal sealed class XksApi(DeploymentRecords records, string cluster, XksKeys 
             throw new XksRefusal(StatusCodes.Status403Forbidden, "AccessDeniedException", $"{request.Principal} may not use keys of this key store.");
         }
 
-        log.Used(use, key, request.Principal, request.Id);
         return key;
     }
 
@@ -171,7 +183,7 @@ internal sealed class XksApi(DeploymentRecords records, string cluster, XksKeys 
         };
     }
 
-    private static async Task<byte[]> ReadAsync(HttpContext http)
+    private static async ValueTask<byte[]> ReadAsync(HttpContext http)
     {
         try
         {
@@ -188,14 +200,21 @@ internal sealed class XksApi(DeploymentRecords records, string cluster, XksKeys 
         }
     }
 
-    private static async Task WriteAsync(HttpContext http, int status, JsonObject answer)
+    private static ValueTask WriteAsync(HttpContext http, int status, ReadOnlyMemory<byte> content)
     {
-        (http.Response.StatusCode, http.Response.ContentType) = (status, "application/json");
-        var content = JsonText.Bytes(answer);
-        http.Response.ContentLength = content.Length;
-        await http.Response.Body.WriteAsync(content, http.RequestAborted);
+        (http.Response.StatusCode, http.Response.ContentType, http.Response.ContentLength) = (status, "application/json", content.Length);
+        return http.Response.Body.WriteAsync(content, http.RequestAborted);
     }
 
     // The specification allows fewer than 512 characters, all of them printable ASCII.
-    internal static string Printable(string message) => string.Concat(message.Take(511).Select(letter => letter is >= ' ' and <= '~' ? letter : '?'));
+    internal static string Printable(string message)
+    {
+        var text = message[..Math.Min(message.Length, 511)];
+        if (!text.AsSpan().ContainsAnyExceptInRange(' ', '~'))
+        {
+            return text;
+        }
+
+        return string.Concat(text.Select(letter => letter is >= ' ' and <= '~' ? letter : '?'));
+    }
 }

@@ -1,6 +1,8 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
+using System.Text.Json;
 using System.Text.Json.Nodes;
+using Strongroom.Aws;
 using Strongroom.Client;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
@@ -58,35 +60,40 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
         };
     }
 
-    public async Task<JsonObject> EncryptAsync(string key, XksRequest request, CancellationToken cancel)
+    /// <returns>The answer's JSON.</returns>
+    public async Task<byte[]> EncryptAsync(string key, XksRequest request, CancellationToken cancel)
     {
         CheckAlgorithm(request);
-        var (plaintext, associated) = (request.Bytes("plaintext", isRequired: true), request.Bytes("additionalAuthenticatedData", isRequired: false));
-        var encrypted = await UseAsync(request, Use.Encrypt, key, Bound(associated, []), plaintext, cancel);
-        var (iv, ciphertext, tag) = (encrypted[..IvSize], encrypted[IvSize..^TagSize], encrypted[^TagSize..]);
-        var answer = new JsonObject
+        using var plaintext = new ClearedBytes(request.Bytes("plaintext", isRequired: true));
+        var associated = request.Bytes("additionalAuthenticatedData", isRequired: false);
+        var encrypted = await UseAsync(request, Use.Encrypt, key, Bound(associated, []), plaintext.Bytes, cancel);
+        (string, ReadOnlyMemory<byte>)[] answer =
+        [
+            ("ciphertext", encrypted[IvSize..^TagSize]),
+            ("initializationVector", encrypted[..IvSize]),
+            ("authenticationTag", encrypted[^TagSize..]),
+        ];
+        if (request.Text("ciphertextDataIntegrityValueAlgorithm") is not { } integrity)
         {
-            ["ciphertext"] = Text(ciphertext),
-            ["initializationVector"] = Text(iv),
-            ["authenticationTag"] = Text(tag),
-        };
-        switch (request.Text("ciphertextDataIntegrityValueAlgorithm"))
-        {
-            case null:
-                return answer;
-            case "SHA_256":
-                // AWS KMS compares this value with the data that it received. So send it only after the ciphertext was successfully
-                // decrypted again.
-                answer["ciphertextDataIntegrityValue"] = Text(SHA256.HashData([.. associated, .. iv.Span, .. ciphertext.Span, .. tag.Span]));
-                return (await UseAsync(request, Use.Decrypt, key, Bound(associated, []), encrypted, cancel)).Span.SequenceEqual(plaintext)
-                    ? answer
-                    : throw XksRefusal.Internal("Decrypting the new ciphertext did not return the original data.");
-            default:
-                throw XksRefusal.Invalid("ciphertextDataIntegrityValueAlgorithm must be SHA_256.");
+            return JsonText.Bytes(answer, WriteBlobs);
         }
+
+        if (integrity != "SHA_256")
+        {
+            throw XksRefusal.Invalid("ciphertextDataIntegrityValueAlgorithm must be SHA_256.");
+        }
+
+        // AWS KMS compares this value with the data that it received. So send it only after the ciphertext was successfully decrypted again.
+        var value = SHA256.HashData([.. associated, .. encrypted.Span]);
+        answer = [.. answer, ("ciphertextDataIntegrityValue", value)];
+        using var decrypted = new ClearedBytes(await UseAsync(request, Use.Decrypt, key, Bound(associated, []), encrypted, cancel));
+        return decrypted.Bytes.Span.SequenceEqual(plaintext.Bytes.Span)
+            ? JsonText.Bytes(answer, WriteBlobs)
+            : throw XksRefusal.Internal("Decrypting the new ciphertext did not return the original data.");
     }
 
-    public async Task<JsonObject> DecryptAsync(string key, XksRequest request, CancellationToken cancel)
+    /// <returns>The answer's JSON, which the caller must clear.</returns>
+    public async Task<byte[]> DecryptAsync(string key, XksRequest request, CancellationToken cancel)
     {
         CheckAlgorithm(request);
         var (ciphertext, iv, tag) = (
@@ -95,12 +102,14 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
             request.Bytes("authenticationTag", isRequired: true)
         );
         var (associated, metadata) = (request.Bytes("additionalAuthenticatedData", isRequired: false), request.Bytes("ciphertextMetadata", isRequired: false));
-        return iv.Length == IvSize && tag.Length == TagSize && metadata.Length <= MaxMetadataLength
-            ? new JsonObject
-            {
-                ["plaintext"] = Text(await UseAsync(request, Use.Decrypt, key, Bound(associated, metadata), (byte[])[.. iv, .. ciphertext, .. tag], cancel)),
-            }
-            : throw new XksRefusal(400, "InvalidCiphertextException", "The ciphertext was not made by this key store.");
+        if (iv.Length != IvSize || tag.Length != TagSize || metadata.Length > MaxMetadataLength)
+        {
+            throw new XksRefusal(400, "InvalidCiphertextException", "The ciphertext was not made by this key store.");
+        }
+
+        byte[] encrypted = [.. iv, .. ciphertext, .. tag];
+        using var plaintext = new ClearedBytes(await UseAsync(request, Use.Decrypt, key, Bound(associated, metadata), encrypted, cancel));
+        return JsonText.Bytes(new[] { ("plaintext", plaintext.Bytes) }, WriteBlobs);
     }
 
     /// <summary>Checks that the user can encrypt. It uses a temporary key, because nobody has requested a use of the other keys.</summary>
@@ -156,7 +165,7 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
         return encrypted.Data.Length == IvSize + KeySize + TagSize;
     }
 
-    // AWS's ids are UUIDs. If an id is not a UUID, it is only in this server's log.
+    // AWS's ids are UUIDs. If an id is not a UUID, it is only in the trail.
     private async Task<ReadOnlyMemory<byte>> UseAsync(
         XksRequest request,
         Use use,
@@ -232,5 +241,14 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
         : value.Length == 1 ? value.Span[0]
         : null;
 
-    private static string Text(ReadOnlyMemory<byte> bytes) => Convert.ToBase64String(bytes.Span);
+    private static void WriteBlobs(Utf8JsonWriter json, (string Name, ReadOnlyMemory<byte> Bytes)[] members)
+    {
+        json.WriteStartObject();
+        foreach (var (name, bytes) in members)
+        {
+            json.WriteBase64String(name, bytes.Span);
+        }
+
+        json.WriteEndObject();
+    }
 }

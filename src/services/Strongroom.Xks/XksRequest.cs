@@ -1,63 +1,105 @@
 using System.Text.Json;
-using System.Text.Json.Nodes;
 
 namespace Strongroom.Xks;
 
 /// <summary>The body of a request, as defined in the specification. Unknown members are ignored, because AWS may add some.</summary>
-internal sealed class XksRequest
+internal sealed class XksRequest : IDisposable
 {
     // The limit for plaintext, ciphertext and additional data. The specification requires 4300 and 8192.
     private const int MaxBytes = 16 * 1024;
     private const int Depth = 8;
-    private readonly JsonObject _members;
-    private readonly JsonObject _metadata;
 
-    /// <param name="body">JSON</param>
+    private readonly JsonDocument _document;
+
+    /// <param name="body">JSON. It is not copied, so it must not change before this object is disposed.</param>
     /// <param name="required">members that requestMetadata must have</param>
     /// <exception cref="XksRefusal">The request is not valid.</exception>
-    public XksRequest(ReadOnlySpan<byte> body, params string[] required)
+    public XksRequest(ReadOnlyMemory<byte> body, params ReadOnlySpan<string> required)
     {
-        try
+        _document = Parse(body);
+        if (_document.RootElement.ValueKind != JsonValueKind.Object)
         {
-            _members =
-                JsonNode.Parse(body, documentOptions: new JsonDocumentOptions { MaxDepth = Depth, AllowDuplicateProperties = false }) as JsonObject
-                ?? throw XksRefusal.Invalid("The request must be a JSON object.");
-            _metadata = _members["requestMetadata"] as JsonObject ?? throw XksRefusal.Invalid("requestMetadata is missing.");
-        }
-        catch (JsonException)
-        {
-            throw XksRefusal.Invalid("The request is not valid JSON.");
+            throw XksRefusal.Invalid("The request must be a JSON object.");
         }
 
-        if (Array.Find(required, name => Text(_metadata, name) is null or "") is { } missing)
+        if (!_document.RootElement.TryGetProperty("requestMetadata"u8, out var metadata) || metadata.ValueKind != JsonValueKind.Object)
         {
-            throw XksRefusal.Invalid($"requestMetadata.{missing} is missing or not a text.");
+            throw XksRefusal.Invalid("requestMetadata is missing.");
         }
+
+        foreach (var name in required)
+        {
+            if (Text(metadata, name) is null or "")
+            {
+                throw XksRefusal.Invalid($"requestMetadata.{name} is missing or not a text.");
+            }
+        }
+
+        (Id, Principal) = (Text(metadata, "kmsRequestId") ?? "", Text(metadata, "awsPrincipalArn") ?? "");
     }
 
     /// <summary>The id that AWS has given to the request, for the logs on both sides.</summary>
-    public string Id => Text(_metadata, "kmsRequestId") ?? "";
+    public string Id { get; }
 
     /// <summary>The ARN of the caller of AWS KMS.</summary>
-    public string Principal => Text(_metadata, "awsPrincipalArn") ?? "";
+    public string Principal { get; }
 
-    public string? Text(string name) => Text(_members, name);
+    public string? Text(string name) => Text(_document.RootElement, name);
 
     /// <summary>Returns the bytes of a member in base64; empty if the member is absent.</summary>
     /// <exception cref="XksRefusal">The member is not valid base64, is missing although it is required, or is too long.</exception>
     public byte[] Bytes(string name, bool isRequired)
     {
-        if (!_members.ContainsKey(name) && !isRequired)
+        if (!_document.RootElement.TryGetProperty(name, out var member) && !isRequired)
         {
             return [];
         }
 
-        var text = Text(name) ?? throw XksRefusal.Invalid($"{name} is missing or not a text.");
-        var bytes = new byte[text.Length];
-        return !Convert.TryFromBase64String(text, bytes, out var length) ? throw XksRefusal.Invalid($"{name} is not valid base64.")
-            : length > MaxBytes ? throw new XksRefusal(501, "UnsupportedOperationException", $"{name} has more than {MaxBytes} bytes.")
-            : bytes[..length];
+        if (member.ValueKind != JsonValueKind.String)
+        {
+            throw XksRefusal.Invalid($"{name} is missing or not a text.");
+        }
+
+        var bytes = Decode(member, name);
+        return bytes.Length <= MaxBytes ? bytes : throw new XksRefusal(501, "UnsupportedOperationException", $"{name} has more than {MaxBytes} bytes.");
     }
 
-    private static string? Text(JsonObject members, string name) => members[name] is JsonValue value && value.TryGetValue(out string? text) ? text : null;
+    public void Dispose() => _document.Dispose();
+
+    private static JsonDocument Parse(ReadOnlyMemory<byte> body)
+    {
+        try
+        {
+            return JsonDocument.Parse(body, new JsonDocumentOptions { MaxDepth = Depth, AllowDuplicateProperties = false });
+        }
+        catch (Exception malformed) when (malformed is JsonException or InvalidOperationException)
+        {
+            throw XksRefusal.Invalid("The request is not valid JSON.");
+        }
+    }
+
+    private static byte[] Decode(JsonElement member, string name)
+    {
+        try
+        {
+            // Only the second decoder accepts unused bits that are not zero.
+            return member.TryGetBytesFromBase64(out var bytes) ? bytes : Convert.FromBase64String(member.GetString()!);
+        }
+        catch (Exception malformed) when (malformed is FormatException or InvalidOperationException)
+        {
+            throw XksRefusal.Invalid($"{name} is not valid base64.");
+        }
+    }
+
+    private static string? Text(JsonElement members, string name)
+    {
+        try
+        {
+            return members.TryGetProperty(name, out var member) && member.ValueKind == JsonValueKind.String ? member.GetString() : null;
+        }
+        catch (InvalidOperationException)
+        {
+            throw XksRefusal.Invalid($"{name} is not valid Unicode.");
+        }
+    }
 }
