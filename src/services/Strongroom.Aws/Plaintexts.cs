@@ -6,7 +6,9 @@ namespace Strongroom.Aws;
 /// <summary>The secret members of requests and answers. They are bytes, because a string can't be cleared.</summary>
 public static class Plaintexts
 {
-    public static IReadOnlyList<string> Names { get; } = ["Plaintext", "PrivateKeyPlaintext", "SharedSecret"];
+    private static readonly string[] Secret = ["Plaintext", "PrivateKeyPlaintext", "SharedSecret"];
+
+    public static IReadOnlyList<string> Names => Secret;
 
     /// <summary>Returns a member with these bytes, and clears the original.</summary>
     public static JsonValue Move(ReadOnlyMemory<byte> secret)
@@ -17,9 +19,10 @@ public static class Plaintexts
 
     internal static void Clear(JsonObject members)
     {
-        foreach (var name in Names)
+        for (var at = 0; at < members.Count; at++)
         {
-            if (members[name] is JsonValue member && member.TryGetValue(out byte[]? secret))
+            var (name, value) = members.GetAt(at);
+            if (Secret.Contains(name) && value is JsonValue member && member.TryGetValue(out byte[]? secret))
             {
                 CryptographicOperations.ZeroMemory(secret);
             }

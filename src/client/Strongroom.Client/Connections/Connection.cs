@@ -148,7 +148,8 @@ internal sealed class Connection : IAsyncDisposable
             var (sentAt, inFlight) = kind == CallKind.Anywhere ? (Stopwatch.GetTimestamp(), Hsm!.Connections.Load) : default;
             _outbox.Send<TRequest, TReply>(id, _seen.Newest, request);
             _deadlines.Watch(call);
-            var reply = await call.Task.WaitAsync(cancel).InContext();
+            using var cancelling = call.CancelWith(cancel);
+            var reply = await call.Task.InContext();
             if (inFlight > 0)
             {
                 Hsm!.Pace.Note(Stopwatch.GetElapsedTime(sentAt), inFlight);

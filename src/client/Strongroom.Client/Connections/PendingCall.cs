@@ -29,6 +29,10 @@ internal sealed class PendingCall<TReply>(Function function) : PendingCall
 
     public Task<TReply> Task => _source.Task;
 
+    /// <summary>Lets a token cancel <see cref="Task"/>. WaitAsync would need a second task and a work item for each call.</summary>
+    public CancellationTokenRegistration CancelWith(CancellationToken cancel) =>
+        cancel.UnsafeRegister(static (source, token) => ((TaskCompletionSource<TReply>)source!).TrySetCanceled(token), _source);
+
     public override void Complete(FrameReader reader, in ReplyHead head)
     {
         if (head.Rv == 0)

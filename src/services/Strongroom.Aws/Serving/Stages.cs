@@ -6,6 +6,23 @@ namespace Strongroom.Aws.Serving;
 /// </summary>
 public static class Stages
 {
-    /// <summary>Whether other work waits for a thread. If not, yielding would only delay the request.</summary>
-    public static bool ShouldYield => ThreadPool.PendingWorkItemCount > 0;
+    private const int MaxAssumed = 16;
+
+    // Counting the waiting work takes a lock for each thread of the pool. So a long queue answers this thread's next questions too.
+    [ThreadStatic]
+    private static long _assumed;
+
+    /// <summary>Whether other work probably waits for a thread. If not, yielding would only delay the request.</summary>
+    public static bool ShouldYield
+    {
+        get
+        {
+            if (--_assumed <= 0)
+            {
+                _assumed = Math.Min(ThreadPool.PendingWorkItemCount, MaxAssumed);
+            }
+
+            return _assumed > 0;
+        }
+    }
 }

@@ -2,6 +2,7 @@ using System.IO.Pipelines;
 using System.Net.Security;
 using System.Security.Cryptography;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http.Features;
 using Strongroom.Aws.Serving;
 using Strongroom.Tls;
@@ -46,7 +47,8 @@ public sealed class TlsServer
     /// <param name="failed">Gets the cause of a failed handshake. It is not called for a client that only disconnects.</param>
     internal async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next, Action<ConnectionContext, string> failed)
     {
-        var network = connection.Transport;
+        var socket = connection.Features.GetRequiredFeature<IConnectionSocketFeature>().Socket;
+        var network = connection.Transport = new Pipes(connection.Transport.Input, new DirectSender(socket, connection.Transport.Output));
         using var session = new TlsSession(_context.Current);
         try
         {
@@ -67,7 +69,7 @@ public sealed class TlsServer
     private async Task ServePlaintextAsync(TlsSession session, ConnectionContext connection, ConnectionDelegate next)
     {
         var network = connection.Transport;
-        var plain = new Plaintext(new TlsReader(session, network.Input, ShouldYield), new TlsWriter(session, network.Output, ShouldYield));
+        var plain = new Pipes(new TlsReader(session, network.Input, ShouldYield), new TlsWriter(session, network.Output, ShouldYield));
         connection.Transport = plain;
 
         // Makes HttpRequest.IsHttps true. The condition key aws:SecureTransport depends on it.
@@ -124,5 +126,5 @@ public sealed class TlsServer
         return network.Output.FlushAsync(cancel);
     }
 
-    private sealed record Plaintext(PipeReader Input, PipeWriter Output) : IDuplexPipe;
+    private sealed record Pipes(PipeReader Input, PipeWriter Output) : IDuplexPipe;
 }

@@ -1,0 +1,106 @@
+using System.Buffers;
+using System.IO.Pipelines;
+using System.Net.Sockets;
+
+namespace Strongroom.Aws.Tls;
+
+/// <summary>
+/// Sends TLS records on the caller's thread, which saves the work of Kestrel's pipe and its loop. If the socket is full or fails, this and all later output
+/// goes through the pipe. So the order stays, and Kestrel still handles slow and lost clients.
+/// </summary>
+internal sealed class DirectSender : PipeWriter
+{
+    private const int BufferSize = 8192;
+
+    private readonly PipeWriter _pipe;
+
+    // Null since the pipe has taken over.
+    private Socket? _socket;
+
+    // Rented only while records wait for a flush.
+    private byte[]? _records;
+    private int _length;
+
+    /// <param name="pipe">Writes to the same socket. It must not have been used.</param>
+    public DirectSender(Socket socket, PipeWriter pipe) => (_socket, _pipe) = (socket, pipe);
+
+    public override Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;
+
+    public override Memory<byte> GetMemory(int sizeHint = 0)
+    {
+        if (_records is not null && _records.Length - _length < Math.Max(sizeHint, 1))
+        {
+            Send();
+        }
+
+        if (_socket is null)
+        {
+            return _pipe.GetMemory(sizeHint);
+        }
+
+        _records ??= ArrayPool<byte>.Shared.Rent(Math.Max(sizeHint, BufferSize));
+        return _records.AsMemory(_length);
+    }
+
+    public override void Advance(int bytes)
+    {
+        if (_socket is null)
+        {
+            _pipe.Advance(bytes);
+            return;
+        }
+
+        _length += bytes;
+    }
+
+    public override ValueTask<FlushResult> FlushAsync(CancellationToken cancellationToken = default)
+    {
+        Send();
+        return _socket is null ? _pipe.FlushAsync(cancellationToken) : default;
+    }
+
+    public override void CancelPendingFlush() => _pipe.CancelPendingFlush();
+
+    public override void Complete(Exception? exception = null)
+    {
+        Send();
+        _pipe.Complete(exception);
+    }
+
+    // Returns how many bytes the socket has taken without waiting.
+    private static int TrySend(Socket socket, ReadOnlySpan<byte> records)
+    {
+        try
+        {
+            if (socket.Blocking)
+            {
+                socket.Blocking = false;
+            }
+
+            return socket.Send(records, SocketFlags.None, out _);
+        }
+        catch (ObjectDisposedException)
+        {
+            return 0;
+        }
+    }
+
+    private void Send()
+    {
+        if (_records is not { } records)
+        {
+            return;
+        }
+
+        var waiting = records.AsSpan(0, _length);
+        (_records, _length) = (null, 0);
+        var sent = TrySend(_socket!, waiting);
+        if (sent < waiting.Length)
+        {
+            _socket = null;
+            _pipe.Write(waiting[sent..]);
+        }
+
+        ArrayPool<byte>.Shared.Return(records);
+    }
+}
