@@ -76,7 +76,7 @@ internal sealed partial class CommandLog : IDisposable
         logged["additionalEventData"] = new JsonObject
         {
             ["command"] = Cut(PasswordInUrl().Replace($"strongroom {name} {string.Join(' ', WordsOf(parsed.CommandResult))}".TrimEnd(), "://…@")),
-            ["began"] = CallLog.TimeText(TimeProvider.System.GetUtcNow()),
+            ["began"] = EventWriter.TimeText(TimeProvider.System.GetUtcNow()),
             ["systemUser"] = Environment.UserName,
             ["machine"] = Environment.MachineName,
         };
@@ -100,7 +100,7 @@ internal sealed partial class CommandLog : IDisposable
     public void End(int exitCode)
     {
         _event.Remove("errorMessage");
-        _event["eventTime"] = CallLog.TimeText(TimeProvider.System.GetUtcNow());
+        _event["eventTime"] = EventWriter.TimeText(TimeProvider.System.GetUtcNow());
         if (exitCode == 0)
         {
             _event.Remove("errorCode");

@@ -82,7 +82,7 @@ public sealed class CommandEvents(Layout layout)
     {
         var claimed = DateTimeOffset.TryParse($"{logged["eventTime"]}", CultureInfo.InvariantCulture, out var parsed) ? parsed : now;
         var notTooEarly = claimed < since ? since : claimed;
-        logged["eventTime"] = CallLog.TimeText(notTooEarly > now ? now : notTooEarly);
+        logged["eventTime"] = EventWriter.TimeText(notTooEarly > now ? now : notTooEarly);
         return logged;
     }
 
