@@ -14,8 +14,13 @@ public sealed record KmsKeyId
 
     private const string MultiRegionPrefix = "mrk-";
     private readonly Guid _number;
+    private readonly string _text;
 
-    private KmsKeyId(bool isMultiRegion, Guid number) => (IsMultiRegion, _number) = (isMultiRegion, number);
+    private KmsKeyId(bool isMultiRegion, Guid number)
+    {
+        (IsMultiRegion, _number) = (isMultiRegion, number);
+        _text = isMultiRegion ? $"{MultiRegionPrefix}{number:N}" : number.ToString("D", CultureInfo.InvariantCulture);
+    }
 
     public bool IsMultiRegion { get; }
 
@@ -36,5 +41,5 @@ public sealed record KmsKeyId
         _number.TryWriteBytes(output[1..], bigEndian: true, out _);
     }
 
-    public override string ToString() => IsMultiRegion ? $"{MultiRegionPrefix}{_number:N}" : _number.ToString("D", CultureInfo.InvariantCulture);
+    public override string ToString() => _text;
 }
