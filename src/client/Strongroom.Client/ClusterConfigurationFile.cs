@@ -24,18 +24,22 @@ internal static class ClusterConfigurationFile
             return options with { Trust = followed.Trust, Hsms = Resolve(followed.Read().Hsms) };
         }
 
-        return options with { Trust = options.Trust.RenewedBy(_ => Task.FromResult(Read(fullPath, options.ClusterId, ReadTrust))) };
+        return options with
+        {
+            Trust = options.Trust.RenewedBy(_ => Task.FromResult(Read(fullPath, options.ClusterId, ReadTrust))),
+        };
     }
 
-    public static T Read<T>(string path, string? cluster, Func<JsonNode, T> read) => Parse(path, root => {
-JsonNode[] known = [.. root["clusters"]!.AsArray().OfType<JsonNode>()];
+    public static T Read<T>(string path, string? cluster, Func<JsonNode, T> read) => Parse(path, root =>
+        {
+            JsonNode[] known = [.. root["clusters"]!.AsArray().OfType<JsonNode>()];
             JsonNode[] wanted = [.. known.Where(entry => cluster is null || Text(entry["cluster"] ?? entry, "cluster_id") == cluster)];
             return wanted is [var only]
                 ? read(only)
                 : throw new InvalidDataException(
                     $"{path} has {wanted.Length} clusters{(cluster is null ? "; specify the id of one of them" : $" with the id {cluster}")}."
                 );
-});
+        });
 
     public static DnsEndPoint[] ReadAddresses(JsonNode hsms, string host) =>
         [.. hsms.AsArray().Where(hsm => (bool?)hsm!["enable"] ?? true).Select(hsm => new DnsEndPoint(Text(hsm!, host)!, Port(hsm!["port"])))];

@@ -66,5 +66,7 @@ public sealed class ClusterFacts
     }
 
     private static string ParseKey(string? text) =>
-        text is { Length: 2 * SHA256.HashSizeInBytes } ? Convert.ToHexStringLower(Convert.FromHexString(text)) : throw new FormatException("a cluster's key is not 64 hexadecimal digits");
+        text is { Length: 2 * SHA256.HashSizeInBytes }
+            ? Convert.ToHexStringLower(Convert.FromHexString(text))
+            : throw new FormatException("a cluster's key is not 64 hexadecimal digits");
 }

@@ -86,8 +86,7 @@ public sealed class ClusterTrust
 
     /// <summary>Returns a copy that can follow a new CA or key of the cluster.</summary>
     /// <param name="renew">Called after a server was not trusted. It returns the current trust from a source that the program trusts.</param>
-    public ClusterTrust RenewedBy(Func<CancellationToken, Task<ClusterTrust>> renew) =>
-        new(this) { Renew = renew };
+    public ClusterTrust RenewedBy(Func<CancellationToken, Task<ClusterTrust>> renew) => new(this) { Renew = renew };
 
     internal Func<CancellationToken, Task<ClusterTrust>>? Renew { get; private init; }
 
@@ -156,9 +155,7 @@ public sealed class ClusterTrust
 
         var key = KeySha256(certificate);
         var configuredKeys = _nextKeySha256 is null ? _keySha256 : $"{_keySha256} and {_nextKeySha256}";
-        return
-            _keySha256 is null
-            || HasKey(key)
+        return _keySha256 is null || HasKey(key)
             ? null
             : $"its certificate is valid under the customer CA, but belongs to another server or cluster: key SHA-256 {key}, configured {configuredKeys}";
     }

@@ -35,7 +35,9 @@ public sealed class FollowedCluster
     /// <param name="cluster">The cluster's id.</param>
     /// <exception cref="InvalidDataException">The file is not valid, or lacks the cluster.</exception>
     public static FollowedCluster? Find(string configuration, string cluster) =>
-        ClusterConfigurationFile.Read(configuration, cluster, ReadStored) is { LearnedFile: not null } stored ? new(Path.GetFullPath(configuration), cluster, stored) : null;
+        ClusterConfigurationFile.Read(configuration, cluster, ReadStored) is { LearnedFile: not null } stored
+            ? new(Path.GetFullPath(configuration), cluster, stored)
+            : null;
 
     /// <summary>Returns the configured facts with the learned changes. It reads the files again, because other programs change them.</summary>
     public ClusterFacts Read()
@@ -68,7 +70,12 @@ public sealed class FollowedCluster
             }
 
             _facts = facts;
-            var content = new JsonObject { ["format"] = Format, ["configured"] = _stored.Configured.ToJson(), ["learned"] = facts.ToJson() };
+            var content = new JsonObject
+            {
+                ["format"] = Format,
+                ["configured"] = _stored.Configured.ToJson(),
+                ["learned"] = facts.ToJson(),
+            };
             try
             {
                 // Several clients of one process may write at once, so the process id is not enough for the draft's name.
@@ -91,7 +98,9 @@ public sealed class FollowedCluster
         }
 
         var configured = ClusterFacts.Read(entry);
-        return (string?)entry["learned_file"] is { Length: > 0 } file ? new(file, configured, ReadLearned(file, configured)) : new(null, configured, configured);
+        return (string?)entry["learned_file"] is { Length: > 0 } file
+            ? new(file, configured, ReadLearned(file, configured))
+            : new(null, configured, configured);
     }
 
     // Without a usable file, the configuration applies. The next change replaces such a file.

@@ -22,6 +22,10 @@ internal static partial class Log
     [LoggerMessage(20, LogLevel.Warning, "Cannot follow a change of the cluster: {Cause}")]
     public static partial void ChangeNotFollowed(this ILogger logger, string cause);
 
-    [LoggerMessage(21, LogLevel.Warning, "Cannot store the cluster's new keys or addresses in {File}: {Cause} Repeat `strongroom connect` now, or this program may not reach the cluster after a restart")]
+    [LoggerMessage(
+        21,
+        LogLevel.Warning,
+        "Cannot store the cluster's new keys or addresses in {File}: {Cause} Repeat `strongroom connect` now, or this program may not reach the cluster after a restart"
+    )]
     public static partial void ChangeNotStored(this ILogger logger, string file, string cause);
 }

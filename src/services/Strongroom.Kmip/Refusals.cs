@@ -30,7 +30,7 @@ public static class Refusals
         (Enum.TryParse<Reason>(refusal.Code, out var own) ? own : OfKms(refusal.Code), version) switch
         {
             (Reason.Sensitive or Reason.NotExtractable, < 14) => Reason.PermissionDenied,
-            (Reason.AttributeReadOnly or Reason.IncompatibleCryptographicUsageMask , < 20) => Reason.PermissionDenied,
+            (Reason.AttributeReadOnly or Reason.IncompatibleCryptographicUsageMask, < 20) => Reason.PermissionDenied,
             // KMIP 2.0 defines this reason, but the test cases of its profiles expect the older one (AKLC-M-2-20, CS-BC-M-14-20).
             (Reason.WrongKeyLifecycleState, < 21) => Reason.PermissionDenied,
             (Reason.AttributeNotFound or Reason.ObjectDestroyed, < 20) => Reason.ItemNotFound,

@@ -31,5 +31,7 @@ public static class Versions
                 14 => 0x420124,
                 _ => int.MaxValue,
             }
-        && (version < 20 || tag is not (KmipTag.OperationPolicyName or KmipTag.CertificateIdentifier or KmipTag.CertificateSubject or KmipTag.CertificateIssuer));
+        && (
+            version < 20 || tag is not (KmipTag.OperationPolicyName or KmipTag.CertificateIdentifier or KmipTag.CertificateSubject or KmipTag.CertificateIssuer)
+        );
 }

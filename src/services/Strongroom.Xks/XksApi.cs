@@ -29,7 +29,11 @@ internal sealed class XksApi(DeploymentRecords records, string cluster, XksKeys 
         {
             log.Refused(http.Request.Path, refusal.Name, refusal.Message);
             (call.Error, call.Message) = (refusal.Name, refusal.Message);
-            await WriteAsync(http, refusal.Status, JsonText.Bytes(new JsonObject { ["errorName"] = refusal.Name, ["errorMessage"] = Printable(refusal.Message) }));
+            await WriteAsync(
+                http,
+                refusal.Status,
+                JsonText.Bytes(new JsonObject { ["errorName"] = refusal.Name, ["errorMessage"] = Printable(refusal.Message) })
+            );
         }
         catch (Exception) when (http.RequestAborted.IsCancellationRequested)
         {

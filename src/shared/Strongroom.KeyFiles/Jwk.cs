@@ -57,7 +57,15 @@ public static class Jwk
     // section 5), the keys are objects in the array "keys".
     private static void ReadMembers(string path, byte[] text, Dictionary<string, byte[]> members)
     {
-        var json = new Utf8JsonReader(text, new JsonReaderOptions { MaxDepth = 8, AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip });
+        var json = new Utf8JsonReader(
+            text,
+            new JsonReaderOptions
+            {
+                MaxDepth = 8,
+                AllowTrailingCommas = true,
+                CommentHandling = JsonCommentHandling.Skip,
+            }
+        );
         string? name = null;
         var (depth, keys) = (1, 0);
         while (json.Read())
@@ -88,12 +96,13 @@ public static class Jwk
         }
     }
 
-    private static string ExplainMissing(string name) => name switch
-    {
-        "d" or "k" => ", so it is not a private or secret key",
-        "p" or "q" or "dp" or "dq" or "qi" => ". The HSM needs an RSA key with its primes. Export the key again with p, q, dp, dq and qi, or in PKCS#8",
-        _ => ", so it is incomplete. Export the key again",
-    };
+    private static string ExplainMissing(string name) =>
+        name switch
+        {
+            "d" or "k" => ", so it is not a private or secret key",
+            "p" or "q" or "dp" or "dq" or "qi" => ". The HSM needs an RSA key with its primes. Export the key again with p, q, dp, dq and qi, or in PKCS#8",
+            _ => ", so it is incomplete. Export the key again",
+        };
 
     private static string? Name(Dictionary<string, byte[]> members, string name) =>
         members.TryGetValue(name, out var text) ? System.Text.Encoding.UTF8.GetString(text) : null;

@@ -3,7 +3,9 @@ namespace Strongroom.KeyFiles;
 /// <summary>Restores PEM blocks that are written as strings, as in JSON and .env files. PEM has no backslash, so each one begins an escape.</summary>
 internal static class QuotedPem
 {
-    private const string Begin = "-----BEGIN ", End = "-----END ", Dashes = "-----";
+    private const string Begin = "-----BEGIN ",
+        End = "-----END ",
+        Dashes = "-----";
 
     // Besides line ends, some writers of JSON escape the three signs of Base64.
     private static readonly (string Escape, char Meaning)[] Escapes = [(@"\n", '\n'), (@"\r", '\r'), (@"\/", '/'), (@"\u002B", '+'), (@"\u003D", '=')];

@@ -47,6 +47,9 @@ internal static class Following
         }
 
         async Task<ClusterFacts> AskAsync(Connection connection) =>
-            known.After(await connection.CallAsync<GetClusterTrustRequest, GetClusterTrustReply>(connector.NextId(), new(), Within, CancellationToken.None).InContext(), address);
+            known.After(
+                await connection.CallAsync<GetClusterTrustRequest, GetClusterTrustReply>(connector.NextId(), new(), Within, CancellationToken.None).InContext(),
+                address
+            );
     }
 }

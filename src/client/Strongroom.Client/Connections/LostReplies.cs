@@ -24,7 +24,11 @@ internal sealed class LostReplies(Connector connector, TimeSpan answerWithin)
     {
         if (reply is GenerateKeyPairReply pair && (pair.PublicHandle == 0 || pair.PrivateHandle == 0))
         {
-            throw new HsmRefusedException(nameof(Function.GenerateKeyPair), Ckr.FunctionFailed, "the key pair was created, but the handle of its session key was lost: destroy its token key and generate the pair again");
+            throw new HsmRefusedException(
+                nameof(Function.GenerateKeyPair),
+                Ckr.FunctionFailed,
+                "the key pair was created, but the handle of its session key was lost: destroy its token key and generate the pair again"
+            );
         }
     }
 

@@ -124,8 +124,10 @@ internal sealed class LabelledKeys(StandingLogin login, KeyCertificates certific
         {
             foreach (var handle in await login.FindOwnAsync([KeyTemplate.Number(Cka.Class, objectClass), KeyTemplate.Label(label)], cancel).InContext())
             {
-                var companions = objectClass == Cko.PrivateKey && await login.TryReadAsync(handle, [Cka.PublicKeyInfo], cancel).InContext() is [var publicKey]
-                    ? await certificates.FindOwnAsync(label, publicKey, cancel).InContext() : [];
+                var companions =
+                    objectClass == Cko.PrivateKey && await login.TryReadAsync(handle, [Cka.PublicKeyInfo], cancel).InContext() is [var publicKey]
+                        ? await certificates.FindOwnAsync(label, publicKey, cancel).InContext()
+                        : [];
                 await DestroyAsync(handle, companions, cancel).InContext();
                 isFound = true;
             }

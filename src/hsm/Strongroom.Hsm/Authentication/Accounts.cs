@@ -109,7 +109,8 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
         KeyServices withdrawn,
         Login? keeps,
         CancellationToken cancel,
-        TimeSpan overlap = default, Func<ulong, DoneRequest[]>? records = null
+        TimeSpan overlap = default,
+        Func<ulong, DoneRequest[]>? records = null
     )
     {
         Outcome<string> normal = UserNames.Normalize(name);
@@ -149,7 +150,7 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
             };
             var former = new FormerPassword(current.PasswordHash, current.Generation, generation, clock.Wall + overlap);
             Change[] changes = [.. (records?.Invoke(generation) ?? []).Select(done => Change.Put(done.Path, done.Write())), .. Write(changed).Changes];
-return Proposal.Write<Outcome<UserRecord>>(changed, overlap > TimeSpan.Zero ? [.. changes, former.Put(changed.Name)] : changes);
+            return Proposal.Write<Outcome<UserRecord>>(changed, overlap > TimeSpan.Zero ? [.. changes, former.Put(changed.Name)] : changes);
         }
     }
 

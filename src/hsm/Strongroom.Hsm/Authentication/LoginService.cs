@@ -113,8 +113,8 @@ internal sealed partial class LoginService(
 
             Outcome changed = await SetOwnPinAsync(caller, oldPin, newPin, request, cancel);
 
-// Another HSM may have finished the first attempt meanwhile.
-return !changed.IsOk && logins.HasChangedPin(caller, request) ? default(Outcome?) : changed;
+            // Another HSM may have finished the first attempt meanwhile.
+            return !changed.IsOk && logins.HasChangedPin(caller, request) ? default(Outcome?) : changed;
         }
         finally
         {
@@ -151,7 +151,10 @@ return !changed.IsOk && logins.HasChangedPin(caller, request) ? default(Outcome?
         Outcome<UserRecord> changed = await gate.RunAsync(
             caller,
             login.Role == Role.Admin ? Permission.ChangePasswords : Permission.ChangeOwnPassword,
-            mandate => accounts.ChangePasswordAsync(mandate, login.Name, login.Role, newPassword.Value, KeyServices.None, keeps: login, cancel, records: generation => logins.RecordsOfPinChange(caller, request, login, generation))
+            mandate =>
+                accounts.ChangePasswordAsync(mandate, login.Name, login.Role, newPassword.Value, KeyServices.None, keeps: login, cancel, records: generation =>
+                    logins.RecordsOfPinChange(caller, request, login, generation)
+                )
         );
 
         // If the caller has logged out meanwhile, it stays logged out.
@@ -198,7 +201,16 @@ return !changed.IsOk && logins.HasChangedPin(caller, request) ? default(Outcome?
         return !permitted.IsOk ? permitted
             : !newPassword.IsOk ? newPassword.WithoutValue()
             : (
-                await accounts.ChangePasswordAsync(gate.Admit(user), user.Name, user.Role, newPassword.Value, KeyServices.None, keeps: null, cancel, records: generation => logins.RecordsOfPinChange(caller, request, null, generation))
+                await accounts.ChangePasswordAsync(
+                    gate.Admit(user),
+                    user.Name,
+                    user.Role,
+                    newPassword.Value,
+                    KeyServices.None,
+                    keeps: null,
+                    cancel,
+                    records: generation => logins.RecordsOfPinChange(caller, request, null, generation)
+                )
             ).WithoutValue();
     }
 

@@ -119,7 +119,7 @@ internal sealed partial class KeyMaker
         }
 
         // If another HSM has stored the key first, this ciphertext does not belong to it.
-return made.Value.IsNew ? new Encapsulation(ciphertext!, made.Value.First) : Refusals.CiphertextLost;
+        return made.Value.IsNew ? new Encapsulation(ciphertext!, made.Value.First) : Refusals.CiphertextLost;
     }
 
     /// <summary>C_DecapsulateKey.</summary>

@@ -42,33 +42,33 @@ internal sealed partial class KeyMaker
     {
         Outcome<RecentCreations.Result> made = await MakeAsync(caller, session, creation, () => GeneratePair(call, rawPublic, rawPrivate), terms, cancel);
         if (!made.IsOk)
-{
-return made.Cause;
-}
+        {
+            return made.Cause;
+        }
 
-// The store has no record of a session key that an earlier attempt has made at another HSM.
-(ObjectHandle publicKey, ObjectHandle privateKey) = made.Value;
-if (privateKey == ObjectHandle.None)
-{
-return Refusals.HalfOfPairLost;
-}
+        // The store has no record of a session key that an earlier attempt has made at another HSM.
+        (ObjectHandle publicKey, ObjectHandle privateKey) = made.Value;
+        if (privateKey == ObjectHandle.None)
+        {
+            return Refusals.HalfOfPairLost;
+        }
 
-if (publicKey != ObjectHandle.None)
-{
-return new KeyPairHandles(publicKey, privateKey);
-}
+        if (publicKey != ObjectHandle.None)
+        {
+            return new KeyPairHandles(publicKey, privateKey);
+        }
 
-Outcome<HsmObject> stored = ring.Own(privateKey, caller, Permission.MakeObjects);
-Outcome<NewObject> rebuilt = stored.Then(item => MakeWithinArena(() => PublicHalfOf(item, call, rawPublic)));
-if (!rebuilt.IsOk)
-{
-return Refusals.HalfOfPairLost;
-}
+        Outcome<HsmObject> stored = ring.Own(privateKey, caller, Permission.MakeObjects);
+        Outcome<NewObject> rebuilt = stored.Then(item => MakeWithinArena(() => PublicHalfOf(item, call, rawPublic)));
+        if (!rebuilt.IsOk)
+        {
+            return Refusals.HalfOfPairLost;
+        }
 
-using NewObject half = rebuilt.Value;
-ObjectKeeper.Build build = half.BuilderFor(stored.Value.Owner, sealedKeys, [], KeyTerms.None);
-made = await keeper.AddAsync(caller, session, creation, [(false, build)], [], isUnique: false, cancel);
-return made.IsOk ? new KeyPairHandles(made.Value.First, privateKey) : Refusals.HalfOfPairLost;
+        using NewObject half = rebuilt.Value;
+        ObjectKeeper.Build build = half.BuilderFor(stored.Value.Owner, sealedKeys, [], KeyTerms.None);
+        made = await keeper.AddAsync(caller, session, creation, [(false, build)], [], isUnique: false, cancel);
+        return made.IsOk ? new KeyPairHandles(made.Value.First, privateKey) : Refusals.HalfOfPairLost;
     }
 
     private Outcome<NewObject> PublicHalfOf(HsmObject privateKey, MechanismCall call, RawAttribute[] raw)
@@ -80,10 +80,16 @@ return made.IsOk ? new KeyPairHandles(made.Value.First, privateKey) : Refusals.H
 
         using KeyMaterial key = sealedKeys.Open(privateKey);
         RawAttribute[] components = key.ComponentsOfPublicKey();
-        return Template.DecodeNew(raw)
+        return Template
+            .DecodeNew(raw)
             .Then(given => CheckedTemplate.From(given, Origin.Generate, (ObjectClass.PublicKey, keyType)))
-            .Then(template => template.Has(ObjectFlags.Token) ? Refusals.HalfOfPairLost
-                : KeyImport.FromTemplate(ObjectClass.PublicKey, keyType, components, mode).Then(material => NewObject.Generated(template, material, mechanism)));
+            .Then(template =>
+                template.Has(ObjectFlags.Token)
+                    ? Refusals.HalfOfPairLost
+                    : KeyImport
+                        .FromTemplate(ObjectClass.PublicKey, keyType, components, mode)
+                        .Then(material => NewObject.Generated(template, material, mechanism))
+            );
     }
 
     private Outcome<NewObject> Create(RawAttribute[] raw) =>

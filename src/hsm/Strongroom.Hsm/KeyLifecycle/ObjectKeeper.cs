@@ -319,7 +319,7 @@ internal sealed class ObjectKeeper(
     )
     {
         Change[] changes = [.. items.Select(ObjectRecord.Prepare)];
-RecentCreations.Result result = items.Aggregate(default(RecentCreations.Result), (all, item) => all.With(item.CreationPart, item.Handle));
+        RecentCreations.Result result = items.Aggregate(default(RecentCreations.Result), (all, item) => all.With(item.CreationPart, item.Handle));
         return await committer.TryAsync<RecentCreations.Result>(
             view =>
             {

@@ -48,8 +48,8 @@ internal sealed class RecentCreations(TimeSpan kept, int limit)
         /// <summary>Whether the client cancelled the request before it created anything.</summary>
         public bool IsCancelled => this == default;
 
-/// <summary>False if an earlier attempt has created the objects. Then only the handles of token objects are known.</summary>
-public bool IsNew { get; init; }
+        /// <summary>False if an earlier attempt has created the objects. Then only the handles of token objects are known.</summary>
+        public bool IsNew { get; init; }
 
         /// <summary>The only object, or the private key of a pair.</summary>
         public ObjectHandle Last => Second == ObjectHandle.None ? First : Second;

@@ -169,14 +169,7 @@ internal sealed class KeyOperations(
     }
 
     /// <summary>Processes one part. With a handle, the part is the value of that key (C_DigestKey).</summary>
-    public Outcome Update(
-        CallingInstance caller,
-        Session session,
-        Use use,
-        ReadOnlySpan<byte> data,
-        ObjectHandle handle,
-        IBufferWriter<byte> output
-    ) =>
+    public Outcome Update(CallingInstance caller, Session session, Use use, ReadOnlySpan<byte> data, ObjectHandle handle, IBufferWriter<byte> output) =>
         session
             .Work(use, last: false, new Part(caller, session.Id, data, handle), output, (operation, part, into) =>
                 NoteRefusal(operation, part, part.Caller.Subject, Update(operation, part, into))

@@ -93,14 +93,7 @@ public sealed class CryptoRequests
 
     /// <summary>Processes one part.</summary>
     /// <param name="key">For C_DigestKey the key whose value is the input; else None.</param>
-    public Outcome Update(
-        CallingInstance caller,
-        SessionId session,
-        Use use,
-        ReadOnlySpan<byte> data,
-        ObjectHandle key,
-        IBufferWriter<byte> output
-    )
+    public Outcome Update(CallingInstance caller, SessionId session, Use use, ReadOnlySpan<byte> data, ObjectHandle key, IBufferWriter<byte> output)
     {
         Outcome<Session> known = Known(caller, session, use);
         return known.IsOk ? _operations.Update(caller, known.Value, use, data, key, output) : known.WithoutValue();
@@ -112,13 +105,7 @@ public sealed class CryptoRequests
 
     /// <summary>Ends an operation in several parts, or its first pass over long input.</summary>
     /// <returns>Whether the client must send all input again. It then gets the output.</returns>
-    public Outcome<bool> FinishPass(
-        CallingInstance caller,
-        SessionId session,
-        Use use,
-        ReadOnlySpan<byte> signature,
-        IBufferWriter<byte> output
-    )
+    public Outcome<bool> FinishPass(CallingInstance caller, SessionId session, Use use, ReadOnlySpan<byte> signature, IBufferWriter<byte> output)
     {
         Outcome<Session> known = Known(caller, session, use);
         return known.IsOk ? _operations.Finish(caller, known.Value, use, signature, output) : known.Cause;

@@ -25,7 +25,7 @@ public sealed class CallingInstance
     {
         Instance = instance;
         Budget = budget;
-Replies = new KeptReplies(budget.KeptOutput, SessionLimits.RepliesPerInstance, SessionLimits.RepliesPerInstance);
+        Replies = new KeptReplies(budget.KeptOutput, SessionLimits.RepliesPerInstance, SessionLimits.RepliesPerInstance);
         Objects = new SessionObjects(budget.Objects);
     }
 

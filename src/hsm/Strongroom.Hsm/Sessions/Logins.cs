@@ -19,12 +19,12 @@ internal sealed class Logins(ClusterView state, Clock clock, Action<ObjectHandle
         }
 
         if (AfterOwnPinChange(caller, login) is { } next)
-{
-caller.TryReplace(login, next);
-return Current(caller);
-}
+        {
+            caller.TryReplace(login, next);
+            return Current(caller);
+        }
 
-if (caller.TryRemove(login))
+        if (caller.TryRemove(login))
         {
             Note(caller, login, cause);
             Clear(caller);
@@ -55,7 +55,7 @@ if (caller.TryRemove(login))
     public Outcome Resume(CallingInstance caller, Login login)
     {
         login = AfterOwnPinChange(caller, login) ?? login;
-Cause? cause = EndOf(login) ?? (state.Users.Find(login.User) is { Locked: true } ? Refusals.LoginOfLockedUser : null);
+        Cause? cause = EndOf(login) ?? (state.Users.Find(login.User) is { Locked: true } ? Refusals.LoginOfLockedUser : null);
         if (cause is not null)
         {
             Note(caller, login, cause);
@@ -137,7 +137,7 @@ Cause? cause = EndOf(login) ?? (state.Users.Find(login.User) is { Locked: true }
     private void Clear(CallingInstance caller)
     {
         caller.EndContextLogin();
-caller.Replies.ForgetSecrets();
+        caller.Replies.ForgetSecrets();
         foreach (Session session in caller.Sessions.Values)
         {
             session.DropAll();

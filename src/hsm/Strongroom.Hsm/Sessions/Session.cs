@@ -76,24 +76,24 @@ internal sealed class Session(SessionId id, Budget budget) : IDisposable
         lock (_lock)
         {
             if (_operations[(int)use] is not { } operation)
-{
-return Refusals.NoOperation;
-}
+            {
+                return Refusals.NoOperation;
+            }
 
-bool keep = false;
-try
-{
-Outcome outcome = work(operation, state, output);
-keep = outcome.IsOk && (!last || operation.Work.GoesOn);
-return outcome.IsOk ? keep : outcome.Cause;
-}
-finally
-{
-if (!keep)
-{
-End(use);
-}
-}
+            bool keep = false;
+            try
+            {
+                Outcome outcome = work(operation, state, output);
+                keep = outcome.IsOk && (!last || operation.Work.GoesOn);
+                return outcome.IsOk ? keep : outcome.Cause;
+            }
+            finally
+            {
+                if (!keep)
+                {
+                    End(use);
+                }
+            }
         }
     }
 
@@ -125,7 +125,7 @@ End(use);
         lock (_lock)
         {
             _closed = true;
-Replies.Close();
+            Replies.Close();
             DropAll();
         }
     }

@@ -69,7 +69,7 @@ internal sealed class SessionTable(Logins logins, Action<ObjectHandle> forgetKey
     public void Clear(CallingInstance caller)
     {
         CloseAll(caller);
-caller.Replies.ForgetAll();
+        caller.Replies.ForgetAll();
         foreach (HsmObject item in caller.Objects.RemoveWhere(_ => true))
         {
             forgetKey(item.Handle);

@@ -16,13 +16,13 @@ internal sealed class Sweeper(Instances instances, ClusterView state, Committer 
     {
         instances.Sweep();
         foreach (CallingInstance caller in instances.All)
-{
-caller.Replies.Age();
-foreach (var session in caller.Sessions)
-{
-session.Value.Replies.Age();
-}
-}
+        {
+            caller.Replies.Age();
+            foreach (var session in caller.Sessions)
+            {
+                session.Value.Replies.Age();
+            }
+        }
 
         Outcome removed = Outcome.Ok;
         while (removed.IsOk && state.ExpiredRequests(Committer.ChangesPerProposal) is { Count: > 0 } expired)

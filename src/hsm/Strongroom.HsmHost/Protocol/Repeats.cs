@@ -7,7 +7,8 @@ namespace Strongroom.HsmHost.Protocol;
 internal static partial class Repeats
 {
     /// <summary>Returns false for a repetition. Otherwise the caller must execute the request, and then call <see cref="End"/>.</summary>
-    public static bool TryBegin(Exchange exchange, Keeping keeping) => RepliesOf(exchange, keeping) is not { } replies || TryBegin(exchange, replies, keeping.Kind);
+    public static bool TryBegin(Exchange exchange, Keeping keeping) =>
+        RepliesOf(exchange, keeping) is not { } replies || TryBegin(exchange, replies, keeping.Kind);
 
     /// <summary>The same, but it also answers a repetition. For that it waits until the first attempt has ended.</summary>
     public static async ValueTask<bool> BeginAsync(Exchange exchange, Keeping keeping, CancellationToken cancel)

@@ -21,7 +21,8 @@ public sealed record ClientConfiguration(ClientConfiguration.Cluster[] Clusters,
         string Label,
         string CaFile,
         [property: JsonPropertyName("cluster_key_sha256")] string ClusterKeySha256,
-        Hsm[] Hsms)
+        Hsm[] Hsms
+    )
     {
         [JsonPropertyName("next_cluster_key_sha256")]
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

@@ -43,10 +43,13 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
         if ((parsed.GetValue(BundleFile) ?? (File.Exists(beside) ? beside : null)) is { } file)
         {
             var bundle = Bundle.Read(file);
-            var present = await BundleOptions.ReadConnection(parsed).UseAsync(BundleOptions.ReadNewer(parsed) is { } newer ? bundle.UpdateFrom(newer) : bundle,
-                async client => isDone = await AskAsync(client, bundle.Cluster, cancel),
-                cancel
-            );
+            var present = await BundleOptions
+                .ReadConnection(parsed)
+                .UseAsync(
+                    BundleOptions.ReadNewer(parsed) is { } newer ? bundle.UpdateFrom(newer) : bundle,
+                    async client => isDone = await AskAsync(client, bundle.Cluster, cancel),
+                    cancel
+                );
             BundleOptions.Update(parsed, file, _approved.Aggregate(present, RequestApproval.WithMachineOf));
             return isDone ? 0 : 1;
         }

@@ -40,7 +40,9 @@ internal static class AppCommand
             "bundle",
             "Write a bundle without credentials, with the cluster's present key, CAs and addresses. It repairs the stale bundles of all clients and admins.",
             "strongroom app bundle --out new.bundle",
-            WriteBundleAsync, CommandLineOptions.Directory, ClusterCommand.Cluster,
+            WriteBundleAsync,
+            CommandLineOptions.Directory,
+            ClusterCommand.Cluster,
             Out
         );
         create.Add(Name);

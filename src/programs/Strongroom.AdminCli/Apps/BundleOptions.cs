@@ -7,13 +7,19 @@ namespace Strongroom.AdminCli.Apps;
 /// <summary>The options with which <c>connect</c> and <c>approve</c> use a bundle.</summary>
 internal static class BundleOptions
 {
-    private static readonly Option<IPAddress?> Address = AddressOption.Of("use only the HSM at this IP address, and leave the bundle unchanged: for a restored copy, or if the bundle's machines are gone");
+    private static readonly Option<IPAddress?> Address = AddressOption.Of(
+        "use only the HSM at this IP address, and leave the bundle unchanged: for a restored copy, or if the bundle's machines are gone"
+    );
     private static readonly Option<string?> UpdateFrom = new("--update-from")
     {
         Description = "repair a stale bundle: take the cluster's key, CAs and addresses from this file, which `strongroom app bundle` writes",
         HelpName = "FILE",
     };
-    private static readonly Option<string?> Certificate = new("--client-cert") { Description = "this client's certificate, if the cluster enforces mTLS", HelpName = "FILE" };
+    private static readonly Option<string?> Certificate = new("--client-cert")
+    {
+        Description = "this client's certificate, if the cluster enforces mTLS",
+        HelpName = "FILE",
+    };
     private static readonly Option<string?> Key = new("--client-key") { Description = "its private key, if that is in another file", HelpName = "FILE" };
 
     public static Option[] All => [Address, UpdateFrom, Certificate, Key];

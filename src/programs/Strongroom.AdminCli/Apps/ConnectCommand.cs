@@ -21,7 +21,8 @@ internal static class ConnectCommand
             "On a client: check an application's bundle, and write DIR/env for PKCS#11, cloudhsm-cli and AWS's clients. Programs in use then follow planned changes of the cluster. After a theft, or if the bundle is stale, repeat it with --update-from.",
             "strongroom connect web.bundle --dir /etc/strongroom/web",
             RunAsync,
-            [Folder, .. BundleOptions.All]);
+            [Folder, .. BundleOptions.All]
+        );
         command.Add(File);
         return command;
     }
@@ -29,14 +30,22 @@ internal static class ConnectCommand
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         var (layout, file) = (new Layout(parsed.GetValue(Folder) ?? CommandLineOptions.FindDirectory(mayBeInstalled: false)), parsed.GetValue(File)!);
-        var (bundle, failure) = await BundleInstallation.RunAsync(layout, Bundle.Read(file), BundleOptions.ReadNewer(parsed), BundleOptions.ReadConnection(parsed), cancel);
+        var (bundle, failure) = await BundleInstallation.RunAsync(
+            layout,
+            Bundle.Read(file),
+            BundleOptions.ReadNewer(parsed),
+            BundleOptions.ReadConnection(parsed),
+            cancel
+        );
         BundleOptions.Update(parsed, file, bundle);
         Screen.Done(
             $"{bundle.Cluster} answers{(bundle.Pin is null ? "" : $", and accepts {bundle.Pin.Split(':')[0]}")}. Its HSMs: {string.Join(", ", bundle.Hsms)}"
         );
         if (failure is not null)
         {
-            Screen.Warning($"AWS's clients will use {bundle.Endpoint}, but a call with the access key has failed: {failure.TrimEnd('.')}. To test it again, repeat this command.");
+            Screen.Warning(
+                $"AWS's clients will use {bundle.Endpoint}, but a call with the access key has failed: {failure.TrimEnd('.')}. To test it again, repeat this command."
+            );
         }
         else if (bundle.Endpoint is not null)
         {

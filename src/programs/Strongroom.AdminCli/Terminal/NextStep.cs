@@ -25,7 +25,8 @@ internal static class NextStep
             Problem.WrongFile => "Copy it again, and take --sha256 from what the other machine printed.",
             Problem.EtcdMissing => "As root: apt-get install etcd-server",
             Problem.PassphraseNeeded => $"Make the HSM there yourself. On that machine: {OwnCommand.Elsewhere(parsed.Layout().Root, refusal.Subject)}",
-            Problem.ProgramMissing => "Install the server's package, strongroom. In a clone, start with ./strongroom of the repository, which builds everything into one folder.",
+            Problem.ProgramMissing =>
+                "Install the server's package, strongroom. In a clone, start with ./strongroom of the repository, which builds everything into one folder.",
             _ => null,
         };
 }

@@ -91,7 +91,13 @@ internal sealed class CliConfiguration(string path, IReadOnlyList<ClusterConfigu
         }
 
         var facts = followed.Read();
-        return configured with { Followed = followed, KeySha256 = facts.Key, NextKeySha256 = facts.NextKey, Hsms = [.. facts.Hsms.Select(hsm => new HostAndPort(hsm.Host, hsm.Port))] };
+        return configured with
+        {
+            Followed = followed,
+            KeySha256 = facts.Key,
+            NextKeySha256 = facts.NextKey,
+            Hsms = [.. facts.Hsms.Select(hsm => new HostAndPort(hsm.Host, hsm.Port))],
+        };
     }
 
     private static ClusterConfiguration Read(JsonNode entry)

@@ -29,7 +29,10 @@ internal static class ImportKeyCommands
         Description = "password of an encrypted file (default: ask)",
         HelpName = "PASSPHRASE",
     };
-    private static readonly Option<bool> KeepText = new(RawKeyFile.KeepText) { Description = "use the file's text as the key, even if it looks like Base64 or hexadecimal digits" };
+    private static readonly Option<bool> KeepText = new(RawKeyFile.KeepText)
+    {
+        Description = "use the file's text as the key, even if it looks like Base64 or hexadecimal digits",
+    };
     private static readonly Option<string[]> Attributes = CommonOptions.Attributes();
     private static readonly Option<string[]> PublicAttributes = CommonOptions.Attributes("--public-attributes");
     private static readonly Option<string> SecretClass = new Option<string>("--key-type-class")
@@ -66,7 +69,10 @@ internal static class ImportKeyCommands
             Path,
             Label,
             NewKey.Session,
-            Attributes, SecretClass, KeepText);
+            Attributes,
+            SecretClass,
+            KeepText
+        );
     }
 
     private static Command Define(CommandShell shell, string name, string description, Func<Call, string, byte[], ClearKey> read, params Option[] options) =>

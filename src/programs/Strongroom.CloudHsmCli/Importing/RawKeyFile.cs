@@ -47,7 +47,10 @@ internal static class RawKeyFile
             }
 
             var lineEnd = saved is [.., (byte)'\n' or (byte)'\r'] ? ", including its line end" : "";
-            return [$"{path} is text, and was not decoded: the key is all its {file.Length} bytes{lineEnd}. If the text encodes the key, delete this key and import the decoded bytes"];
+            return
+            [
+                $"{path} is text, and was not decoded: the key is all its {file.Length} bytes{lineEnd}. If the text encodes the key, delete this key and import the decoded bytes",
+            ];
         }
         finally
         {

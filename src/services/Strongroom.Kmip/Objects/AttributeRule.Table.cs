@@ -113,7 +113,8 @@ internal sealed record AttributeRule(KmipTag Tag, ItemType Type, Settable Settab
         return structure;
     }
 
-    private static bool CanRepeat(KmipTag field) => field is SubjectAlternativeName or IssuerAlternativeName or CertificateSubjectAlternativeName or CertificateIssuerAlternativeName;
+    private static bool CanRepeat(KmipTag field) =>
+        field is SubjectAlternativeName or IssuerAlternativeName or CertificateSubjectAlternativeName or CertificateIssuerAlternativeName;
 
     private static ItemType TypeOf(KmipTag field) =>
         field switch
@@ -122,7 +123,8 @@ internal sealed record AttributeRule(KmipTag Tag, ItemType Type, Settable Settab
             Qlength or IvLength or TagLength or SaltLength => ItemType.Integer,
             UsageLimitsTotal or UsageLimitsCount => ItemType.LongInteger,
             DigestValue or PSource => ItemType.ByteString,
-            SubjectDistinguishedName or SubjectAlternativeName or IssuerDistinguishedName or IssuerAlternativeName or CertificateSerialNumber => ItemType.ByteString,
+            SubjectDistinguishedName or SubjectAlternativeName or IssuerDistinguishedName or IssuerAlternativeName or CertificateSerialNumber =>
+                ItemType.ByteString,
             CertificateSubjectDistinguishedName or CertificateSubjectAlternativeName or SerialNumber => ItemType.TextString,
             CertificateIssuerDistinguishedName or CertificateIssuerAlternativeName or Issuer => ItemType.TextString,
             RandomIv => ItemType.Boolean,

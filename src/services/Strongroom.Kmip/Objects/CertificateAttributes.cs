@@ -7,25 +7,49 @@ namespace Strongroom.Kmip.Objects;
 internal static class CertificateAttributes
 {
     // With these limits, the parts of both names fit into the attributes of an object.
-    private const int MaxParts = 24, MaxPartSize = 256;
+    private const int MaxParts = 24,
+        MaxPartSize = 256;
 
     // In the order of their tags, which begin with CertificateSubjectCN and with CertificateIssuerCN.
-    private static readonly (string Name, string Oid)[] Parts = [("CN", "2.5.4.3"), ("O", "2.5.4.10"), ("OU", "2.5.4.11"), ("Email", "1.2.840.113549.1.9.1"), ("C", "2.5.4.6"), ("ST", "2.5.4.8"), ("L", "2.5.4.7"), ("UID", "0.9.2342.19200300.100.1.1"), ("Serial Number", "2.5.4.5"), ("Title", "2.5.4.12"), ("DC", "0.9.2342.19200300.100.1.25"), ("DN Qualifier", "2.5.4.46"), ];
+    private static readonly (string Name, string Oid)[] Parts =
+    [
+        ("CN", "2.5.4.3"),
+        ("O", "2.5.4.10"),
+        ("OU", "2.5.4.11"),
+        ("Email", "1.2.840.113549.1.9.1"),
+        ("C", "2.5.4.6"),
+        ("ST", "2.5.4.8"),
+        ("L", "2.5.4.7"),
+        ("UID", "0.9.2342.19200300.100.1.1"),
+        ("Serial Number", "2.5.4.5"),
+        ("Title", "2.5.4.12"),
+        ("DC", "0.9.2342.19200300.100.1.25"),
+        ("DN Qualifier", "2.5.4.46"),
+    ];
 
     public static IEnumerable<AttributeRule> Rules =>
-    [
-        new(CertificateType, ItemType.Enumeration, Settable.AtCreation),
-        new(CertificateLength, ItemType.Integer, Settable.AtCreation),
-        new(DigitalSignatureAlgorithm, ItemType.Enumeration, Settable.AtCreation, IsMultiple: true),
-        Structure(CertificateIdentifier, Issuer, SerialNumber),
-        Structure(CertificateSubject, CertificateSubjectDistinguishedName, CertificateSubjectAlternativeName),
-        Structure(CertificateIssuer, CertificateIssuerDistinguishedName, CertificateIssuerAlternativeName),
-        Structure(X509CertificateIdentifier, IssuerDistinguishedName, CertificateSerialNumber) with { Name = "X.509 Certificate Identifier" },
-        Structure(X509CertificateSubject, SubjectDistinguishedName, SubjectAlternativeName) with { Name = "X.509 Certificate Subject" },
-        Structure(X509CertificateIssuer, IssuerDistinguishedName, IssuerAlternativeName) with { Name = "X.509 Certificate Issuer" },
-        .. RulesOfParts(CertificateSubjectCN, "Certificate Subject"),
-        .. RulesOfParts(CertificateIssuerCN, "Certificate Issuer"),
-    ];
+        [
+            new(CertificateType, ItemType.Enumeration, Settable.AtCreation),
+            new(CertificateLength, ItemType.Integer, Settable.AtCreation),
+            new(DigitalSignatureAlgorithm, ItemType.Enumeration, Settable.AtCreation, IsMultiple: true),
+            Structure(CertificateIdentifier, Issuer, SerialNumber),
+            Structure(CertificateSubject, CertificateSubjectDistinguishedName, CertificateSubjectAlternativeName),
+            Structure(CertificateIssuer, CertificateIssuerDistinguishedName, CertificateIssuerAlternativeName),
+            Structure(X509CertificateIdentifier, IssuerDistinguishedName, CertificateSerialNumber) with
+            {
+                Name = "X.509 Certificate Identifier",
+            },
+            Structure(X509CertificateSubject, SubjectDistinguishedName, SubjectAlternativeName) with
+            {
+                Name = "X.509 Certificate Subject",
+            },
+            Structure(X509CertificateIssuer, IssuerDistinguishedName, IssuerAlternativeName) with
+            {
+                Name = "X.509 Certificate Issuer",
+            },
+            .. RulesOfParts(CertificateSubjectCN, "Certificate Subject"),
+            .. RulesOfParts(CertificateIssuerCN, "Certificate Issuer"),
+        ];
 
     /// <summary>Sets the type, the length and the parts of both names. Refuses another type or length.</summary>
     public static void Derive(AttributeSet attributes, Ttlv certificate)
@@ -41,7 +65,9 @@ internal static class CertificateAttributes
     private static AttributeRule Structure(KmipTag tag, params KmipTag[] fields) => new(tag, ItemType.Structure, Settable.AtCreation, false, fields);
 
     private static IEnumerable<AttributeRule> RulesOfParts(KmipTag first, string prefix) =>
-        Parts.Select((part, index) => new AttributeRule(first + index, ItemType.TextString, Settable.AtCreation, IsMultiple: true) { Name = $"{prefix} {part.Name}" });
+        Parts.Select(
+            (part, index) => new AttributeRule(first + index, ItemType.TextString, Settable.AtCreation, IsMultiple: true) { Name = $"{prefix} {part.Name}" }
+        );
 
     private static Ttlv[] ReadNames(ReadOnlySpan<byte> value)
     {

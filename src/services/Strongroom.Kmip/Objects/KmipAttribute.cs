@@ -64,12 +64,13 @@ public sealed record KmipAttribute(string Name, Ttlv Value, int Index = 0)
         : Ttlv.Of(AttributeReference, Value.Tag);
 
     /// <summary>The form in records, which <see cref="Read"/> reads too.</summary>
-    internal Ttlv Store() => Rule switch
-    {
-        null => Wrap(VendorAndName(), Index, Value),
-        { IsOfCertificate: true } => Wrap([Ttlv.Of(VendorIdentification, OwnVendor), Ttlv.Of(AttributeName, Name)], Index, Value),
-        _ => Index == 0 ? Value : Wrap([Ttlv.Of(AttributeName, Name)], Index, Value),
-    };
+    internal Ttlv Store() =>
+        Rule switch
+        {
+            null => Wrap(VendorAndName(), Index, Value),
+            { IsOfCertificate: true } => Wrap([Ttlv.Of(VendorIdentification, OwnVendor), Ttlv.Of(AttributeName, Name)], Index, Value),
+            _ => Index == 0 ? Value : Wrap([Ttlv.Of(AttributeName, Name)], Index, Value),
+        };
 
     private static Ttlv Wrap(Ttlv[] name, int index, Ttlv value) =>
         Ttlv.Of(KmipTag.Attribute, [.. name, index == 0 ? null : Ttlv.Of(AttributeIndex, index), value.As(AttributeValue)]);
@@ -87,7 +88,12 @@ public sealed record KmipAttribute(string Name, Ttlv Value, int Index = 0)
             return new(name, rule.Type == ItemType.Structure ? rule.CheckFields(value) : value, index);
         }
 
-        if (name.Split('\n') is [OwnVendor, var standard] && AttributeRule.ByName.TryGetValue(standard, out rule) && rule.IsOfCertificate && rule.Type == value.Type)
+        if (
+            name.Split('\n') is [OwnVendor, var standard]
+            && AttributeRule.ByName.TryGetValue(standard, out rule)
+            && rule.IsOfCertificate
+            && rule.Type == value.Type
+        )
         {
             return new(standard, value.As(rule.Tag), index);
         }

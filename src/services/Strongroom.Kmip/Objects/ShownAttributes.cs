@@ -46,7 +46,9 @@ public sealed class ShownAttributes
 
     // PyKMIP fails on these attributes, and on nearly all others that are newer than KMIP 1.1. So they are sent without being named only if a
     // client has used a newer attribute on this object. PyKMIP does not speak 2.1.
-    private bool IsSentUnasked(KmipAttribute one, int version) => one.Value.Tag switch {
+    private bool IsSentUnasked(KmipAttribute one, int version) =>
+        one.Value.Tag switch
+        {
             _ when version >= 21 || (version == 20 && _hasNewerOnes) => true,
             CertificateLength => true,
             CertificateType => version < 20,

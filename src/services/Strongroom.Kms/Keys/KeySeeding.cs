@@ -13,7 +13,9 @@ internal sealed class KeySeeding(
     KeyCreation creation,
     KeyFleet fleet,
     TimeProvider time,
-    Func<CancellationToken, Task<bool>>? takesSeeds, bool isDevelopment)
+    Func<CancellationToken, Task<bool>>? takesSeeds,
+    bool isDevelopment
+)
 {
     private KmsState State => records.State;
 

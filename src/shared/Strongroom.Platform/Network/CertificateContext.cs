@@ -12,7 +12,11 @@ public static class CertificateContext
     /// <param name="chain">All certificates of the file.</param>
     public static SslStreamCertificateContext Create(X509Certificate2 own, X509Certificate2Collection chain) => Create(own, chain, HiddenCas);
 
-    internal static SslStreamCertificateContext Create(X509Certificate2 own, X509Certificate2Collection chain, Func<X500DistinguishedName, X509ChainPolicy?> machine)
+    internal static SslStreamCertificateContext Create(
+        X509Certificate2 own,
+        X509Certificate2Collection chain,
+        Func<X500DistinguishedName, X509ChainPolicy?> machine
+    )
     {
         var ofMachine = chain.Count == 1 ? machine(own.IssuerName) : null;
         return SslStreamCertificateContext.Create(own, ofMachine?.CustomTrustStore ?? chain, offline: true);

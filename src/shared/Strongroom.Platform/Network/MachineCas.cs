@@ -52,7 +52,10 @@ public static partial class MachineCas
         if (_last is not { } last || !last.Item1.SequenceEqual(versions))
         {
             var blocks = BlocksIn(versions.Select(file => file.Path));
-            _last = last = new(versions, [.. blocks.SelectMany(block => OrNone(() => new[] { X509CertificateLoader.LoadCertificate(Convert.FromBase64String(block)) }))]);
+            _last = last = new(
+                versions,
+                [.. blocks.SelectMany(block => OrNone(() => new[] { X509CertificateLoader.LoadCertificate(Convert.FromBase64String(block)) }))]
+            );
         }
 
         var policy = PrivateCa.Policy("");
@@ -64,7 +67,8 @@ public static partial class MachineCas
         folders.Split(':').SelectMany(folder => OrNone(() => Directory.GetFiles(folder))).Append(bundle).Where(File.Exists);
 
     // Returns each certificate once, in Base64.
-    private static IEnumerable<string> BlocksIn(IEnumerable<string> files) => files.SelectMany(file => OrNone(() => BlocksOf(File.ReadAllText(file)))).Distinct();
+    private static IEnumerable<string> BlocksIn(IEnumerable<string> files) =>
+        files.SelectMany(file => OrNone(() => BlocksOf(File.ReadAllText(file)))).Distinct();
 
     private static (string, DateTime) VersionOf(string path)
     {

@@ -22,7 +22,8 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
     internal const int CurrentFormat = 1;
 
     /// <summary>The next step if a bundle no longer describes its cluster.</summary>
-    internal const string Renewal = "If the bundle is stale, run `strongroom app bundle --out new.bundle` on a machine of the cluster. Then repeat this command with --update-from new.bundle.";
+    internal const string Renewal =
+        "If the bundle is stale, run `strongroom app bundle --out new.bundle` on a machine of the cluster. Then repeat this command with --update-from new.bundle.";
 
     /// <summary>The SHA-256 of the key that the cluster has announced as its next one.</summary>
     public string? NextClusterKey { get; init; }
@@ -74,7 +75,10 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
     {
         if (newer.Cluster != Cluster)
         {
-            throw new RefusalException($"The bundles are for different clusters: {Cluster} and {newer.Cluster}.", $"Run `strongroom app bundle` on a machine of {Cluster}.");
+            throw new RefusalException(
+                $"The bundles are for different clusters: {Cluster} and {newer.Cluster}.",
+                $"Run `strongroom app bundle` on a machine of {Cluster}."
+            );
         }
 
         if (newer.Endpoint is null && AccessKeyId is not null)
@@ -82,7 +86,13 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
             throw new RefusalException("The new bundle has no endpoint for the access key.", "Run `strongroom app bundle` on a machine that serves the KMS.");
         }
 
-        return newer with { Pin = Pin, AccessKeyId = AccessKeyId, SecretAccessKey = SecretAccessKey, Issued = Issued };
+        return newer with
+        {
+            Pin = Pin,
+            AccessKeyId = AccessKeyId,
+            SecretAccessKey = SecretAccessKey,
+            Issued = Issued,
+        };
     }
 
     public bool IsSame(Bundle other) => Hsms.SequenceEqual(other.Hsms) && this == other with { Hsms = Hsms };
@@ -116,9 +126,15 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
             return "cluster";
         }
 
-        if (!IsKey(ClusterKey)) { return "cluster_key"; }
+        if (!IsKey(ClusterKey))
+        {
+            return "cluster_key";
+        }
 
-        if (NextClusterKey is not null && !IsKey(NextClusterKey)) { return "next_cluster_key"; }
+        if (NextClusterKey is not null && !IsKey(NextClusterKey))
+        {
+            return "next_cluster_key";
+        }
 
         if (Parse(ClusterCa).Count == 0)
         {

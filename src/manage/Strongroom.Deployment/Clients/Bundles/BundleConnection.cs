@@ -72,23 +72,28 @@ public sealed record BundleConnection(IPAddress? Only, string? CertificateFile, 
             return present;
         }
 
-        return present with { Endpoint = new UriBuilder(bundle.Endpoint) { Host = Only.ToString() }.Uri.GetLeftPart(UriPartial.Authority) };
+        return present with
+        {
+            Endpoint = new UriBuilder(bundle.Endpoint) { Host = Only.ToString() }.Uri.GetLeftPart(UriPartial.Authority),
+        };
     }
 
     private IPEndPoint[] AddressesOf(Bundle bundle) => Only is null ? [.. bundle.Hsms.Select(IPEndPoint.Parse).Distinct()] : [new(Only, HsmAddress.Port)];
 
     private HsmClient Connect(Bundle bundle, ClusterTrust trust) =>
-        new(new HsmClientOptions
-        {
-            ClusterId = bundle.Cluster,
-            Hsms = AddressesOf(bundle),
-            FollowCluster = Only is null,
-            Trust = trust,
-            ClientCertificate = ReadCertificate(),
-            StopsWhenCertificateIsRefused = true,
-            Application = "strongroom",
-            ReachWithin = TimeSpan.FromSeconds(15),
-        });
+        new(
+            new HsmClientOptions
+            {
+                ClusterId = bundle.Cluster,
+                Hsms = AddressesOf(bundle),
+                FollowCluster = Only is null,
+                Trust = trust,
+                ClientCertificate = ReadCertificate(),
+                StopsWhenCertificateIsRefused = true,
+                Application = "strongroom",
+                ReachWithin = TimeSpan.FromSeconds(15),
+            }
+        );
 
     private SslStreamCertificateContext? ReadCertificate()
     {
@@ -98,7 +103,11 @@ public sealed record BundleConnection(IPAddress? Only, string? CertificateFile, 
         }
         catch (Exception broken) when (broken is CryptographicException or ArgumentException or InvalidDataException or IOException)
         {
-            throw new RefusalException($"Cannot read the certificate {CertificateFile} with the key {KeyFile}: {broken.Message}", "Name PEM files with --client-cert and --client-key. The key must not be encrypted.", broken);
+            throw new RefusalException(
+                $"Cannot read the certificate {CertificateFile} with the key {KeyFile}: {broken.Message}",
+                "Name PEM files with --client-cert and --client-key. The key must not be encrypted.",
+                broken
+            );
         }
     }
 

@@ -15,7 +15,13 @@ public static class BundleInstallation
 
     /// <param name="newer">A bundle that replaces everything that <paramref name="given"/> and this client know of the cluster.</param>
     /// <returns>The bundle as it is now, whose PIN has worked. If its access key could not be confirmed, also the reason.</returns>
-    public static async Task<(Bundle Bundle, string? EndpointFailure)> RunAsync(Layout layout, Bundle given, Bundle? newer, BundleConnection connection, CancellationToken cancel)
+    public static async Task<(Bundle Bundle, string? EndpointFailure)> RunAsync(
+        Layout layout,
+        Bundle given,
+        Bundle? newer,
+        BundleConnection connection,
+        CancellationToken cancel
+    )
     {
         var folder = new ClientFolder(layout);
         if (folder.IsInDeployment)
@@ -36,20 +42,27 @@ public static class BundleInstallation
 
         Write(layout, bundle, connection);
         string[] former = installed is null ? [] : [.. installed.FormerClusterKeys ?? [], installed.ClusterKey];
-        BundleFiles.WriteInstalled(layout, bundle with
-        {
-            Pin = bundle.Pin is null ? null : UserOf(bundle) + ":",
-            AccessKeyId = null,
-            SecretAccessKey = null,
-            FormerClusterKeys = [.. former.Append(given.ClusterKey).Except([bundle.ClusterKey])],
-        });
+        BundleFiles.WriteInstalled(
+            layout,
+            bundle with
+            {
+                Pin = bundle.Pin is null ? null : UserOf(bundle) + ":",
+                AccessKeyId = null,
+                SecretAccessKey = null,
+                FormerClusterKeys = [.. former.Append(given.ClusterKey).Except([bundle.ClusterKey])],
+            }
+        );
         return (bundle, failure);
     }
 
     // A copy of an earlier bundle must keep working, and must not bring back a key that may be stolen. A bundle with an unknown key starts again.
     private static Bundle WithLearned(Bundle given, Bundle? installed, ClusterFacts? facts)
     {
-        if (installed is null || facts is null || !(installed.FormerClusterKeys ?? []).Append(installed.ClusterKey).Contains(given.ClusterKey, StringComparer.OrdinalIgnoreCase))
+        if (
+            installed is null
+            || facts is null
+            || !(installed.FormerClusterKeys ?? []).Append(installed.ClusterKey).Contains(given.ClusterKey, StringComparer.OrdinalIgnoreCase)
+        )
         {
             return given;
         }
@@ -98,7 +111,15 @@ public static class BundleInstallation
         folder.WriteAuthority(bundle.ClusterCa);
         ClientConfiguration.Hsm[] hsms = [.. bundle.Hsms.Select(IPEndPoint.Parse).Select(hsm => new ClientConfiguration.Hsm(hsm.Address.ToString(), hsm.Port))];
         new ClientConfiguration(
-            [new(bundle.Cluster, ClientFiles.TokenLabel, folder.Authority, bundle.ClusterKey, hsms) { NextClusterKeySha256 = bundle.NextClusterKey, LearnedFile = folder.Learned, ClientCertPath = connection.CertificateFile, ClientKeyPath = connection.KeyFile }],
+            [
+                new(bundle.Cluster, ClientFiles.TokenLabel, folder.Authority, bundle.ClusterKey, hsms)
+                {
+                    NextClusterKeySha256 = bundle.NextClusterKey,
+                    LearnedFile = folder.Learned,
+                    ClientCertPath = connection.CertificateFile,
+                    ClientKeyPath = connection.KeyFile,
+                },
+            ],
             new(Path.Combine(layout.Client, "pkcs11.log"), "info")
         ).WriteKeepingOptions(layout);
         folder.DeleteLearned();

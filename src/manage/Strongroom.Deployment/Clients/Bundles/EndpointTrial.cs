@@ -28,7 +28,11 @@ internal static class EndpointTrial
         }
         catch (HttpRequestException failed) when (errors.HasFlag(SslPolicyErrors.RemoteCertificateChainErrors))
         {
-            throw new RefusalException($"The certificate of {bundle.Endpoint} has expired, or is not from the bundle's CA. Nothing was changed.", Bundle.Renewal, failed);
+            throw new RefusalException(
+                $"The certificate of {bundle.Endpoint} has expired, or is not from the bundle's CA. Nothing was changed.",
+                Bundle.Renewal,
+                failed
+            );
         }
         catch (HttpRequestException failed)
         {
@@ -63,7 +67,10 @@ internal static class EndpointTrial
 
             if (timer.IsOver)
             {
-                throw new RefusalException($"The bundle is stale: {bundle.Endpoint} refuses its access key {bundle.AccessKeyId}. Nothing was changed.", BundleInstallation.NewCredentials);
+                throw new RefusalException(
+                    $"The bundle is stale: {bundle.Endpoint} refuses its access key {bundle.AccessKeyId}. Nothing was changed.",
+                    BundleInstallation.NewCredentials
+                );
             }
 
             await timer.PauseAsync(cancel);

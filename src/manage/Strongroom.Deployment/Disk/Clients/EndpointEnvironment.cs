@@ -157,12 +157,13 @@ public static class EndpointEnvironment
     }
 
     // Null if the requests of all services go to the endpoint.
-    private static string[]? ChosenServices(DevelopmentRecord record) => record switch
-    {
-        { SetsOnlyKmsEndpoint: true } => ["KMS"],
-        { SetsOnlyOwnEndpoints: true } => [.. Services, "IAM"],
-        _ => null,
-    };
+    private static string[]? ChosenServices(DevelopmentRecord record) =>
+        record switch
+        {
+            { SetsOnlyKmsEndpoint: true } => ["KMS"],
+            { SetsOnlyOwnEndpoints: true } => [.. Services, "IAM"],
+            _ => null,
+        };
 
     private static string WrapperFor(string[] services)
     {

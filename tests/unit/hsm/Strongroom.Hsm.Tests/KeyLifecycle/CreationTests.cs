@@ -17,37 +17,37 @@ public sealed class CreationTests
     {
         await using TestHsm hsm = await TestHsm.StartAsync("alice");
         TestInstance alice = await hsm.UserAsync("alice");
-            CreationNumber one = alice.NextCreation();
-            CreationNumber two = alice.NextCreation();
-            ObjectHandle key = (await Generate(one)).Value;
-            KeyPairHandles pair = (await GeneratePair(two)).Value;
-            Assert.Equal(key, (await Generate(one)).Value);
-            Assert.Equal(pair, (await GeneratePair(two)).Value);
-            Assert.NotEqual(pair.Public, pair.Private);
-            Assert.NotEqual(key, (await Generate(alice.NextCreation())).Value);
+        CreationNumber one = alice.NextCreation();
+        CreationNumber two = alice.NextCreation();
+        ObjectHandle key = (await Generate(one)).Value;
+        KeyPairHandles pair = (await GeneratePair(two)).Value;
+        Assert.Equal(key, (await Generate(one)).Value);
+        Assert.Equal(pair, (await GeneratePair(two)).Value);
+        Assert.NotEqual(pair.Public, pair.Private);
+        Assert.NotEqual(key, (await Generate(alice.NextCreation())).Value);
 
-                byte[] ticket = hsm.Module.Logins.RenewTicket(alice.Caller).Value.Sealed.ToArray();
-                await hsm.RestartAsync();
-                alice.Attach(hsm.Module, ticket);
-                Assert.Equal(key, (await Generate(one)).Value);
-                Assert.Equal(pair, (await GeneratePair(two)).Value);
-                Assert.Equal(4, hsm.Find(alice).Count);
+        byte[] ticket = hsm.Module.Logins.RenewTicket(alice.Caller).Value.Sealed.ToArray();
+        await hsm.RestartAsync();
+        alice.Attach(hsm.Module, ticket);
+        Assert.Equal(key, (await Generate(one)).Value);
+        Assert.Equal(pair, (await GeneratePair(two)).Value);
+        Assert.Equal(4, hsm.Find(alice).Count);
 
-                // Each instance numbers its own requests: the same number from another instance is another request.
-                TestInstance other = await hsm.UserAsync("alice");
-                Assert.NotEqual(
-                    key,
-                    (
-                        await hsm.Module.Keys.GenerateAsync(
-                            other.Caller,
-                            other.ReadWrite,
-                            one,
-                            TestCalls.AesKeyGen,
-                            Templates.Aes(AttributeType.Token.Is(true)),
-                            TestHsm.Cancel
-                        )
-                    ).Value
-                );
+        // Each instance numbers its own requests: the same number from another instance is another request.
+        TestInstance other = await hsm.UserAsync("alice");
+        Assert.NotEqual(
+            key,
+            (
+                await hsm.Module.Keys.GenerateAsync(
+                    other.Caller,
+                    other.ReadWrite,
+                    one,
+                    TestCalls.AesKeyGen,
+                    Templates.Aes(AttributeType.Token.Is(true)),
+                    TestHsm.Cancel
+                )
+            ).Value
+        );
 
         ValueTask<Outcome<ObjectHandle>> Generate(CreationNumber number) =>
             hsm.Module.Keys.GenerateAsync(
@@ -85,7 +85,18 @@ public sealed class CreationTests
 
         async Task<(ObjectHandle, ObjectFlags, string)> GenerateAsync()
         {
-            Outcome<KeyPairHandles> pair = await hsm.Module.Keys.GeneratePairAsync(alice.Caller, alice.ReadWrite, number, TestCalls.EcKeyPairGen with { Number = mechanism }, [new RawAttribute(size, Convert.FromHexString(value))], [AttributeType.Token.Is(true)], TestHsm.Cancel);
+            Outcome<KeyPairHandles> pair = await hsm.Module.Keys.GeneratePairAsync(
+                alice.Caller,
+                alice.ReadWrite,
+                number,
+                TestCalls.EcKeyPairGen with
+                {
+                    Number = mechanism,
+                },
+                [new RawAttribute(size, Convert.FromHexString(value))],
+                [AttributeType.Token.Is(true)],
+                TestHsm.Cancel
+            );
             Assert.True(alice.Caller.Objects.TryGet(pair.Value.Public, out HsmObject? half));
             var read = hsm.Module.Objects.GetAttributes(alice.Caller, alice.ReadWrite, half.Handle, [AttributeType.PublicKeyInfo]);
             return (pair.Value.Private, half.Flags, Convert.ToHexString(read.Value[0].Value!.Value.Span));
@@ -167,22 +178,22 @@ public sealed class CreationTests
     {
         await using TestHsm hsm = await TestHsm.StartAsync("alice");
         TestInstance alice = await hsm.UserAsync("alice");
-            ObjectHandle key = await hsm.AesAsync(alice, AttributeType.Token.Is(true));
-            CreationNumber number = alice.NextCreation();
-            Assert.Equal(Outcome.Ok, await Destroy(number));
-            Assert.Equal(Outcome.Ok, await Destroy(number));
-            Assert.Equal(Rv.ObjectHandleInvalid, (await Destroy(alice.NextCreation())).Rv);
+        ObjectHandle key = await hsm.AesAsync(alice, AttributeType.Token.Is(true));
+        CreationNumber number = alice.NextCreation();
+        Assert.Equal(Outcome.Ok, await Destroy(number));
+        Assert.Equal(Outcome.Ok, await Destroy(number));
+        Assert.Equal(Rv.ObjectHandleInvalid, (await Destroy(alice.NextCreation())).Rv);
 
-                byte[] ticket = hsm.Module.Logins.RenewTicket(alice.Caller).Value.Sealed.ToArray();
-                hsm.Clock.Jump(TimeSpan.FromHours(1)); // like another HSM whose wall clock is wrong
-                await hsm.RestartAsync();
-                alice.Attach(hsm.Module, ticket);
-                Assert.Equal(Outcome.Ok, await Destroy(number));
-                hsm.BootClock.Uptime += TimeSpan.FromMinutes(11);
-                await hsm.AesAsync(alice, AttributeType.Token.Is(true)); // a new result removes the expired ones
-                Assert.Equal(Rv.ObjectHandleInvalid, (await Destroy(number)).Rv);
+        byte[] ticket = hsm.Module.Logins.RenewTicket(alice.Caller).Value.Sealed.ToArray();
+        hsm.Clock.Jump(TimeSpan.FromHours(1)); // like another HSM whose wall clock is wrong
+        await hsm.RestartAsync();
+        alice.Attach(hsm.Module, ticket);
+        Assert.Equal(Outcome.Ok, await Destroy(number));
+        hsm.BootClock.Uptime += TimeSpan.FromMinutes(11);
+        await hsm.AesAsync(alice, AttributeType.Token.Is(true)); // a new result removes the expired ones
+        Assert.Equal(Rv.ObjectHandleInvalid, (await Destroy(number)).Rv);
 
-            ValueTask<Outcome> Destroy(CreationNumber one) => hsm.Module.Objects.DestroyAsync(alice.Caller, alice.ReadWrite, one, key, TestHsm.Cancel);
+        ValueTask<Outcome> Destroy(CreationNumber one) => hsm.Module.Objects.DestroyAsync(alice.Caller, alice.ReadWrite, one, key, TestHsm.Cancel);
     }
 
     [Fact]

@@ -110,7 +110,14 @@ public sealed class KeptRepliesTests
         Assert.Equal((false, false), await RestartAsync());
 
         ValueTask<Outcome> ChangeAsync(string from, string to, ulong request) =>
-            hsm.Module.Logins.SetPinAsync(instances[0].Caller, instances[0].ReadWrite, Encoding.ASCII.GetBytes(from), Encoding.ASCII.GetBytes(to), TestHsm.Cancel, request);
+            hsm.Module.Logins.SetPinAsync(
+                instances[0].Caller,
+                instances[0].ReadWrite,
+                Encoding.ASCII.GetBytes(from),
+                Encoding.ASCII.GetBytes(to),
+                TestHsm.Cancel,
+                request
+            );
 
         async Task<(bool, bool)> RestartAsync()
         {

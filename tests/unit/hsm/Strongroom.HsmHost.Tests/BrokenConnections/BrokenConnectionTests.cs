@@ -16,9 +16,17 @@ public sealed class BrokenConnectionTests(TwoHsms hsms) : IClassFixture<TwoHsms>
     // The scenario must send the functions of both lists. Those of the first list also survive the loss of their HSM.
     private static readonly Dictionary<string, (Action<Scenario> Calls, Function[] Anywhere, Function[] AtHome)> Scenarios = new()
     {
-        ["logins"] = (run => run.LogInAndOut(), [Login, Logout], [Hello, Attach, OpenSession, CloseSession, CloseAllSessions, GetSessionInfo, GetTokenInfo, GetMechanisms, SeedRandom, GenerateRandom]),
+        ["logins"] = (
+            run => run.LogInAndOut(),
+            [Login, Logout],
+            [Hello, Attach, OpenSession, CloseSession, CloseAllSessions, GetSessionInfo, GetTokenInfo, GetMechanisms, SeedRandom, GenerateRandom]
+        ),
         ["PINs"] = (run => run.ChangePins(), [SetPin, RenewTicket, InitPin], []),
-        ["token keys"] = (run => run.ManageKeys(isToken: true), [CreateObject, CopyObject, SetAttributes, DestroyObject, GenerateKey, GenerateKeyPair, WrapKey, UnwrapKey, DeriveKey], []),
+        ["token keys"] = (
+            run => run.ManageKeys(isToken: true),
+            [CreateObject, CopyObject, SetAttributes, DestroyObject, GenerateKey, GenerateKeyPair, WrapKey, UnwrapKey, DeriveKey],
+            []
+        ),
         ["session keys"] = (run => run.ManageKeys(isToken: false), [CreateObject], [GetAttributes, GetObjectSize, FindObjects]),
         ["session public key"] = (run => run.GenerateMixedPair(isPrivateToken: true), [GenerateKeyPair], []),
         ["session private key"] = (run => run.GenerateMixedPair(isPrivateToken: false), [], [GenerateKeyPair]),

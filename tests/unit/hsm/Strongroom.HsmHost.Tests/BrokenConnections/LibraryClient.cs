@@ -21,10 +21,13 @@ internal sealed class LibraryClient : IClient
     public LibraryClient(CuttingRelay relay)
     {
         File.WriteAllText(_folder.File("ca.crt"), relay.Tls.CertificatePem);
-        File.WriteAllText(_folder.File("pkcs11.json"), $$"""
+        File.WriteAllText(
+            _folder.File("pkcs11.json"),
+            $$"""
             { "clusters": [{ "cluster_id": "{{TestCluster.Id}}", "ca_file": "{{_folder.File("ca.crt")}}", "cluster_key_sha256": "{{relay.Tls.KeySha256}}",
               "hsms": [{ "address": "127.0.0.1", "port": {{relay.EndPoint.Port}} }] }], "log": { "file": "{{_folder.File("log")}}" }, "retry_seconds": 60 }
-            """);
+            """
+        );
 
         // SR_Initialize is the fourth member of the vendor's list.
         var vendor = new ulong[1];
@@ -41,24 +44,24 @@ internal sealed class LibraryClient : IClient
     public void CloseAll() => Call("CloseAllSessions", Slot);
 
     public void Reopen()
-{
-var former = _session;
-Open();
-Call("CloseSession", former);
-}
+    {
+        var former = _session;
+        Open();
+        Call("CloseSession", former);
+    }
 
     public ulong State()
-{
-var info = new ulong[4];
-Call("GetSessionInfo", _session, info);
-return info[1];
-}
+    {
+        var info = new ulong[4];
+        Call("GetSessionInfo", _session, info);
+        return info[1];
+    }
 
     public int Describe()
-{
-Call("GetTokenInfo", Slot, new ulong[64]);
-return (int)Number("GetMechanismList", Slot, 0);
-}
+    {
+        Call("GetTokenInfo", Slot, new ulong[64]);
+        return (int)Number("GetMechanismList", Slot, 0);
+    }
 
     public void Login(UserType type, byte[] pin) => Call("Login", _session, (ulong)type, pin);
 
@@ -77,57 +80,59 @@ return (int)Number("GetMechanismList", Slot, 0);
     public void Change(ulong key, WireAttribute[] template) => Call("SetAttributeValue", _session, key, template);
 
     public byte[] Read(ulong key, ulong type)
-{
-var value = new byte[4096];
-ulong[] attribute = [type, Pin(value), (ulong)value.Length];
-Call("GetAttributeValue", _session, key, attribute, 1);
-return value[..(int)attribute[2]];
-}
+    {
+        var value = new byte[4096];
+        ulong[] attribute = [type, Pin(value), (ulong)value.Length];
+        Call("GetAttributeValue", _session, key, attribute, 1);
+        return value[..(int)attribute[2]];
+    }
 
     public ulong Size(ulong key) => Number("GetObjectSize", _session, key);
 
     public int Count(WireAttribute[] template)
-{
-Call("FindObjectsInit", _session, template);
-var count = Number("FindObjects", _session, new ulong[100], 100);
-Call("FindObjectsFinal", _session);
-return (int)count;
-}
+    {
+        Call("FindObjectsInit", _session, template);
+        var count = Number("FindObjects", _session, new ulong[100], 100);
+        Call("FindObjectsFinal", _session);
+        return (int)count;
+    }
 
     public ulong Generate(WireMechanism mechanism, WireAttribute[] template) => Number("GenerateKey", _session, mechanism, template);
 
     public GenerateKeyPairReply GeneratePair(WireMechanism mechanism, WireAttribute[] ofPublic, WireAttribute[] ofPrivate)
-{
-var publicKey = new ulong[1];
-var privateKey = Number("GenerateKeyPair", _session, mechanism, ofPublic, ofPrivate, publicKey);
-return new(publicKey[0], privateKey);
-}
+    {
+        var publicKey = new ulong[1];
+        var privateKey = Number("GenerateKeyPair", _session, mechanism, ofPublic, ofPrivate, publicKey);
+        return new(publicKey[0], privateKey);
+    }
 
     public byte[] Wrap(WireMechanism mechanism, ulong under, ulong key) => Bytes("WrapKey", _session, mechanism, under, key);
 
-    public ulong Unwrap(WireMechanism mechanism, ulong under, byte[] wrapped, WireAttribute[] template) => Number("UnwrapKey", _session, mechanism, under, wrapped, template);
+    public ulong Unwrap(WireMechanism mechanism, ulong under, byte[] wrapped, WireAttribute[] template) =>
+        Number("UnwrapKey", _session, mechanism, under, wrapped, template);
 
     public ulong Derive(WireMechanism mechanism, ulong key, WireAttribute[] template) => Number("DeriveKey", _session, mechanism, key, template);
 
     public EncapsulateKeyReply Encapsulate(WireMechanism mechanism, ulong key, WireAttribute[] template)
-{
-var (ciphertext, length) = (new byte[4096], new ulong[] { 4096 });
-var secret = Number("EncapsulateKey", _session, mechanism, key, template, Pin(ciphertext), length);
-return new(ciphertext.AsMemory(0, (int)length[0]), secret);
-}
+    {
+        var (ciphertext, length) = (new byte[4096], new ulong[] { 4096 });
+        var secret = Number("EncapsulateKey", _session, mechanism, key, template, Pin(ciphertext), length);
+        return new(ciphertext.AsMemory(0, (int)length[0]), secret);
+    }
 
-    public ulong Decapsulate(WireMechanism mechanism, ulong key, byte[] ciphertext, WireAttribute[] template) => Number("DecapsulateKey", _session, mechanism, key, template, ciphertext);
+    public ulong Decapsulate(WireMechanism mechanism, ulong key, byte[] ciphertext, WireAttribute[] template) =>
+        Number("DecapsulateKey", _session, mechanism, key, template, ciphertext);
 
     public byte[] Perform(Use use, WireMechanism mechanism, ulong key, byte[] data, byte[]? pin = null)
-{
-Begin(use, mechanism, key);
-if (pin is not null)
-{
-Login(UserType.ContextSpecific, pin);
-}
+    {
+        Begin(use, mechanism, key);
+        if (pin is not null)
+        {
+            Login(UserType.ContextSpecific, pin);
+        }
 
-return Bytes($"{use}", _session, data);
-}
+        return Bytes($"{use}", _session, data);
+    }
 
     public void Begin(Use use, WireMechanism mechanism, ulong key) => Call($"{use}Init", _session, mechanism, key);
 
@@ -138,10 +143,10 @@ return Bytes($"{use}", _session, data);
     public void Cancel(Use use) => Call($"{use}Init", _session, 0, 0);
 
     public void SeedAndDraw()
-{
-Call("SeedRandom", _session, new byte[16]);
-Call("GenerateRandom", _session, new byte[16]);
-}
+    {
+        Call("SeedRandom", _session, new byte[16]);
+        Call("GenerateRandom", _session, new byte[16]);
+    }
 
     public void Dispose()
     {
@@ -187,7 +192,11 @@ Call("GenerateRandom", _session, new byte[16]);
             ulong number => [number],
             ulong[] words => [Pin(words)],
             byte[] bytes => [Pin(bytes), (ulong)bytes.Length],
-            WireAttribute[] template => [Pin(template.SelectMany(one => WordsOf(one.Value!.Value.ToArray()).Prepend(one.Type)).ToArray()), (ulong)template.Length],
+            WireAttribute[] template =>
+            [
+                Pin(template.SelectMany(one => WordsOf(one.Value!.Value.ToArray()).Prepend(one.Type)).ToArray()),
+                (ulong)template.Length,
+            ],
             WireMechanism mechanism => [Pin(ParameterOf(mechanism).Prepend(mechanism.Number).ToArray())],
             _ => throw new ArgumentException($"Cannot pass {argument} to C.", nameof(argument)),
         };

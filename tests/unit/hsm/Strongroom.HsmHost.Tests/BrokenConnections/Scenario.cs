@@ -81,7 +81,11 @@ internal sealed class Scenario(IClient client, string user)
 
     public void Encapsulate(bool isToken)
     {
-        var pair = client.GeneratePair(new(Ckm.MlKemKeyPairGen, 0), [Number(Cka.ParameterSet, 1), Flag(Cka.Token, true), Flag(Cka.Encapsulate, true)], [Flag(Cka.Token, true), Flag(Cka.Decapsulate, true)]);
+        var pair = client.GeneratePair(
+            new(Ckm.MlKemKeyPairGen, 0),
+            [Number(Cka.ParameterSet, 1), Flag(Cka.Token, true), Flag(Cka.Encapsulate, true)],
+            [Flag(Cka.Token, true), Flag(Cka.Decapsulate, true)]
+        );
         var sent = client.Encapsulate(new(Ckm.MlKem, 0), pair.PublicHandle, Secret(isToken));
         AssertSame(sent.Handle, client.Decapsulate(new(Ckm.MlKem, 0), pair.PrivateHandle, sent.Ciphertext.ToArray(), Secret(isToken)), Cka.CheckValue);
     }
@@ -124,9 +128,18 @@ internal sealed class Scenario(IClient client, string user)
 
     private byte[] Pin(string password = TwoHsms.Password) => Encoding.ASCII.GetBytes($"{user}:{password}");
 
-    private WireAttribute[] Secret(bool isToken) => [Number(Cka.Class, Cko.SecretKey), Number(Cka.KeyType, Ckk.Aes), Flag(Cka.Token, isToken), Flag(Cka.Extractable, true), _label];
+    private WireAttribute[] Secret(bool isToken) =>
+        [Number(Cka.Class, Cko.SecretKey), Number(Cka.KeyType, Ckk.Aes), Flag(Cka.Token, isToken), Flag(Cka.Extractable, true), _label];
 
-    private ulong ImportAes(bool isToken) => client.Create([.. Secret(isToken), new(Cka.Value, new byte[32]), Flag(Cka.Encrypt, true), Flag(Cka.Decrypt, true), Flag(Cka.Wrap, true), Flag(Cka.Unwrap, true)]);
+    private ulong ImportAes(bool isToken) =>
+        client.Create([
+            .. Secret(isToken),
+            new(Cka.Value, new byte[32]),
+            Flag(Cka.Encrypt, true),
+            Flag(Cka.Decrypt, true),
+            Flag(Cka.Wrap, true),
+            Flag(Cka.Unwrap, true),
+        ]);
 
     private GenerateKeyPairReply GenerateEc(bool isPublicToken, bool isPrivateToken, params WireAttribute[] ofPrivate) =>
         client.GeneratePair(new(Ckm.EcKeyPairGen, 0), [P256, Flag(Cka.Token, isPublicToken), _label], [Flag(Cka.Token, isPrivateToken), _label, .. ofPrivate]);

@@ -14,7 +14,13 @@ public sealed partial class KeyTypesTests
     {
         using var key = await _keys.CreateECDsaAsync("leftover", ECCurve.NamedCurves.nistP256, Cancel);
         var request = new CertificateRequest("CN=leftover", key, HashAlgorithmName.SHA256);
-        using var certificate = request.Create(request.SubjectName, X509SignatureGenerator.CreateForECDsa(key), DateTimeOffset.UnixEpoch, DateTimeOffset.UtcNow, [1]);
+        using var certificate = request.Create(
+            request.SubjectName,
+            X509SignatureGenerator.CreateForECDsa(key),
+            DateTimeOffset.UnixEpoch,
+            DateTimeOffset.UtcNow,
+            [1]
+        );
         await _keys.SetCertificateAsync(key, certificate, Cancel);
         await using var client = new HsmClient(hsm.Options);
         await client.LoginAsync(UserType.User, User, Encoding.UTF8.GetBytes(Password), Cancel);

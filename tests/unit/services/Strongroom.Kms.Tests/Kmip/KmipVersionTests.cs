@@ -35,7 +35,8 @@ public sealed class KmipVersionTests(KmsWorld world)
         user.Version = version;
         Assert.Equal(
             (await user.AskAsync(Operation.GetAttributeList, id)).Deep(AttributeReference).Select(name => (KmipTag)name.Number),
-            (await user.AskAsync(Operation.GetAttributes, id)).One(Attributes).Items.Select(one => one.Tag));
+            (await user.AskAsync(Operation.GetAttributes, id)).One(Attributes).Items.Select(one => one.Tag)
+        );
     }
 
     [Theory]
@@ -78,7 +79,10 @@ public sealed class KmipVersionTests(KmsWorld world)
     }
 
     private static Task<Ttlv> RegisterAsync(KmipUser user, params Ttlv[] attributes) =>
-        user.AskAsync(Operation.Register, Ttlv.Of(KmipTag.ObjectType, ObjectType.Certificate),
+        user.AskAsync(
+            Operation.Register,
+            Ttlv.Of(KmipTag.ObjectType, ObjectType.Certificate),
             user.Version < 20 ? Ttlv.Of(TemplateAttribute, attributes.Select(Old)) : Ttlv.Of(Attributes, attributes),
-            Ttlv.Of(Certificate, X509, Ttlv.Of(CertificateValue, user.Certificate.RawData)));
+            Ttlv.Of(Certificate, X509, Ttlv.Of(CertificateValue, user.Certificate.RawData))
+        );
 }

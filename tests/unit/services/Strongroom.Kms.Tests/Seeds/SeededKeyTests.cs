@@ -108,7 +108,14 @@ public sealed class SeededKeyTests(KmsWorld world) : IClassFixture<KmsWorld>
         Assert.Equal("blue", (string?)(await world.CallAsync("ListResourceTags", request)).Ok["Tags"]![0]!["TagValue"]);
 
         await world.RestartAsync(() => world.IsDevelopment = true);
-        var inDevelopment = await world.SeedAsync(key with { Policy = Allowing("kms:*"), Tags = new() { ["team"] = "red" }, Aliases = ["alias/changed"] });
+        var inDevelopment = await world.SeedAsync(
+            key with
+            {
+                Policy = Allowing("kms:*"),
+                Tags = new() { ["team"] = "red" },
+                Aliases = ["alias/changed"],
+            }
+        );
         await world.RestartAsync(() => world.IsDevelopment = false);
         Assert.Equal("ok", inDevelopment);
         _ = (await world.CallAsync("Encrypt", request)).Ok;
