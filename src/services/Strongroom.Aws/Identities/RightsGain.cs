@@ -36,6 +36,9 @@ public static class RightsGain
         "machines",
     ];
 
+    // An approved change also names its other writes of these kinds. Sessions and addresses expire meanwhile, so a repeated command would differ in them.
+    private static readonly string[] Named = ["vault-tokens", "vault-secrets", "xks-stores"];
+
     public static bool NeedsApproval(RecordSet records) => records.Find(Setting.Kind, SettingName) is not null;
 
     /// <summary>Returns the settings of single sign-on that were committed, and so approved. Null if there are none.</summary>
@@ -51,7 +54,19 @@ public static class RightsGain
             .. after.SharesIdentities(before) ? [] : OfIdentities(before.Identities(), after.Identities()),
             .. writes.Select(OfOther).OfType<string>(),
         ];
-        return gains is [] ? null : string.Join("; ", gains);
+        if (gains is [])
+        {
+            return null;
+        }
+
+        // Different changes can have the same gains, and the text is all that identifies an approval.
+        var shown = string.Join("; ", gains);
+        string[] steps =
+        [
+            .. after.SharesIdentities(before) ? [] : IdentityDifference.Describe(before.Identities(), after.Identities(), shown),
+            .. writes.Where(write => Named.Contains(write.Path.Split('/')[0]) && OfOther(write) is null).Select(write => $"{(write.Content is null ? "remove" : "write")} {RightsText.Quote(write.Path)}"),
+        ];
+        return steps is [] ? shown : $"{shown}. In detail: {string.Join("; ", steps)}";
 
         string? OfOther(RecordWrite write)
         {
@@ -103,6 +118,7 @@ public static class RightsGain
         var (users, roles) = ((before?.Users ?? []).ToDictionary(user => user.Id), (before?.AllRoles() ?? []).ToDictionary(role => role.Id));
         var (oldGroups, newGroups) = (PoliciesByMember(before), PoliciesByMember(after));
         List<(string Change, string Holder)> gains = [];
+        List<(string Change, string Holder)> limits = [];
         foreach (var user in after?.Users ?? [])
         {
             var old = users.GetValueOrDefault(user.Id);
@@ -144,6 +160,12 @@ public static class RightsGain
             gains.Add(("turn on the IAM API for", "all accounts"));
         }
 
+        // One person can remove a Deny from an empty group. An approval to join that group must then no longer fit.
+        if (gains is not [])
+        {
+            gains.AddRange(limits);
+        }
+
         return gains.GroupBy(gain => gain.Change, gain => gain.Holder).Select(same => $"{same.Key} {string.Join(", ", same)}");
 
         // A policy can allow by a principal's tag, and also deny by it. So each change counts.
@@ -159,6 +181,7 @@ public static class RightsGain
         void Compare(string holder, LabelledPolicy[] old, LabelledPolicy[] now)
         {
             gains.AddRange(OnlyIn(now, old, denial: false).Select(policy => ($"give the policy {policy} to", holder)));
+            limits.AddRange(OnlyIn(now, old, denial: true).Except(OnlyIn(now, old, denial: false)).Select(policy => ($"give the policy {policy} to", holder)));
             gains.AddRange(OnlyIn(old, now, denial: true).Select(policy => ($"take the policy {policy} from", holder)));
         }
     }

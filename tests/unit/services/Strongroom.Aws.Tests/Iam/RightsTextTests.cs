@@ -58,7 +58,7 @@ public sealed partial class RightsTextTests(IamWorld world) : IClassFixture<IamW
         ("console enable", "--listen --public-url --certificate --certificate-key --idle-minutes", "needs no approval"),
         ("console oidc", "--remove", "needs no approval"),
         ("endpoint proxies", "--none", "needs no approval"),
-        ("iam group delete", "--group", "has the text of `iam group remove`"),
+        ("iam group delete", "--group", "RightsPairTests"),
         ("iam key enable", "--access-key-id", "is in the text, but is random"),
         ("kmip create-client", "--username --name --scope --key --days --certificate", "KmipActsTests"),
         ("kmip renew-client", "--name --days --certificate", "KmipActsTests"),

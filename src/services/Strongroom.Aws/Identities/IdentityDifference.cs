@@ -1,0 +1,83 @@
+using System.Security.Cryptography;
+using System.Text;
+using Strongroom.Aws.Policies;
+
+namespace Strongroom.Aws.Identities;
+
+/// <summary>
+/// Lists all that a change does to the identities, so that an approval fits only that change. It omits new ids, secrets and times, because they differ
+/// when a command is repeated.
+/// </summary>
+internal static class IdentityDifference
+{
+    private const int MaxRepeatedLength = 100;
+
+    /// <param name="shown">The text that comes before the list. A long value that it contains is named by its hash.</param>
+    public static IEnumerable<string> Describe(IdentityRecord? before, IdentityRecord? after, string shown)
+    {
+        var oldKeys = (before?.Users ?? []).SelectMany(user => user.Keys, (_, key) => key.Id).ToHashSet();
+        var (old, now) = (FactsOf(before, oldKeys), FactsOf(after, oldKeys));
+        var removed = old.Select(fact => fact.Subject).Except(now.Select(fact => fact.Subject)).Select(subject => $"remove {subject}");
+        var added = now.Except(old).Select(fact => fact.Value is "" ? $"add {fact.Subject}" : $"set {fact.Subject} to {Show(PolicyText.Format(fact.Value!))}");
+        return added.Concat(removed).Order(StringComparer.Ordinal);
+
+        string Show(string value) =>
+            value.Length > MaxRepeatedLength && shown.Contains(value, StringComparison.Ordinal) ? $"the text above with {HashOf(value)}" : value;
+    }
+
+    private static List<Fact> FactsOf(IdentityRecord? record, HashSet<string> oldKeys)
+    {
+        if (record is null)
+        {
+            return [];
+        }
+
+        IIamEntity[] entities = [.. record.Users, .. record.AllRoles(), .. record.AllGroups(), .. record.ManagedPolicies ?? [], .. record.Providers ?? []];
+        List<Fact> facts = [.. record.Accounts.Select(account => new Fact($"the account {account}")), new("the IAM API", record.ServesApi ? "on" : null)];
+        foreach (var entity in entities)
+        {
+            facts.Add(new(entity.Arn));
+            facts.AddRange(CommonFactsOf(entity).Concat(OwnFactsOf(entity, oldKeys)).Select(fact => fact with { Subject = $"{fact.Subject} of {entity.Arn}" }));
+        }
+
+        return facts.FindAll(fact => fact.Value is not null);
+    }
+
+    private static Fact[] CommonFactsOf(IIamEntity entity) =>
+        [
+            .. (entity.Tags ?? []).Select(tag => new Fact($"the tag {Quote(tag.Key)}", Quote(tag.Value))),
+            .. ((entity as IPolicyHolder)?.Policies ?? []).Select(policy => new Fact($"the policy {Quote(policy.Name)}", policy.Document)),
+            .. Each("the attached policy", (entity as IPolicyHolder)?.Attached),
+        ];
+
+    private static Fact[] OwnFactsOf(IIamEntity entity, HashSet<string> oldKeys) =>
+        entity switch
+        {
+            User user => [.. user.Keys.Select(key => new Fact(oldKeys.Contains(key.Id) ? $"the access key {key.Id}" : "a new access key", key.IsDisabled ? "disabled" : "enabled"))],
+            Group team => [.. Each("the member", team.Members)],
+            Role role =>
+            [
+                new("the trust policy", role.Trust),
+                new("the longest session", $"{role.LongestSession} s"),
+                new("the description", Quote(role.Description)),
+                .. Each("the excluded principal", role.NoLongerTrusted),
+            ],
+            ManagedPolicy policy =>
+            [
+                new("the default version", policy.DefaultVersion),
+                new("the description", Quote(policy.Description)),
+                .. policy.Versions.Select(version => new Fact($"the version {version.Id}", version.Document)),
+            ],
+            OidcProvider provider => [new("the source of keys", $"the settings with {HashOf(provider.KeySource)}"), .. Each("the audience", provider.Audiences)],
+            _ => throw new ArgumentException($"{entity.Arn} is of an unknown kind.", nameof(entity)),
+        };
+
+    private static IEnumerable<Fact> Each(string kind, string[]? names) => (names ?? []).Select(name => new Fact($"{kind} {Quote(name)}"));
+
+    private static string? Quote(string? text) => text is null ? null : RightsText.Quote(text);
+
+    private static string HashOf(string text) => $"the SHA-256 {Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)))}";
+
+    // The value is empty if the subject only exists, and null if it does not.
+    private sealed record Fact(string Subject, string? Value = "");
+}
