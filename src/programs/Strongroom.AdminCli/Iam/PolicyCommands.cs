@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Strongroom.Aws.Identities;
+using Strongroom.Aws.Policies;
 
 namespace Strongroom.AdminCli.Iam;
 
@@ -71,6 +72,11 @@ internal static class PolicyCommands
         var document = await PolicyFile.ReadAsync(file, cancel);
         await PolicyOwner.ChangeAsync(parsed, "Put", name, document, cancel);
         Screen.Done($"{PolicyOwner.NameOf(parsed)} has the policy {name}");
+        foreach (var idle in Policy.Parse(document).FindIdleStatements())
+        {
+            Screen.Warning($"The policy's {idle}.");
+        }
+
         return 0;
     }
 

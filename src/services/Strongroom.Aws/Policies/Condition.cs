@@ -49,6 +49,7 @@ internal sealed class Condition
 
         _holdsWithoutValue = rest.EndsWith(IfExists, StringComparison.Ordinal);
         rest = _holdsWithoutValue ? rest[..^IfExists.Length] : rest;
+        Comparison = rest;
         _needsMatch = rest is "StringEquals" or "StringEqualsIgnoreCase" or "StringLike" or "ArnEquals" or "ArnLike";
         if (rest != "Null" || _holdsWithoutValue)
         {
@@ -77,6 +78,13 @@ internal sealed class Condition
     }
 
     public string Key => _key;
+
+    /// <summary>The operator's name without a quantifier and IfExists.</summary>
+    public string Comparison { get; }
+
+    public string[] Wanted => _wanted;
+
+    public bool IsNegated => _operator is { IsNegated: true };
 
     private bool NeedsNoMatch => _operator is { IsNegated: true } && _quantifier == Quantifier.OneValue;
 
@@ -143,6 +151,9 @@ internal sealed class Condition
         var hasOneForm = _exact is null && request.Context == request.ExactContext;
         return Holds(request.Context, isDenial) && (hasOneForm || (_exact ?? this).Holds(request.ExactContext, isDenial));
     }
+
+    /// <summary>Whether the condition of a Deny holds if its key has these values.</summary>
+    public bool HoldsFor(string[] values) => Holds(new Dictionary<string, string[]> { [_key] = values }, isDenial: true);
 
     private bool Holds(IReadOnlyDictionary<string, string[]> context, bool isDenial)
     {

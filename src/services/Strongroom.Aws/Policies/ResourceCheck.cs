@@ -3,7 +3,11 @@ namespace Strongroom.Aws.Policies;
 /// <summary>Checks the form of one resource in a new policy. Each method returns the fault, or null.</summary>
 internal static class ResourceCheck
 {
+    public const string NameTheKey = "Write the ARN with the key's id, or use a condition on kms:ResourceAliases";
+
     private const string Form = "arn:PARTITION:SERVICE:REGION:ACCOUNT:RESOURCE";
+
+    private static readonly string[] KeyForms = ["key/%%%%%%%%-%%%%-%%%%-%%%%-%%%%%%%%%%%%", "key/mrk-" + new string('%', 32)];
 
     private static readonly string[] IamTypes =
     [
@@ -76,6 +80,12 @@ internal static class ResourceCheck
             [_, _, var service, ..] => ServiceNames.FindTypo(service),
             _ => null,
         };
+
+    public static string? FindWrongKeyId(string resource) =>
+        Wildcards.ArnParts(resource) is [_, _, "kms", _, _, var name] && name.StartsWith("key/", StringComparison.Ordinal)
+        && !Array.Exists(KeyForms, form => ValueForm.CanMatch(form, name, hasWildcards: true))
+            ? $"{resource} matches nothing, because no key can have this id. {NameTheKey}"
+            : null;
 
     private static string FixedPart(string pattern) => pattern.Split('*', '?', '$')[0];
 

@@ -118,6 +118,15 @@ public sealed class ResourcePolicy
     /// <inheritdoc cref="StatementCheck.FindOutdated" path="/summary"/>
     public IEnumerable<string> FindOutdated(string service) => StatementCheck.FindOutdated(_statements, () => RequireNew(service));
 
+    /// <summary>Describes the first Deny that does not cover the resource which has this policy. Null if there is none.</summary>
+    /// <param name="arn">The resource.</param>
+    /// <param name="inAnyRegion">Whether replicas in other regions may share the policy.</param>
+    public string? FindDenialOfOthers(string arn, bool inAnyRegion = false)
+    {
+        var at = Array.FindIndex(_statements, statement => statement.IsDenial && !statement.CanCover(arn, inAnyRegion));
+        return at < 0 ? null : $"statement {at + 1} denies nothing, because this policy applies only to {arn}. Write \"Resource\": \"*\"";
+    }
+
     /// <summary>Returns the policy without the conditions that a forecast can't decide.</summary>
     public ResourcePolicy For(Outlook outlook) => NeedsValues ? new(UnknownValues.Rewrite(_statements, outlook)) : this;
 

@@ -66,6 +66,21 @@ internal sealed record Statement(bool IsDenial, string[] Actions, bool ExceptAct
         return true;
     }
 
+    /// <summary>Whether the statement can apply to a resource, with any values of its variables.</summary>
+    /// <param name="inAnyRegion">Whether the same resource in another region counts too.</param>
+    public bool CanCover(string arn, bool inAnyRegion)
+    {
+        if (ExceptResources)
+        {
+            return inAnyRegion || Covers(arn, null);
+        }
+
+        var parts = arn.Split(':', 6);
+        parts[3] = inAnyRegion ? "~" : parts[3];
+        var form = string.Join(':', parts);
+        return Array.Exists(Resources, pattern => ValueForm.CanMatch(form, pattern, hasWildcards: true) || ValueForm.CanMatch(Partitions.Stored(form), pattern, hasWildcards: true));
+    }
+
     // Policies stored by earlier releases have ARNs with the partition aws in every region. They must still apply.
     private bool Covers(string resource, IReadOnlyDictionary<string, string[]>? variables)
     {

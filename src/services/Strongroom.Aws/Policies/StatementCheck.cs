@@ -30,6 +30,11 @@ internal static class StatementCheck
             {
                 throw new PolicyException($"Statement {number}: it would deny nothing, because {cause}.");
             }
+
+            if (FindIdleResource(statement) is { } resource)
+            {
+                throw new PolicyException($"Statement {number}: {resource}.");
+            }
         }
     }
 
@@ -44,11 +49,12 @@ internal static class StatementCheck
         }
     }
 
-    /// <summary>Says for each statement that can never apply why that is so.</summary>
+    /// <summary>Says for each statement that can never apply, or that restricts less than it seems to, why that is so.</summary>
     public static IEnumerable<string> FindIdle(Statement[] statements, bool admitsProviders = false) =>
-        from numbered in statements.Select((statement, at) => (Cause: FindIdleCause(statement, admitsProviders), Number: at + 1))
-        where numbered.Cause is not null
-        select $"statement {numbered.Number} never applies, because {numbered.Cause}";
+        from one in statements.Index()
+        let found = FindIdleCause(one.Item, admitsProviders) is { } cause ? $"never applies, because {cause}" : FindIdlePart(one.Item)
+        where found is not null
+        select $"statement {one.Index + 1} {found}";
 
     /// <summary>Says why a stored policy could not be stored again, and which of its statements allow less than before release 0.10.</summary>
     /// <param name="requireNew">The check of new policies of its kind.</param>
@@ -141,7 +147,7 @@ internal static class StatementCheck
     private static string? FindEmptyDenial(Statement statement, bool admitsProviders) =>
         !admitsProviders && statement.Principals is { Names: [], Federated: not [], Except: false }
             ? "a web identity calls as its role. Name the role, or test aws:FederatedProvider"
-            : FindContradiction(statement);
+            : FindContradiction(statement) ?? ConditionCheck.FindImpossible(statement.Conditions);
 
     private static string? FindIdleCause(Statement statement, bool admitsProviders)
     {
@@ -150,7 +156,44 @@ internal static class StatementCheck
             return $"no caller is a principal of the kind {string.Join(" or ", others.OtherKinds)}";
         }
 
-        return FindContradiction(statement) ?? FindMissingValue(statement, one => ConditionKeys.IsAlwaysAbsent(one.Key));
+        return FindContradiction(statement) ?? FindMissingValue(statement, one => ConditionKeys.IsAlwaysAbsent(one.Key)) ?? ConditionCheck.FindImpossible(statement.Conditions);
+    }
+
+    // Each resource of a Deny or an exception must protect something.
+    private static string? FindIdleResource(Statement statement)
+    {
+        if (statement.IsDenial == statement.ExceptResources)
+        {
+            return null;
+        }
+
+        var named = PolicyAction.Matching("*").Where(action => statement.Names(action.Name)).ToArray();
+        var idle = Array.Find(statement.Resources, resource => Wildcards.ArnParts(resource) is [_, _, "kms", _, _, _] && !named.Any(action => action.CanBeAbout(resource)));
+        return idle is null ? FirstFault(statement.Resources, ResourceCheck.FindWrongKeyId) : $"none of its actions is checked on {idle}. {ResourceCheck.NameTheKey}";
+    }
+
+    // These statements can apply, so they are not refused.
+    private static string? FindIdlePart(Statement statement)
+    {
+        var restrictions = statement.Conditions.Where(one => one.IsNegated != statement.IsDenial);
+        if (restrictions.Select(ConditionCheck.FindWrongValue).FirstOrDefault(fault => fault is not null) is { } wrong)
+        {
+            return $"has a value without effect: {wrong}";
+        }
+
+        if (statement.IsDenial == statement.ExceptResources)
+        {
+            return null;
+        }
+
+        var alias = Array.Find(statement.Resources, resource => resource.Contains(":alias/", StringComparison.Ordinal));
+        if (alias is not null && PolicyAction.All.Values.Any(action => action.Resources is ["key/"] && statement.Names(action.Name)))
+        {
+            return $"protects only the alias {alias}, and not its key. {ResourceCheck.NameTheKey}";
+        }
+
+        var listed = statement.Actions.Where(action => !statement.ExceptActions && !action.Contains('*', StringComparison.Ordinal)).SelectMany(PolicyAction.Matching);
+        return listed.FirstOrDefault(action => !IsAbout(statement, action)) is { } missed ? $"has an action without effect: {OtherResources(missed)}" : null;
     }
 
     private static string? FindContradiction(Statement statement)

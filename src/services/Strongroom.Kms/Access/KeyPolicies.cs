@@ -19,6 +19,11 @@ internal static class KeyPolicies
         }
 
         var policy = Read(document);
+        if (policy.FindDenialOfOthers(key.Arn, key.IsMultiRegion) is { } idle)
+        {
+            throw KmsErrors.Policy($"The policy's {idle}.");
+        }
+
         var ids = Bind(call, key, policy);
         return call.Input.Flag("BypassPolicyLockoutSafetyCheck") || CanChange(call, key, policy)
             ? key with
@@ -30,7 +35,7 @@ internal static class KeyPolicies
     }
 
     /// <summary>Describes the first statements that can never apply. Policies that many keys have are named once.</summary>
-    public static string[] FindIdleStatements(KmsState state) => Describe(state, key => key.Policy.FindIdleStatements());
+    public static string[] FindIdleStatements(KmsState state) => [.. Describe(state, key => key.Policy.FindIdleStatements()), .. FindDenialsOfOthers(state).Take(100)];
 
     /// <summary>Describes the first policies that would be refused as new ones, or that an earlier release read differently.</summary>
     public static string[] FindOutdated(KmsState state) =>
@@ -48,6 +53,14 @@ internal static class KeyPolicies
         var decision = policy.Decide(call.Caller, new PolicyRequest(Action, key.Arn, call.Rights.Context));
         return !decision.IsDenied && (decision.AllowsCaller || (decision.AllowsAccount && call.Rights.Decide(Action, key.Arn) == Decision.Allowed));
     }
+
+    // The same text can fit one key and miss another, such as its replica.
+    private static IEnumerable<string> FindDenialsOfOthers(KmsState state) =>
+        from key in state.Keys
+        where key.Record.Policy.Contains("Deny", StringComparison.Ordinal)
+        let found = key.Policy.FindDenialOfOthers(key.Arn)
+        where found is not null
+        select $"the policy of {key.Arn}: {found}";
 
     private static string[] Describe(KmsState state, Func<KnownKey, IEnumerable<string>> find) =>
         [

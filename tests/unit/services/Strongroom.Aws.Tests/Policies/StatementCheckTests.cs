@@ -7,10 +7,10 @@ namespace Strongroom.Aws.Tests.Policies;
 public sealed class StatementCheckTests
 {
     [Theory]
-    [InlineData("Deny", "kms:Decrypt", "arn:aws:kms:*:*:key/1", "", null, null)]
+    [InlineData("Deny", "kms:Decrypt", "arn:aws:kms:*:*:key/1234abcd-12ab-34cd-56ef-1234567890ab", "", null, null)]
     [InlineData("Deny", "kms:ReEncrypt*", "*", "", null, null)]
     [InlineData("Deny", "s3:GetObject", "arn:aws:s3:::bucket/*", "", null, null)]
-    [InlineData("Deny", "kms:*", "arn:aws:kms:*:*:alias/orders", "", null, null)]
+    [InlineData("Deny", "kms:*", "arn:aws:kms:*:*:alias/orders", "", null, "not its key")]
     [InlineData("Deny", "kms:Decrypt", "1234abcd-12ab-34cd-56ef-1234567890ab", "", "ARN format", "is not an ARN")]
     [InlineData("Allow", "kms:Decrypt", "alias/orders", "", "ARN format", "is not an ARN")]
     [InlineData("Deny", "kms:Decrypt", "arn:aws:kms:*:*:alias/orders", "", "would deny nothing", "other resources")]
@@ -32,7 +32,7 @@ public sealed class StatementCheckTests
     [InlineData("Deny", "kms:Encrypt", "*", "StringEquals kms:EncryptionAlgorithm", null, null)]
     public void Statement_is_judged_by_the_table_of_actions(string effect, string action, string resource, string condition, string? refusal, string? idle)
     {
-        var test = condition.Split(' ') is [var comparison, var key] ? $$$""","Condition":{"{{{comparison}}}":{"{{{key}}}":"x"}}""" : "";
+        var test = condition.Split(' ') is [var comparison, var key] ? $$$""","Condition":{"{{{comparison}}}":{"{{{key}}}":"SYMMETRIC_DEFAULT"}}""" : "";
         var policy = Policy.Parse(
             $$"""{"Version":"2012-10-17","Statement":[{"Effect":"{{effect}}","Action":"{{action}}","Resource":"{{resource}}"{{test}} }]}"""
         );
@@ -87,7 +87,7 @@ public sealed class StatementCheckTests
     }
 
     [Theory]
-    [InlineData("key/1", null)]
+    [InlineData("key/1234abcd-12ab-34cd-56ef-1234567890ab", null)]
     [InlineData("alias/secret", "would except nothing")]
     public void Exception_must_be_able_to_apply(string resource, string? refusal) =>
         AssertText(

@@ -156,10 +156,10 @@ public sealed class KeyAccessReportTests(KmsWorld world) : IClassFixture<KmsWorl
     }
 
     [Theory]
-    [InlineData("grant", "Deny", "*", "Deny", "arn:aws:kms:*:*:key/other")]
+    [InlineData("grant", "Deny", "*", "Allow", "arn:aws:kms:*:*:key/other")]
     [InlineData("", "Allow", "arn:aws:kms:*:*:key/other", "Allow", "*")]
     [InlineData("", "Allow", "arn:aws:kms:*:*:key/${aws:username}", "Allow", "*")]
-    [InlineData("grant", "Deny", "arn:aws:kms:*:*:key/*${aws:username}", "Deny", "arn:aws:kms:*:*:key/other")]
+    [InlineData("grant", "Deny", "arn:aws:kms:*:*:key/*${aws:username}", "Allow", "arn:aws:kms:*:*:key/other")]
     public async Task Other_account_gains_when_a_statement_begins_or_ends_to_apply(
         string grant,
         string effect,

@@ -1,0 +1,83 @@
+namespace Strongroom.Aws.Policies;
+
+/// <summary>Finds conditions that no request can meet. In case of doubt, a request can. Each search returns the cause, or null.</summary>
+internal static class ConditionCheck
+{
+    private static readonly Dictionary<string, string[]> NoVariables = [];
+
+    public static string? FindImpossible(Condition[] conditions)
+    {
+        foreach (var condition in conditions.Where(one => one is { IsNegated: false, NeedsValue: true, Wanted: not [] }))
+        {
+            if (Array.TrueForAll(condition.Wanted, wanted => !CanMatch(condition, wanted)))
+            {
+                return FindWrongValue(condition);
+            }
+        }
+
+        var contradictory = conditions.Where(one => !one.HasVariables).GroupBy(one => one.Key, StringComparer.OrdinalIgnoreCase).FirstOrDefault(same => Contradict(same.Key, [.. same]));
+        return contradictory is null ? null : $"no value of {contradictory.Key} meets all its conditions. Write one statement for each alternative";
+    }
+
+    public static string? FindWrongValue(Condition condition)
+    {
+        if (Array.Find(condition.Wanted, wanted => !CanMatch(condition, wanted)) is not { } wrong)
+        {
+            return null;
+        }
+
+        var cause = $"{condition.Key} never matches '{wrong}' under {condition.Comparison}";
+        if (IsIncompleteArn(condition, wrong))
+        {
+            return $"{cause}, which needs all six parts of an ARN";
+        }
+
+        var hint = wrong.Contains('*', StringComparison.Ordinal) ? ". Wildcards need StringLike or ArnLike" : "";
+        return $"{cause}. Its value is {ConditionValues.Of(condition.Key)?.Words}{hint}";
+    }
+
+    private static bool IsIncompleteArn(Condition condition, string wanted) =>
+        condition.Comparison.StartsWith("Arn", StringComparison.Ordinal) && Wildcards.ArnParts(wanted).Length < 6;
+
+    private static bool CanMatch(Condition condition, string wanted)
+    {
+        if (IsIncompleteArn(condition, wanted))
+        {
+            return false;
+        }
+
+        if (ConditionValues.Of(condition.Key) is not { } values || ConditionOperator.Find(condition.Comparison) is not { } comparison)
+        {
+            return true;
+        }
+
+        if (values.IsEnumeration)
+        {
+            return Wildcards.HasVariables(wanted) || Array.Exists(values.Forms, value => comparison.Matches(value, wanted, NoVariables));
+        }
+
+        return condition.Comparison.Replace("Not", "", StringComparison.Ordinal) switch
+        {
+            "StringLike" or "ArnLike" or "ArnEquals" => Fits(wanted, hasWildcards: true),
+            "StringEquals" or "BinaryEquals" => Fits(wanted, hasWildcards: false),
+            "StringEqualsIgnoreCase" or "Bool" => Fits(wanted, hasWildcards: false, ignoreCase: true),
+            _ => Fits("1*", hasWildcards: true), // A key with numbers, dates or addresses can begin with a digit.
+        };
+
+        bool Fits(string text, bool hasWildcards, bool ignoreCase = false) => Array.Exists(values.Forms, form => ValueForm.CanMatch(form, text, hasWildcards, ignoreCase));
+    }
+
+    // Tries each value, if the key or one of the conditions lists them all.
+    private static bool Contradict(string key, Condition[] conditions)
+    {
+        if (ConditionKeys.CanBeList(key) || ConditionKeys.IsNamedByClient(key) || AllHold([]) || AllHold(ConditionKeys.OmittedFalse))
+        {
+            return false;
+        }
+
+        var candidates = ConditionValues.Of(key) is { IsEnumeration: true } values ? values.Forms : Array.Find(conditions, one => one.Comparison == "StringEquals")?.Wanted;
+        return candidates is not null && !Array.Exists(candidates, value => AllHold([value]));
+
+        bool AllHold(string[] given) => Array.TrueForAll(conditions, one => one.HoldsFor(given));
+    }
+}
