@@ -134,7 +134,7 @@ internal static class VaultCommand
         );
 
         Screen.Line("Next:");
-        Screen.Command(OwnCommand.In(layout, "vault create-token --user admin --name test"));
+        Screen.Command(OwnCommand.In(layout, "vault create-token --user APP_USER --name APP_HOST"));
         return 0;
     }
 

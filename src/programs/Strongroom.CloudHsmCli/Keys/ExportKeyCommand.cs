@@ -1,6 +1,7 @@
 using Strongroom.CloudHsmCli.Attributes;
 using Strongroom.CloudHsmCli.Crypto;
 using Strongroom.CloudHsmCli.Importing;
+using Strongroom.CloudHsmCli.Quorum;
 using Strongroom.Files;
 using Strongroom.Pkcs11;
 
@@ -18,6 +19,7 @@ internal static class ExportKeyCommand
     private static readonly Option<string[]> Wrapping = CommonOptions.Filter("--wrapping-filter", required: false);
     private static readonly Option<string?> Recipient = new("--recipient") { Description = "the recipient's RSA public key, PEM", HelpName = "PATH" };
     private static readonly Option<string> Path = CommonOptions.Path("the file for the wrapped key");
+    private static readonly Option<string?> WrappingApproval = ApprovalFile.Named("--wrapping-approval", "the wrapping key");
     private static readonly Option<string> Hash = new Option<string>("--hash-function")
     {
         Description = "the hash of OAEP and its mask",
@@ -34,7 +36,9 @@ internal static class ExportKeyCommand
             Wrapping,
             Recipient,
             Path,
-            Hash
+            Hash,
+            ApprovalFile.Option,
+            WrappingApproval
         );
 
     private static async Task<JsonNode> RunAsync(Call call)
@@ -57,6 +61,8 @@ internal static class ExportKeyCommand
         try
         {
             var (name, mechanism) = await ChooseAsync(session, wrapping, HashFunction.Named(call.Need(Hash)), call.Cancel);
+            await ApprovalFile.ShowAsync(call, cluster, WrappingApproval);
+            await ApprovalFile.ShowAsync(call, cluster);
             var reply = await session.WrapKeyAsync(mechanism, wrapping, key, call.Cancel);
             DurableFile.WriteOutput(call.Need(Path), reply.Wrapped.Span); // The user may delete the key next, so the file must be safely on disk.
             return new JsonObject
