@@ -34,6 +34,11 @@ internal sealed class ResourcePolicyOperations(ApiFile records)
         try
         {
             var (policy, backup) = (SharedBackups.ReadPolicy(document).RequireNew("cloudhsm"), Find(records.Current, call));
+            if (policy.FindDenialOfOthers(backup.Arn) is { } idle)
+            {
+                throw new PolicyException($"{idle}.");
+            }
+
             var deleted = backup.Policy is null ? [] : call.Rights.FindDeleted(SharedBackups.ReadPolicy(backup.Policy), backup.PolicyIds);
 
             // A backup can be shared with an account before that is created.
