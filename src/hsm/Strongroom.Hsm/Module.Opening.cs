@@ -119,12 +119,12 @@ public sealed partial class Module
             byte[] said = new byte[SignerKey.ValueSize];
             Digest.Compute(DigestAlgorithm.Sha256, Encoding.UTF8.GetBytes(statement), said);
             var admins = new HashSet<string>(StringComparer.Ordinal);
-            foreach (AdminCredential credential in credentials)
+            foreach ((int index, AdminCredential credential) in credentials.Index())
             {
                 Outcome<string> normal = UserNames.Normalize(credential.Name);
                 if (!normal.IsOk || state.Users.Find(Role.Admin, normal.Value) is not { Locked: false } admin)
                 {
-                    return Refusals.NoSuchAdmin;
+                    return AdminRefusals.WrongAdmin(index);
                 }
 
                 SecondFactor factor = credential.Signature.IsEmpty ? SecondFactor.NotShown : SecondFactor.Of(said, credential.Signature);
@@ -135,7 +135,7 @@ public sealed partial class Module
 
                 if (!await PasswordHash.VerifyAsync(credential.Password, admin.PasswordHash, cancel) || !factor.Holds(admin))
                 {
-                    return Refusals.NoSuchAdmin;
+                    return AdminRefusals.WrongAdmin(index);
                 }
 
                 admins.Add(admin.Name);

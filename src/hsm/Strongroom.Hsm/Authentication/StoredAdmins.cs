@@ -28,16 +28,16 @@ public static class StoredAdmins
             return AdminRefusals.TooFewToAccept(quorum.Quorum);
         }
 
-        foreach (AdminCredential credential in credentials)
+        foreach ((int index, AdminCredential credential) in credentials.Index())
         {
             if (await FindAsync(credential.Name) is not { Locked: false } admin)
             {
-                return Refusals.NoSuchAdmin;
+                return AdminRefusals.WrongAdmin(index);
             }
 
             if (!admin.MultiFactor && !await PasswordHash.VerifyAsync(credential.Password, admin.PasswordHash, cancel))
             {
-                return Refusals.NoSuchAdmin;
+                return AdminRefusals.WrongAdmin(index);
             }
         }
 

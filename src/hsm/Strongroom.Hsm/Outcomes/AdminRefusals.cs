@@ -29,4 +29,8 @@ public static class AdminRefusals
     }
 
     public static Cause OfAdmin(string admin, Cause refusal) => refusal with { Text = $"{refusal.Text} (for {admin})" };
+
+    /// <summary>Gives the position instead of the name, because an unknown name may be a password.</summary>
+    /// <param name="index">The index of the refused credential, from 0.</param>
+    public static Cause WrongAdmin(int index) => OfAdmin($"admin number {index + 1} of the command", Refusals.NoSuchAdmin);
 }

@@ -81,13 +81,11 @@ internal static class ControlFunctions
         ),
         Of<AcceptStoreRequest, AcceptStoreReply>(
             async (hsm, request, cancel) =>
-                await hsm.Acceptance.AcceptStoreAsync(Words(request.Words), cancel) is { } accepted ? accepted : Refusals.NoSuchAdmin
+                await hsm.Acceptance.AcceptStoreAsync(Words(request.Words), cancel)
         ),
         Of<AcceptStoreAndWaiveRequest, AcceptStoreAndWaiveReply>(
             async (hsm, request, cancel) =>
-                await hsm.Acceptance.AcceptStoreAsync(Words(request.Words), cancel, waivesFipsProvider: true) is { } accepted
-                    ? new AcceptStoreAndWaiveReply(accepted.Epoch, accepted.Sequence, accepted.NewEpoch)
-                    : Refusals.NoSuchAdmin
+                (await hsm.Acceptance.AcceptStoreAsync(Words(request.Words), cancel, waivesFipsProvider: true)).Then<AcceptStoreAndWaiveReply>(accepted => new AcceptStoreAndWaiveReply(accepted.Epoch, accepted.Sequence, accepted.NewEpoch))
         ),
         Of<RequestMembershipRequest, RequestMembershipReply>(
             async (hsm, request, cancel) => new RequestMembershipReply(await hsm.Membership.ApplyAsync(request.Cluster, cancel))

@@ -15,9 +15,9 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
     /// have already accepted the store on another HSM, this HSM uses their decision.
     /// </summary>
     /// <param name="words">The names, passwords and signatures of the admins.</param>
-    /// <returns>Null if a name, a password or a second factor is wrong.</returns>
-    public Task<AcceptStoreReply?> AcceptStoreAsync(IReadOnlyList<AdminCredential> words, CancellationToken cancel, bool waivesFipsProvider = false) =>
-        steps.RunAsync<AcceptStoreReply?>(
+    /// <returns>A refusal if a name, a password or a second factor is wrong.</returns>
+    public Task<Outcome<AcceptStoreReply>> AcceptStoreAsync(IReadOnlyList<AdminCredential> words, CancellationToken cancel, bool waivesFipsProvider = false) =>
+        steps.RunAsync<Outcome<AcceptStoreReply>>(
             async () =>
             {
                 _ = running.Unsealed();
@@ -31,11 +31,11 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
                     state.ReadInheritedSettings();
                 }
 
-                if (!await running.TryFollowAsync(running.Root!, cancel) && !await TryAcceptAsync(asked, waivesFipsProvider, running.Root!, words, cancel))
+                if (!await running.TryFollowAsync(running.Root!, cancel) && await TryAcceptAsync(asked, waivesFipsProvider, running.Root!, words, cancel) is { } wrong)
                 {
                     await guesses.PunishAsync(cancel);
                     Log.WrongAdmin(logger, guesses.Wrong);
-                    return null;
+                    return wrong;
                 }
 
                 var position = running.Cluster?.Module.Position
@@ -105,7 +105,7 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
             throw new NotNowException(StepRunner.Shorten(failed.Message));
         }
 
-        if (result.Cause == Refusals.NoSuchAdmin)
+        if (IsWrongAdmin(result.Cause, words.Count))
         {
             await guesses.PunishAsync(cancel);
             Log.WrongAdmin(logger, guesses.Wrong);
@@ -114,8 +114,10 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
         return result;
     }
 
-    // Returns false if a name, a password or a second factor is wrong.
-    private async Task<bool> TryAcceptAsync(
+    private static bool IsWrongAdmin(Cause? cause, int admins) => Enumerable.Range(0, admins).Any(index => cause == AdminRefusals.WrongAdmin(index));
+
+    // Returns the refusal if a name, a password or a second factor is wrong. Otherwise returns null.
+    private async Task<Cause?> TryAcceptAsync(
         Acceptance asked,
         bool waivesFipsProvider,
         RootKey root,
@@ -129,7 +131,7 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
             var proven = await acceptance.ProveAdminsAsync(asked, waivesFipsProvider, words, clock, cancel);
             if (!proven.IsOk)
             {
-                return proven.Cause == Refusals.NoSuchAdmin ? false : throw new NotNowException(proven.Cause.ToString());
+                return IsWrongAdmin(proven.Cause, words.Count) ? proven.Cause : throw new NotNowException(proven.Cause.ToString());
             }
         }
         catch (DamagedRecordsException more) when (more.Acceptable!.Damaged != asked.Damaged)
@@ -146,7 +148,7 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
         {
             // Admins have already accepted the store on another HSM, or somebody has replaced the store since this HSM read it.
             await running.OpenClusterAsync(root, cancel);
-            return true;
+            return null;
         }
 
         var admins = string.Join(", ", words.Select(word => word.Name).Distinct());
@@ -154,6 +156,6 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
         acceptance.Keep(new(asked, admins, waivesFipsProvider));
         await running.WhenPossibleAsync(() => running.OpenClusterAsync(root, cancel), cancel);
         Log.Accepted(logger, admins, asked.Head.Epoch, asked.Head.Sequence, running.Cluster?.Module.Position.Epoch ?? 0);
-        return true;
+        return null;
     }
 }

@@ -103,7 +103,7 @@ public sealed partial class ApprovalRequestsTests
         }
 
         Assert.Equal(AdminRefusals.OfAdmin("admin2", Refusals.UserLocked), await CheckAsync(Right("admin2")));
-        Assert.Equal(Refusals.NoSuchAdmin, await CheckStoredAsync(Right("admin"), Right("admin2")));
+        Assert.Equal(AdminRefusals.WrongAdmin(1), await CheckStoredAsync(Right("admin"), Right("admin2")));
         Assert.Empty(Requests.Open);
     }
 
@@ -111,8 +111,8 @@ public sealed partial class ApprovalRequestsTests
     public async Task Check_against_a_store_refuses_wrong_or_too_few_passwords()
     {
         Assert.Equal(AdminRefusals.TooFewToAccept(2), await CheckStoredAsync(Right("admin"), Right("ADMIN")));
-        Assert.Equal(Refusals.NoSuchAdmin, await CheckStoredAsync(Right("admin"), Wrong("admin2")));
-        Assert.Equal(Refusals.NoSuchAdmin, await CheckStoredAsync(Right("admin"), Right("adm")));
+        Assert.Equal(AdminRefusals.WrongAdmin(1), await CheckStoredAsync(Right("admin"), Wrong("admin2")));
+        Assert.Equal(AdminRefusals.WrongAdmin(1), await CheckStoredAsync(Right("admin"), Right("adm")));
         Assert.Null(await CheckStoredAsync(Right("admin"), Right("admin2")));
     }
 
