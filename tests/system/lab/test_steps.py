@@ -14,7 +14,7 @@ from checks.findings import Findings
 from checks.procedures import PROCEDURES, Procedure
 from checks.steps import Stepper, without_ids
 from commands.trial import CRASH
-from machines.admins import ADMINS
+from machines.admins import ADMINS, ROOTS, VAULT
 from machines.lab import Lab
 from machines.machine import Result, Running
 from machines.waiting import within
@@ -47,6 +47,19 @@ class Run:
             elif result.code == 0 or not self._lab.admins.approve(result.text, self._lab["a"]):
                 return result
         raise AssertionError("the command makes no progress")
+
+    def cut_power_at(self, step: str) -> None:
+        """Kills the command when the journal names the step, and restarts the machine. Its HSM is then stopped."""
+
+        def is_due(_: str) -> bool:
+            return any(step in journal.read_text() for journal in self._machine.files("journal.json"))
+
+        result = Stepper(self._lab, is_due).attempt(self._machine, self._line)
+        if result.code != KILLED and self._lab.admins.approve(result.text, self._lab["a"]):
+            result = Stepper(self._lab, is_due).attempt(self._machine, self._line)
+        assert result.code == KILLED, result.text
+        self._machine.cut_power()
+        self._machine.boot()
 
     def begin_rival(self) -> Running:
         return self._lab[self._procedure.rival_on or self._procedure.on].begin(self._line, self._lab.shares * 3)
@@ -128,6 +141,43 @@ def test_steps(snapshots: Snapshots, findings: Findings, chance: random.Random, 
             with findings.rule(f"it leaves the same files and records {name}"):
                 run.assert_shape(expected)
     findings.assert_as_expected()
+
+
+LAST_STEPS = {"recover": "make a backup", "restore": "let the admins accept", "store-move": "delete the SQLite", "join": "copy the settings"}
+
+
+@pytest.mark.parametrize("state", ["stopped", "sealed"])
+@pytest.mark.parametrize("procedure", [one for one in PROCEDURES if one.name in LAST_STEPS], ids=lambda procedure: str(procedure.name))
+def test_repetition_serves_after_a_late_power_cut(lab: Lab, snapshots: Snapshots, procedure: Procedure, state: str) -> None:
+    run, machine = Run(lab, snapshots, procedure), lab[procedure.on]
+    run.cut_power_at(LAST_STEPS[procedure.name])
+    if state == "sealed":
+        machine.attempt("strongroom up")
+
+    result = run.repeat(lambda _: False)
+    assert result.code == 0 and "No backup has" not in result.text, result.text
+    assert not re.search("hsm-sealed|not-running|procedure-unfinished", status := machine.attempt("strongroom status").text), status
+
+
+@pytest.mark.parametrize("procedure", [one for one in PROCEDURES if ROOTS in one.line and one.name != "identity-cas"], ids=lambda one: str(one.name))
+def test_wrong_identity_cas_are_named(lab: Lab, snapshots: Snapshots, procedure: Procedure) -> None:
+    Run(lab, snapshots, procedure)
+    machine, line = lab[procedure.on], f"strongroom {procedure.line}".replace(f"{VAULT}/roots ", f"{VAULT}/other ")
+    assert "ceremony create" not in machine.assert_refuses(line, "no identity CAs", lab.shares)
+
+    machine.run(f"strongroom ceremony create --out {VAULT}/other --passphrase-file {VAULT}/roots.password")
+    result = machine.attempt(line, lab.shares * 3)
+    assert "has other identity CAs" in result.text and (result.code == 0) == procedure.line.startswith("restore"), result.text
+
+
+def test_restore_of_a_file_names_wrong_identity_cas(lab: Lab, snapshots: Snapshots) -> None:
+    lab.load(snapshots.full)
+    x, file = lab["x"], next(lab.media.glob("offsite/*.backup")).name
+    x.boot()
+    x.run("strongroom ceremony create --out other --no-passphrase")
+    line = f"strongroom restore --backup /media/offsite/{file} --without-region-store"
+    assert "has other identity CAs" in x.run(f"{line} --ceremony other", lab.shares)
+    x.assert_refuses(f"{line} {ROOTS}", "--ceremony", lab.shares)
 
 
 @pytest.mark.parametrize("omitted", ["", " --stolen"], ids=["printed", "plain"])

@@ -166,6 +166,7 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
         HsmCertificates? certificates = null;
         if (roots is not null && request.Question is not "")
         {
+            IdentityCaId.Require(roots, IdentityQuestion.FindIdentityCa(request.Question));
             _passphrase ??= RootsOption.ReadPassphrase(parsed, roots);
             if (!RequestApproval.HasOwnQuestion(request, cluster))
             {

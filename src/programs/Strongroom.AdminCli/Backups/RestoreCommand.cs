@@ -154,6 +154,7 @@ internal static class RestoreCommand
             {
                 Cluster = parsed.GetValue(Cluster),
                 Backup = given,
+                PlannedCeremony = parsed.GetValue(DryRun) ? RootsOption.FindNamed(parsed) : null,
             };
             return stored.RunAsync(parsed.GetValue(DryRun) ? null : RestoreAsync, cancel);
         }

@@ -36,14 +36,20 @@ internal static class RootsOption
     }
 
     /// <summary>Returns the absolute path of the folder with the roots. Refuses a folder without roots.</summary>
-    /// <param name="cluster">The id of the cluster whose roots are needed. Null for a new cluster.</param>
-    public static string Find(ParseResult parsed, string? cluster = null)
+    /// <param name="cluster">The id of the cluster whose roots are needed. Null if this machine does not have it yet.</param>
+    /// <param name="isForNewCluster">Whether new CAs would do.</param>
+    public static string Find(ParseResult parsed, string? cluster = null, bool isForNewCluster = false)
     {
         var layout = parsed.Layout();
         var remembered = parsed.GetValue(Folder) is null ? Remembered(layout, cluster) : null;
         var folder = Path.GetFullPath(parsed.GetValue(Folder) ?? remembered ?? layout.Ceremony);
         if (new CeremonyRoots(folder).Exist)
         {
+            if (cluster is not null && IdentityCaId.Differs(folder, IdentityCaId.OfCluster(layout, cluster)))
+            {
+                Screen.Warning($"Warning: {folder} has other identity CAs than {cluster}. Name the right folder with --ceremony.");
+            }
+
             return folder;
         }
 
@@ -53,6 +59,11 @@ internal static class RootsOption
                 $"The deployment's HSMs are certified under identity CAs that were in {folder}, and are not there now.",
                 "Mount the medium that they are on, or name their folder with --ceremony."
             );
+        }
+
+        if (!isForNewCluster)
+        {
+            throw new RefusalException($"There are no identity CAs in {folder}.", "Mount the medium with the cluster's identity CAs, and name their folder with --ceremony. If they are lost, see docs/operate/restore.md.");
         }
 
         throw new RefusalException(

@@ -71,6 +71,13 @@ internal static class AdminCredentialsInput
         for (var i = 0; i < admins.Length; i++)
         {
             credentials.Add(new WireAdminWord(admins[i], read(admins[i], files.ElementAtOrDefault(i)), signatures.GetValueOrDefault(admins[i])));
+            if (files is [] && IsOfShare(credentials[^1].Password.Span))
+            {
+                throw new RefusalException(
+                    "The input has a key share where a password is expected. It was not sent as a password.",
+                    "The HSM needs no more shares. Repeat the command with only the passwords, or give one --as-password-file for each --as."
+                );
+            }
         }
     }
 
@@ -105,4 +112,8 @@ internal static class AdminCredentialsInput
             CryptographicOperations.ZeroMemory(MemoryMarshal.AsMemory(credential.Password).Span);
         }
     }
+
+    // An unsealed HSM leaves its shares in the pipe. As passwords, they would count towards the admin's lockout.
+    private static bool IsOfShare(ReadOnlySpan<byte> line) =>
+        line.StartsWith("# Strongroom key share"u8) || (line.StartsWith("share1"u8) && PublicText.Describe(line) is not null);
 }

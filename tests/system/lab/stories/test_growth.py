@@ -180,9 +180,11 @@ def test_wrong_input_to_join_leaves_nothing_behind(lab: Lab, snapshots: Snapshot
 
     refusal = b.assert_refuses(f"{join} --no-wait", "waits for 2 admins", lab.shares)
     lab.client.run("strongroom ceremony create --out other-roots --no-passphrase")
-    lab.client.run(f"strongroom approve {key_of('alice')} --ceremony other-roots --request {find(REQUEST.pattern, refusal)}")
+    approval = f"strongroom approve {key_of('alice')} --ceremony other-roots --request {find(REQUEST.pattern, refusal)}"
+    lab.client.assert_refuses(approval, "identity CAs of another cluster")
     assert lab.admins.approve(refusal, a, ["bob"])
-    b.assert_refuses(join, "identity CAs of another cluster", lab.shares)
+    b.assert_refuses(f"{join} --no-wait", "waits for 1 admin", lab.shares)
+    b.assert_refuses(join.replace(a.address, b.address), f"with the address {a.address}", lab.shares)
     assert list_machines(a) == "a"
 
 

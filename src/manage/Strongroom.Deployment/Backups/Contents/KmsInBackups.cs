@@ -212,8 +212,11 @@ public sealed class KmsInBackups(Layout layout)
         return (endpoint, isWhereItWas);
     }
 
-    private WireBackupFile[] FindSettings(DeployedCluster cluster) =>
-        [.. new StoresInBackups(layout, cluster).Find(), .. new SettingsInBackups(layout, cluster).Find()];
+    private WireBackupFile[] FindSettings(DeployedCluster cluster)
+    {
+        WireBackupFile[] settings = [.. new StoresInBackups(layout, cluster).Find(), .. new SettingsInBackups(layout, cluster).Find()];
+        return settings is [] ? [] : [.. settings, .. new IdentityCaInBackups(layout, cluster).Find()];
+    }
 
     // A folder that the backup lacks is in the way too. Otherwise the restored deployment would have a part of another one.
     private string[] InTheWay() => [.. _servers.List().Where(folder => _waiting.IsUntouched || _waiting.Has(folder))];

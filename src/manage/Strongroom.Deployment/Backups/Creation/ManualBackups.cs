@@ -114,15 +114,20 @@ public sealed class ManualBackups(Layout layout)
         );
 
     /// <summary>After a change that a restore must not undo. A failure is only a warning, because the change itself is done.</summary>
-    internal async Task TryStoreAsync(DeployedCluster cluster, IProgress<ProgressReport> progress, TimeProvider time, CancellationToken cancel)
+    /// <returns>Whether the backup is stored.</returns>
+    internal async Task<bool> TryStoreAsync(DeployedCluster cluster, IProgress<ProgressReport> progress, TimeProvider time, CancellationToken cancel)
     {
         try
         {
             await StoreAsync(cluster, progress, time, cancel);
+            return true;
         }
-        catch (Exception failed) when (failed is RefusalException or HsmRefusedException or IOException)
+        catch (Exception failed) when (failed is RefusalException or HsmRefusedException or HsmUnreachableException or IOException)
         {
             progress.Warning($"No backup has this change yet, so a restore would undo it: {failed.Message}");
+            progress.Line("Remove the cause, and then run:");
+            progress.Command(OwnCommand.In(layout, "backup", "--cluster", cluster.Cluster, "--region", new RegionFiles(layout).RegionOf(cluster)));
+            return false;
         }
     }
 

@@ -7,6 +7,7 @@ using Strongroom.Deployment.Clusters.Settings;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Hsms.Adding;
 using Strongroom.Deployment.Machines.Etcd;
@@ -39,6 +40,7 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
     private RestoreChecks _checks = null!;
     private RestoredParts? _parts;
     private JournalEntry? _earlier;
+    private string? _originalCa = input.Options.IdentityCa;
     private HsmRunState _stateAtStart;
     private bool _isUnsealedFromPipe,
         _wasAccepted;
@@ -100,6 +102,11 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
     public async Task<IReadOnlyList<RefusalException>> RunAsync(CancellationToken cancel)
     {
         await new ProcedureRunner(layout, progress, time).RunAsync(Procedure, cancel);
+        if (IdentityCaId.Differs(_wanted.Ceremony, _originalCa))
+        {
+            progress.Warning($"Warning: the restored cluster has the identity CAs in {_wanted.Ceremony} instead of its original ones. If that is a mistake, restore again before clients write. {EarlierChoices.InEmptyFolder(layout)}");
+        }
+
         if (Accepts && _options.IsDoubtful)
         {
             throw new RefusalException(
@@ -140,6 +147,7 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
             new EarlierChoices(layout, Cluster, hsms.FirstOrDefault()).Require(_wanted.Given, EarlierChoices.InEmptyFolder(layout));
         }
 
+        _checks.CheckIdentityCas(hsms.FirstOrDefault());
         _wanted = _wanted with { RootOfTrust = _checks.ChooseRootOfTrust(hsms.FirstOrDefault()), Like = input.Path };
         if (HasHsm())
         {
@@ -221,6 +229,13 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
 
     private async Task InstallRepositoryAsync(CancellationToken cancel)
     {
+        // Without a card, only the opened backup names its CAs.
+        if (_originalCa is null)
+        {
+            _originalCa = new IdentityCaInBackups(layout, Cluster).ReadRestored();
+            RestoreChecks.CompareIdentityCas(_wanted.Ceremony, _originalCa, progress);
+        }
+
         await _parts!.InstallStoresAsync(takesStores: !IsTrial, cancel, _options.Source);
         if (!Accepts)
         {

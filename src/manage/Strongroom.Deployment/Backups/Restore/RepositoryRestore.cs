@@ -37,6 +37,9 @@ public sealed class RepositoryRestore(
     /// <summary>The cluster to restore. Null: the only one in the store.</summary>
     public string? Cluster { get; init; }
 
+    /// <summary>The folder of the identity CAs that a dry run compares with the backup's. Null: none.</summary>
+    public string? PlannedCeremony { get; init; }
+
     /// <summary>The id of the backup to restore. Null: the newest that is whole.</summary>
     public string? Backup { get; set; }
 
@@ -187,6 +190,11 @@ public sealed class RepositoryRestore(
         if (restore is null)
         {
             CryptographicOperations.ZeroMemory(rootKey);
+            if (PlannedCeremony is not null)
+            {
+                RestoreChecks.CompareIdentityCas(PlannedCeremony, backup.Card?.IdentityCa, progress);
+            }
+
             return [];
         }
 
@@ -204,6 +212,7 @@ public sealed class RepositoryRestore(
                 AtLeast = Backup is null ? backup.Entry?.Position ?? new(0, 0) : new(0, 0),
                 Source = (settings, key),
                 IsDoubtful = IsDoubtful,
+                IdentityCa = backup.Card?.IdentityCa,
                 WhenLoaded = _folder.ShredRootKey,
             };
             return await restore(path, file, given);

@@ -1,5 +1,6 @@
 using Strongroom.Deployment.Backups.Contents;
 using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Hsms.Adding;
@@ -69,6 +70,39 @@ internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEn
         if (_options.Machine is not null && !hasMember && input.Hsm.Address is null)
         {
             throw new RefusalException("Other machines need an address of this one to join it.", "Add --address IP.");
+        }
+    }
+
+    /// <summary>Only warns, because the keys must not be lost with the CAs, and because a card can be forged.</summary>
+    public static void CompareIdentityCas(string ceremony, string? ofBackup, IProgress<ProgressReport> progress)
+    {
+        if (ofBackup is null)
+        {
+            progress.Note($"The backup's identity CAs are unknown. Check that {ceremony} has the right ones, because the restored cluster accepts no others.");
+        }
+        else if (IdentityCaId.Differs(ceremony, ofBackup))
+        {
+            progress.Warning(
+                $"Warning: {ceremony} has other identity CAs than the backup's cluster. The restored cluster will refuse the original CAs for new HSMs and renewals.\n"
+                    + "Unless the original CAs are lost, interrupt this command, and name their folder with --ceremony."
+            );
+        }
+    }
+
+    /// <summary>An HSM is certified only once, so a repeated restore can't change its CAs.</summary>
+    public void CheckIdentityCas(HsmRecord? existing)
+    {
+        if (earlier is not null && IdentityCaId.Differs(input.Hsm.Ceremony, IdentityCaId.OfHsm(layout, existing?.Hsm)))
+        {
+            throw new RefusalException(
+                $"An earlier run has certified the new HSM with other identity CAs than those in {input.Hsm.Ceremony}.",
+                $"To continue, name the earlier CAs with --ceremony. {EarlierChoices.InEmptyFolder(layout)}"
+            );
+        }
+
+        if (_options.IdentityCa is not null)
+        {
+            CompareIdentityCas(input.Hsm.Ceremony, _options.IdentityCa, progress);
         }
     }
 

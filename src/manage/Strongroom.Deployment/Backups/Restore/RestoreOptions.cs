@@ -16,6 +16,9 @@ public sealed record RestoreOptions(string? RootKey, IPAddress? Address, bool Wi
     /// <summary>Whether a backup that reached the repository later was not chosen, only because of its card. A person must check that before the acceptance.</summary>
     internal bool IsDoubtful { get; init; }
 
+    /// <summary>The identity CAs that the backup's card names. Null if they are unknown.</summary>
+    internal string? IdentityCa { get; init; }
+
     /// <summary>Called when <see cref="RootKey"/> is no longer needed.</summary>
     internal Action? WhenLoaded { get; init; }
 

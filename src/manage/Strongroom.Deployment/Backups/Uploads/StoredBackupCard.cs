@@ -29,6 +29,9 @@ internal sealed record StoredBackupCard(int Format, BackupEntry Backup, byte[]? 
 
     public BackupShares? Shares { get; init; }
 
+    /// <summary>Identifies the identity CAs of the backup's HSM. Null in cards of earlier releases, or if another machine has copied the backup.</summary>
+    public string? IdentityCa { get; init; }
+
     public static string IdOf(byte[] regionKey) => Convert.ToHexStringLower(HMACSHA256.HashData(regionKey, "strongroom region key id v1"u8).AsSpan(0, 8));
 
     public static StoredBackupCard Of(BackupEntry backup, byte[]? rootKey, byte[] regionKey) =>

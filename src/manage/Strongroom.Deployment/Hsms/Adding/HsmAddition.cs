@@ -3,6 +3,7 @@ using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Pkcs11;
@@ -30,6 +31,7 @@ public sealed class HsmAddition(Layout layout, IHsmCommands commands, IProgress<
         using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
         var clusters = new ClusterControl(layout);
         var cluster = clusters.Find(clusterId);
+        IdentityCaId.Require(wanted.Ceremony, IdentityCaId.OfCluster(layout, cluster.Cluster));
         await new AdminPasswordCheck(layout, progress).BeforeChangeAsync(cluster, credentials, cancel);
         if (wanted.RootOfTrust == RootsOfTrust.InFile && clusters.RootOfTrust(cluster) != RootsOfTrust.InFile)
         {

@@ -24,6 +24,7 @@ public sealed class Invitation(Layout layout, MachineList list, TimeProvider tim
     /// <summary>Returns the command for new machines, as soon as this machine can take their requests.</summary>
     public async Task<string> CreateAsync(TimeSpan validFor, CancellationToken cancel)
     {
+        RequireNoRecovery();
         for (var poll = new PollTimer(ReadyWithin, time); ; await poll.PauseAsync(cancel))
         {
             if (Array.Find(list.Read(), machine => machine.Name == list.Member.Name) is { } own && await MachinePort.FindStateAsync(own, cancel) is not null)
@@ -81,6 +82,7 @@ public sealed class Invitation(Layout layout, MachineList list, TimeProvider tim
             throw Expired();
         }
 
+        RequireNoRecovery();
         var (here, skew) = (list.Member.Name, (question.Time - time.GetUtcNow()).Duration());
         if (question.Version != InstalledPrograms.Version)
         {
@@ -137,4 +139,13 @@ public sealed class Invitation(Layout layout, MachineList list, TimeProvider tim
     // The new machine gets the same kind of root of trust, but needs its own access to a key.
     private string DescribeExternalKey() =>
         RootsOfTrust.IsExternal(new ClusterControl(layout).RootOfTrust(list.Cluster)) ? " --external-key KEY --external-key-env FILE" : "";
+
+    // Until the recovery ends, the lost machines' KMS servers are still enrolled.
+    private void RequireNoRecovery()
+    {
+        if (list.Member.IsRecovering)
+        {
+            throw new RefusalException($"`strongroom machine recover` has not finished on {list.Member.Name}, so no machine can join yet.", "Finish it first. `strongroom status` on that machine prints the command.");
+        }
+    }
 }

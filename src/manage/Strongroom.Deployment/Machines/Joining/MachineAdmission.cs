@@ -3,6 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Deployment.Disk.Machines;
+using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Health.Status.OfMachines;
 using Strongroom.Deployment.Hsms.Adding;
 using Strongroom.Deployment.Machines.Etcd;
@@ -40,7 +41,8 @@ internal sealed class MachineAdmission(Layout layout, MachineList list, TimeProv
             throw Invitation.Expired();
         }
 
-        var asked = found ?? await _requests.OpenAsync(request.Acts, request.Hsm.IdentityRequest, QuorumService.Cluster, cancel);
+        var question = IdentityQuestion.Of(request.Hsm.IdentityRequest, IdentityCaId.OfCluster(layout, list.Cluster.Cluster));
+        var asked = found ?? await _requests.OpenAsync(request.Acts, question, QuorumService.Cluster, cancel);
         if (
             known?.Stage == MachineStage.Leaving
             || (known is null && (asked.Used || list.ReadFormer().Any(former => former.Certificate == wanted.Certificate)))

@@ -6,6 +6,7 @@ using Strongroom.Deployment.Clients;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Deployment.Disk.Machines;
+using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Hsms.Adding;
 using Strongroom.Deployment.Machines.Etcd;
@@ -39,8 +40,14 @@ public sealed class MachineRecovery(
     // Lost machines that return can begin epochs of their own. Clients that have seen a higher one refuse them.
     private const ulong SkippedEpochs = 100;
 
+    private static readonly TimeSpan ServesWithin = TimeSpan.FromSeconds(30);
+
     private readonly ClusterControl _clusters = new(layout);
     private readonly NewEtcd _etcd = new(layout, time);
+
+    // What this run has done.
+    private bool _hasAccepted,
+        _hasBackup;
 
     /// <summary>Whether to continue although a backup is newer than this machine's copy of the store.</summary>
     public bool IgnoresNewerBackup { get; init; }
@@ -62,7 +69,9 @@ public sealed class MachineRecovery(
                 Change("let the admins accept the records", AcceptAsync).Unless(IsFinished),
                 Change("withdraw the lost KMS servers, and replace their keys", ReplaceKmsKeysAsync).Unless(IsFinished),
                 Change("delete the old etcd", Finish).Unless(IsFinished),
-                Ensure("make a backup", cancel => new ManualBackups(layout).TryStoreAsync(Machines.Cluster, progress, time, cancel)),
+                Ensure("start and unseal the HSM again", RestartAsync).Unless(() => _hasAccepted),
+                Ensure("make a backup", BackUpAsync),
+                Ensure("confirm that the HSM serves", RequireServiceAsync),
             ]
         )
         {
@@ -88,7 +97,11 @@ public sealed class MachineRecovery(
         progress.Line(
             $"Leave only {list.Member.Address} in the load balancer, and run `strongroom connect FILE --address {list.Member.Address}` on each client. Restart programs that stay connected elsewhere."
         );
-        progress.Line("Erase the lost machines before they start again. Then add new ones:");
+        progress.Line(
+            _hasBackup
+                ? "Erase the lost machines before they start again. Then add new ones:"
+                : "Keep the lost machines off, and erase them only after a backup has succeeded. Then add new ones:"
+        );
         progress.Command(OwnCommand.In(layout, "machine invite"));
     }
 
@@ -254,6 +267,7 @@ public sealed class MachineRecovery(
 
         await new StoreAcceptance(layout, cluster, askAdmins, progress, time).RunAsync(cancel);
         ClientFiles.FollowHsms(layout, cluster);
+        _hasAccepted = true;
     }
 
     private Task ReplaceKmsKeysAsync(CancellationToken cancel)
@@ -276,5 +290,32 @@ public sealed class MachineRecovery(
         Machines.Files.DeleteData(except: Machines.Member.Store);
         new ForkSides(layout, Machines, time).Forget();
         DeploymentFile.Change(layout, Machines.Cluster, known => known with { Member = known.Member! with { IsRecovering = false } });
+    }
+
+    // After a power cut, nothing is left to accept. The acceptance then only waits until the HSM and the KMS serve.
+    private async Task RestartAsync(CancellationToken cancel)
+    {
+        var cluster = Machines.Cluster;
+        await new HsmProvisioner(layout, commands, progress, time).StartAsync(_clusters.Hsms(cluster)[0], "and repeat this command", cancel, unsealsFromPipe: true);
+        await new StoreAcceptance(layout, cluster, askAdmins, progress, time).RunAsync(cancel);
+    }
+
+    private async Task BackUpAsync(CancellationToken cancel) => _hasBackup = await new ManualBackups(layout).TryStoreAsync(Machines.Cluster, progress, time, cancel);
+
+    private async Task RequireServiceAsync(CancellationToken cancel)
+    {
+        for (var poll = new PollTimer(ServesWithin, time); ; await poll.PauseAsync(cancel))
+        {
+            var status = await new StatusReader(layout, time).ReadHsmsAsync(cancel);
+            if (Array.Exists(status.Hsms, hsm => hsm.Cluster == Machines.Cluster.Cluster && hsm.IsServing))
+            {
+                return;
+            }
+
+            if (poll.IsOver)
+            {
+                throw new RefusalException("The records are recovered, but the HSM does not serve. Repeat the command. To see the cause, run:", OwnCommand.In(layout, "status"));
+            }
+        }
     }
 }

@@ -24,6 +24,9 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
     internal const string TheftSteps =
         "The thief has the files of that machine. Replace what clients hold, in this order: the endpoints' CA, all access keys, the passwords of applications, Vault tokens, KMIP certificates, and the credentials for backups. If the thief can unseal its HSM, also replace the cluster's TLS key. docs/operate/incidents.md has the commands, under \"An HSM's disk is stolen\".";
 
+    private const string RetirementSteps =
+        "run `strongroom stop` there, and move its folder away. Keep that folder, because it has any logs that were not sent. The machine can join again with an empty folder. If somebody else may have it, follow \"An HSM's disk is stolen\" in docs/operate/incidents.md.";
+
     private const string Command = "machine remove";
 
     private static readonly TimeSpan StepWithin = TimeSpan.FromMinutes(2);
@@ -40,6 +43,8 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
 
     // The command runs this procedure again after passwords or a token file have approved it.
     private bool _hasWarned;
+
+    private bool _hasBackup;
 
     /// <summary>Whether somebody else may control the machines. Then their word that they have destroyed their keys does not count.</summary>
     public bool IsStolen { get; init; }
@@ -62,8 +67,9 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
                 Change("remove their members of etcd", RemoveMembersAsync).Unless(AreOut),
                 Ensure("wait until etcd refuses their certificates", AwaitRestartsAsync).WithoutTurn(),
                 Change("replace the KMS's keys", cancel => KmsKeys.RunAsync(_leaving, PendingRequests.Credentials, cancel)).WithoutTurn(),
+                Ensure("make a backup", BackUpAsync).WithoutTurn(),
+                // This is last, because only the list shows that the removal is unfinished.
                 Change("take them off the list of machines", Forget).WithoutTurn(),
-                Ensure("make a backup", cancel => new ManualBackups(layout).TryStoreAsync(_list.Cluster, progress, time, cancel)).WithoutTurn(),
             ]
         );
 
@@ -88,11 +94,20 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
             );
         }
 
-        progress.Line(
-            Array.Exists(_leaving, CountsAsStolen)
-                ? TheftSteps
-                : "If a removed machine still exists, run `strongroom stop` there, and move its folder away. It can join again with an empty folder. If somebody else may have it, follow \"An HSM's disk is stolen\" in docs/operate/incidents.md."
-        );
+        if (Array.Exists(_leaving, CountsAsStolen))
+        {
+            progress.Line(TheftSteps);
+        }
+        else if (_hasBackup)
+        {
+            progress.Line($"If a removed machine still exists, {RetirementSteps}");
+        }
+        else
+        {
+            progress.Warning($"The last logs of {Names} were probably not sent either, because they go to the same repository as the backup.");
+            progress.Line($"Keep a removed machine running until the repository works, and `strongroom trail list` here shows its last calls. Only then {RetirementSteps}");
+        }
+
         progress.Line(balancerStep);
     }
 
@@ -376,6 +391,8 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
         var asked = await Task.WhenAll(members.Select(async machine => (machine.Name, State: await MachinePort.FindStateAsync(machine, cancel))));
         return Array.FindAll(asked, one => one.State is not { IsBusy: false, Hsm: MachineState.Active } || one.State.Trust != trust);
     }
+
+    private async Task BackUpAsync(CancellationToken cancel) => _hasBackup = await new ManualBackups(layout).TryStoreAsync(_list.Cluster, progress, time, cancel);
 
     // The record stays as one of no etcd, so that the machine can't join with an approval from before.
     private void Forget()

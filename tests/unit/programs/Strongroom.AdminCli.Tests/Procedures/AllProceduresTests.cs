@@ -39,9 +39,9 @@ public sealed class AllProceduresTests : IDisposable
         ["join"] =
             "check that the folder, check the token!, create this machine's identity!, create the HSM!, get admitted!, give the cluster's keys, create the endpoint!, wait until",
         ["machine remove"] =
-            "get the admins' approvals, check the majority again, mark, remove their HSMs, withdraw their KMS, remove their members, wait until etcd, replace the KMS's keys, take them off, make a backup",
+            "get the admins' approvals, check the majority again, mark, remove their HSMs, withdraw their KMS, remove their members, wait until etcd, replace the KMS's keys, make a backup, take them off",
         ["machine recover"] =
-            "check that the other!, check that no backup!, check the admins' passwords, stop the HSM!, copy the records!, let the admins accept, withdraw the lost, delete the old etcd, make a backup",
+            "check that the other!, check that no backup!, check the admins' passwords, stop the HSM!, copy the records!, let the admins accept, withdraw the lost, delete the old etcd, start and unseal, make a backup, confirm that",
         ["store move"] = "check the store!, make a backup!, stop the HSMs!, copy the records!, start and unseal, delete the SQLite",
         ["restore"] =
             "check that the backup, create the HSM!, check that the HSM, load the backup!, forget the secrets, install the KMS, put the repository, let the admins accept",

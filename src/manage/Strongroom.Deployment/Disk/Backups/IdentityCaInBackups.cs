@@ -1,0 +1,40 @@
+using Strongroom.Deployment.Disk.Setup;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Disk.Backups;
+
+/// <summary>Backups with settings also contain the <see cref="IdentityCaId"/>, so that a restore from a file notices other CAs before the acceptance.</summary>
+internal sealed class IdentityCaInBackups(Layout layout, DeployedCluster cluster)
+{
+    // Earlier releases discard the files of this folder that they don't know.
+    private const string Name = $"{StoresInBackups.Folder}/identity-ca";
+
+    /// <summary>Returns null if the backup has no id, or if its settings are already installed.</summary>
+    public string? ReadRestored() => Read(Path.Combine(new StoresInBackups(layout, cluster).Arrival, Name));
+
+    public WireBackupFile[] Find()
+    {
+        if (IdentityCaId.OfCluster(layout, cluster.Cluster) is not { } id)
+        {
+            return [];
+        }
+
+        var saved = Path.Combine(layout.Clusters, cluster.Cluster, "identity-ca");
+        try
+        {
+            if (Read(saved) != id)
+            {
+                PrivateFile.Write(saved, id);
+            }
+
+            return [new(Name, saved)];
+        }
+        catch (Exception failed) when (failed is IOException or UnauthorizedAccessException or RefusalException)
+        {
+            // A full disk must not prevent the backup of the keys.
+            return [];
+        }
+    }
+
+    private static string? Read(string file) => File.Exists(file) ? File.ReadAllText(file) : null;
+}
