@@ -71,7 +71,7 @@ internal static class FunctionRights
         Alone(null, "it checks the approvers' signatures", ApproveQuorumToken, ApproveRequest, RejectRequest),
         Alone(null, "it checks the credentials of as many admins as the request needs", ApproveWithPasswords),
         Alone(null, "it permits nothing, and wrong passwords are counted or delayed", CheckAdmins),
-        Alone(null, "a chain of marks can only be extended", AnchorTrail, ListTrails),
+        Alone(null, "a chain of marks can only be extended", AnchorTrail, ListTrails, ListDepartures),
         Alone(null, "a request permits nothing until admins have signed it", OpenRequest, ListRequests),
         Alone(null, "it returns a challenge, and ChangeMfa needs the approvals", BeginMfaRegistration),
         // Crypto users.

@@ -31,6 +31,7 @@ public sealed class PersonTests
         Function.OpenRequest,
         Function.AnchorTrail,
         Function.ListTrails,
+        Function.ListDepartures,
         Function.SkipEpochs, // It does nothing in an HSM that serves.
     ];
 
