@@ -183,7 +183,7 @@ public sealed partial record FindingKind
     public static FindingKind RecordsAtRisk { get; } =
         Warning(
             "records-at-risk",
-            "Within four weeks, a log will lack the space to keep its records.",
+            "A log has lost records, or will lack the space for them within four weeks.",
             "Choose, repair or enlarge the backup repository, or raise the log's limit. See docs/reference/log-retention.md."
         );
     public static FindingKind TrailCut { get; } =
