@@ -8,6 +8,12 @@ namespace Strongroom.AuditClient;
 /// <summary>Parses the options with which both programs select events.</summary>
 public static class FilterText
 {
+    /// <summary>The next step if no key has a label.</summary>
+    public const string UnknownLabelStep =
+        "The audit log names deleted and renamed keys only by reference. " + EarlierKeys + " For a KMS key, run `strongroom trail list --key KEY`.";
+
+    private const string EarlierKeys = "To find their references, search for the operations DestroyObject and ModifyObject, or search without a key.";
+
     /// <exception cref="FormatException">A value is not valid. The message names its option.</exception>
     public static EntryFilter Parse(string? user, string? operation, string? result, string? since, string? until) =>
         new(
@@ -17,6 +23,13 @@ public static class FilterText
             From: since is null ? null : Time("--since", since),
             Until: until is null ? null : Time("--until", until)
         );
+
+    /// <summary>Says which keys a search by label has selected, and which it can't find. Every reader that accepts a label must show this.</summary>
+    public static string DescribeLabel(IEnumerable<ulong> keys)
+    {
+        var named = string.Join(", ", keys.Order().Select(key => $"0x{key:x16}"));
+        return $"This search covers only the keys that have the label now: {named}. It leaves out deleted and renamed keys, because the audit log names keys by reference. {EarlierKeys}";
+    }
 
     // The prefix is optional, so that "ok" means the same as in `strongroom trail list`.
     private static uint ResultOf(string name) => StandardNames.ResultOf(name) ?? StandardNames.ResultOf("CKR_" + name) ?? (uint)Number("--result", name);

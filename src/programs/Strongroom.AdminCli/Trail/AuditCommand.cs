@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.Audit;
 using Strongroom.Audit.Exports;
@@ -52,7 +53,7 @@ internal static class AuditCommand
         await using var admin = await Actor.LoginAdminAsync(parsed, cancel);
         if (parsed.GetValue(Key) is { } key)
         {
-            filter = filter with { Keys = await FindKeysAsync(admin, cluster, key, cancel) };
+            filter = filter with { Keys = await FindKeysAsync(admin, cluster, key, isJson, cancel) };
         }
 
         await using var reader = await AuditReader.OpenAsync(admin, await ArchivedAuditLogs.ListAsync(parsed.Layout(), cluster, cancel), AnswerWithin, cancel);
@@ -95,7 +96,7 @@ internal static class AuditCommand
         }
     }
 
-    private static async Task<HashSet<ulong>> FindKeysAsync(HsmClient admin, string cluster, string key, CancellationToken cancel)
+    private static async Task<HashSet<ulong>> FindKeysAsync(HsmClient admin, string cluster, string key, bool isJson, CancellationToken cancel)
     {
         if (FilterText.TryNumber(key, out var handle))
         {
@@ -103,12 +104,14 @@ internal static class AuditCommand
         }
 
         var handles = await ClusterKeyList.FindByLabelAsync(admin, key, cancel);
-        return handles.Count > 0
-            ? handles
-            : throw new RefusalException(
-                $"--key: no key of {cluster} has the label {Printable.Text(key)}.",
-                "Give the key's reference. To find that of a deleted key, search with --operation DestroyObject."
-            );
+        if (handles.Count == 0)
+        {
+            throw new RefusalException($"--key: no key of {cluster} has the label {Printable.Text(key)}.", FilterText.UnknownLabelStep);
+        }
+
+        var note = FilterText.DescribeLabel(handles);
+        Screen.Warning(isJson ? new JsonObject { ["note"] = note }.ToJsonString() : note);
+        return handles;
     }
 
     // A table would need all events in memory.

@@ -68,13 +68,13 @@ internal static class FilterOptions
 
         var link = await call.LoggedInAsync();
         var (total, keys) = await KeyFilter.Parse(["attr.label=" + key]).FindAsync(await link.SessionAsync(call.Cancel), 0, MaxKeys, [], call.Cancel);
-        return total switch
+        var handles = total switch
         {
-            0 => throw new CommandRefusedException(
-                $"--key: no key has the label {key}. The log names keys by reference. To find the reference of a deleted key, run: audit list --operation DestroyObject"
-            ),
+            0 => throw new CommandRefusedException($"--key: no key has the label {key}. {FilterText.UnknownLabelStep}"),
             > MaxKeys => throw new CommandRefusedException($"--key: {total} keys have the label {key}. Give a key reference instead; `key list` shows them"),
             _ => keys.Select(found => found.Handle).ToHashSet(),
         };
+        await Console.Error.WriteLineAsync(FilterText.DescribeLabel(handles));
+        return handles;
     }
 }

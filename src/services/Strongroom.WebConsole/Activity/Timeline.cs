@@ -3,6 +3,7 @@ using Strongroom.Audit;
 using Strongroom.Audit.Exports;
 using Strongroom.AuditClient;
 using Strongroom.Client;
+using Strongroom.Deployment.Clusters.KeyRules;
 using Strongroom.Deployment.Servers.Trail.Reading;
 using Strongroom.WebConsole.Clusters;
 using Strongroom.Wire;
@@ -144,7 +145,14 @@ internal sealed class Timeline(Visit visit, string key, string show)
         var archive = await AuditArchiveRelay.AskAsync(visit.Site.Control, cluster, visit.Cancel);
 
         await using var reader = await AuditReader.OpenAsync(admin, archive, AnswerWithin, visit.Cancel);
+        HashSet<ulong> labelled = [];
         var filter = new EntryFilter(Key: handle, Failures: show == "refused", From: _from, Until: _until);
+        if (handle is null && key is not "" && RecentChanges is null && await ClusterKeyList.FindByLabelAsync(admin, key, visit.Cancel) is { Count: > 0 } found)
+        {
+            labelled = found;
+            Gaps.Add(new RefusedException(FilterText.DescribeLabel(found)));
+        }
+
         var entries = await reader.ReadNewestAsync(filter, Takes, count, firstOf: null, visit.Cancel);
         Gaps.AddRange(reader.Gaps.Select(gap => new RefusedException(gap.Text)));
         return entries.Select(entry => TimelineEvent.OfAudit(JsonNode.Parse(JsonLines.ToText(entry))!));
@@ -152,6 +160,8 @@ internal sealed class Timeline(Visit visit, string key, string show)
         bool Takes(AuditEntry entry) =>
             (
                 handle is not null
+                || labelled.Contains(entry.Event.Key ?? 0)
+                || labelled.Contains(entry.Event.SecondKey ?? 0)
                 || Array.Exists([entry.Event.Target?.Name ?? "", entry.Log.Cluster, entry.Log.Hsm], target =>
                     target.Contains(key, StringComparison.OrdinalIgnoreCase)
                 )

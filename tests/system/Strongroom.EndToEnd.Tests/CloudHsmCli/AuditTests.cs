@@ -14,6 +14,21 @@ public sealed class AuditTests(QuickstartDeployment deployment) : IDisposable
 
     public void Dispose() => _scratch.Dispose();
 
+    [Theory]
+    [InlineData("delete", "DestroyObject")]
+    [InlineData("set-attribute --name label --value renamed", "ModifyObject")]
+    public void Search_by_a_reused_label_says_how_to_find_the_earlier_key(string change, string operation)
+    {
+        var label = $"reused-{operation}";
+        string[] generate = ["key", "generate-symmetric", "aes", "--label", label, "--key-length-bytes", "32"];
+        var earlier = _cli.AsUser(generate).GetProperty("key").GetProperty("key-reference").GetString();
+        _cli.AsUser(["key", .. change.Split(' '), "--filter", $"attr.label={label}"]);
+        var present = _cli.AsUser(generate).GetProperty("key").GetProperty("key-reference").GetString();
+
+        Assert.Matches($"label now: {present}. It leaves out .*{operation}", _cli.Run(["audit", "list", "--key", label], "admin", _cli.AdminPin).Errors);
+        Assert.Equal(earlier, Events("--operation", operation, "--result", "ok", "--last")[^1].GetProperty("keyReference").GetString());
+    }
+
     [Fact]
     public void List_filters_events_by_user_operation_result_key_and_time_across_pages()
     {
