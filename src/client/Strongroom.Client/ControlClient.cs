@@ -247,6 +247,10 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
     /// <summary>Lists the newest mark of each log of calls.</summary>
     public Task<ListTrailsReply> ListTrailsAsync(CancellationToken cancel = default) => CallAsync<ListTrailsRequest, ListTrailsReply>(new(), cancel);
 
+    /// <summary>Tells when the former HSMs left the cluster.</summary>
+    public Task<ListDeparturesReply> ListDeparturesAsync(CancellationToken cancel = default) =>
+        CallAsync<ListDeparturesRequest, ListDeparturesReply>(new(), cancel);
+
     /// <summary>Enrols a KMS server. With an empty key, withdraws it and orders a new metadata key.</summary>
     /// <returns>The oldest epoch whose metadata key no withdrawn server knows.</returns>
     public async Task<ulong> ChangeKmsServerAsync(string name, ReadOnlyMemory<byte> publicKey, WireAdminWord[] words, CancellationToken cancel = default) =>

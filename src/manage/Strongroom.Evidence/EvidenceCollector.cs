@@ -50,8 +50,8 @@ public sealed class EvidenceCollector(Layout layout, string cluster, TimeProvide
         // The logs are copied last, so that they contain the creation of every key and user that was seen.
         var gaps = new List<string>();
         var state = await PresentState.ReadAsync(admin, cluster, Kms, gaps, time, cancel);
-        var calls = new KmsFiles(layout).Read()?.Cluster == cluster ? await FetchCallsAsync(cancel) : null;
         var period = Period.Parse(Since, Until, state.Time);
+        var calls = new KmsFiles(layout).Read()?.Cluster == cluster ? await FetchCallsAsync(state.Time - period.Until, cancel) : null;
         var archive = await ArchivedAuditLogs.ListAsync(layout, cluster, cancel);
         var backfill = new LogBackfill(archive, period.Since);
         var logs = await LogCopies.GatherAsync(admin, state.Hsms, stored, backfill, folder.Draft, gaps, cancel);
@@ -67,10 +67,14 @@ public sealed class EvidenceCollector(Layout layout, string cluster, TimeProvide
         return (report, folder.Path);
     }
 
-    // The other machines sign a management event within a second. After that, the cluster's anchors show whether the copies have it.
-    private async Task<DeploymentLogs> FetchCallsAsync(CancellationToken cancel)
+    // Waits until the other machines have signed the period's last calls. The cluster's anchors then show whether the copies have them.
+    private async Task<DeploymentLogs> FetchCallsAsync(TimeSpan sinceEnd, CancellationToken cancel)
     {
-        await Task.Delay(TimeSpan.FromSeconds(new KmsFiles(layout).Read()!.IsShared ? 2 : 0), cancel);
+        if (new KmsFiles(layout).Read()!.IsShared && sinceEnd < DeploymentLogs.AnchoredWithin && DeploymentLogs.HasOtherMachinesIn(layout))
+        {
+            await Task.Delay(DeploymentLogs.AnchoredWithin - sinceEnd, cancel);
+        }
+
         return await DeploymentLogs.FetchAsync(layout, TimeSpan.FromSeconds(45), cancel);
     }
 

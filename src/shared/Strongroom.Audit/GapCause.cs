@@ -23,4 +23,7 @@ public enum GapCause
 
     /// <summary>Their machine is gone or silent, and its last moments may not have reached the repository.</summary>
     UnknownEnd,
+
+    /// <summary>They are only seconds old, and their machine has not sent them yet.</summary>
+    Pending,
 }

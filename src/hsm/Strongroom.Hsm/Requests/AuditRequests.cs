@@ -84,8 +84,11 @@ public sealed class AuditRequests
             return permitted.Cause;
         }
 
-        return FormerHsms.Of(_state, _cluster);
+        return ListDepartures();
     }
+
+    /// <summary>Like <see cref="ListFormerHsms"/>, for the control socket.</summary>
+    public (string Hsm, DateTimeOffset Left)[] ListDepartures() => FormerHsms.Of(_state, _cluster);
 
     /// <summary>Reads a part of an audit log segment. For admins.</summary>
     /// <param name="compressed">Whether to read the compressed file or the plain one.</param>

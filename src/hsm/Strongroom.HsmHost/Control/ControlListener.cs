@@ -77,7 +77,8 @@ internal sealed class ControlListener : IAsyncDisposable
                 or Function.CompareBackups
                 or Function.OpenRequest
                 or Function.AnchorTrail
-                or Function.ListTrails;
+                or Function.ListTrails
+                or Function.ListDepartures;
 
     // Routine functions have no event, unless they open a request. A full log must not prevent the destruction of keys in an emergency.
     private static bool NeedsRoom(Function function) => function == Function.OpenRequest || !(IsRoutine(function) || function == Function.Zeroize);

@@ -6,6 +6,8 @@ namespace Strongroom.HsmHost.Control;
 /// <summary>Signs and lists the anchors of the servers' logs of calls. These are not steps of the life cycle, so they don't wait for a backup.</summary>
 internal sealed class TrailFunctions(RunningHsm running)
 {
+    private const int MaxDepartures = 1000;
+
     // A refusal would write a line into the log at each attempt, so the reply has the cause.
     public async Task<AnchorTrailReply> AnchorAsync(AnchorTrailRequest request, CancellationToken cancel)
     {
@@ -42,6 +44,17 @@ internal sealed class TrailFunctions(RunningHsm running)
                 )),
             ]
         );
+
+    public async Task<ListDeparturesReply> ListDeparturesAsync(CancellationToken cancel)
+    {
+        if (running is not { State: HsmState.Active, Cluster.Module: var module } || await module.FindStoreTroubleAsync(cancel) is not null)
+        {
+            return new([]);
+        }
+
+        var newest = module.Audit.ListDepartures().OrderBy(one => one.Left).TakeLast(MaxDepartures);
+        return new([.. newest.Select(one => new WireFormerHsm(one.Hsm, (ulong)Math.Max(0, AuditTime.ToMicroseconds(one.Left))))]);
+    }
 
     private string NotServing() => $"the HSM is {running.State.ToString().ToLowerInvariant()}";
 }

@@ -117,10 +117,11 @@ internal static class RegionCommand
             }
         }
 
-        if (regions.HasUncopiedLogs(region))
+        if (regions.ListUncopied(region).Any())
         {
             Screen.Progress.Warning(
-                "The machines copy the older logs in the background. Keep the former repository and its key until `strongroom trail verify` succeeds on each machine."
+                "Each machine copies its backups and the logs in the background. Keep the former repository and its key until `strongroom backup region list` "
+                    + "shows the new one without a warning on every machine. Backups of lost or removed machines are not copied, so keep both while you need those."
             );
         }
 
@@ -178,6 +179,14 @@ internal static class RegionCommand
     {
         var regions = new RegionFiles(parsed.Layout());
         Results.Print(parsed, ["region", "backups"], [.. regions.Stored.Select(region => new Cell[] { region, regions.Read(region)!.Store })]);
+        foreach (var region in regions.Stored)
+        {
+            foreach (var files in regions.ListUncopied(region))
+            {
+                Screen.Warning($"Keep the former repository of {region} and its key: this machine has not copied the {files} yet. If this lasts, run `strongroom status`.");
+            }
+        }
+
         return Task.FromResult(0);
     }
 }

@@ -44,6 +44,7 @@ internal static class TrailCommand
         RequireDeployment(parsed.Layout());
         var aliases = new KeyAliases(parsed.Layout());
         var filter = await CallFilterOptions.ReadAsync(parsed, aliases, cancel);
+        var asked = TimeProvider.System.GetUtcNow();
         var logs = await DeploymentLogs.FetchAsync(parsed.Layout(), TimeSpan.FromSeconds(3), cancel);
         filter = CallFilterOptions.WithHistory(filter, logs.Read);
         var newest = logs.ReadNewest(filter.ToSearch(), filter.Takes, parsed.GetValue(Lines), cancel);
@@ -52,7 +53,7 @@ internal static class TrailCommand
         var since = newest.Count > 0 && newest.Count == parsed.GetValue(Lines) ? DeploymentLogs.TimeOf(newest[0]) : filter.Since;
         var gaps = logs.GapsIn(since, filter.Until).Union(filter.Key?.GapsInHistory(logs) ?? []).ToArray();
         var status = gaps.Any(gap => gap.Cause == GapCause.Damaged) ? 1 : 0;
-        foreach (var gap in gaps)
+        foreach (var gap in gaps.Concat(logs.PendingIn(since, filter.Until, asked)))
         {
             Screen.Warning(parsed.GetValue(CommandLineOptions.JsonLines) ? gap.ToJsonLine() : gap.Text);
         }

@@ -135,7 +135,9 @@ internal static class VerifyTrailCommand
         {
             throw new RefusalException(
                 broken is null ? missing! : $"The log of calls is not intact: {broken.Break}. The {broken.Calls} calls before that are intact.",
-                "To verify only later days, add --since."
+                broken is null && gaps.Any(gap => gap.Cause == GapCause.Unreachable)
+                    ? "These calls may still exist. Run `strongroom status`, repair what it reports, and verify again."
+                    : "To verify only later days, add --since."
             );
         }
 

@@ -1,6 +1,7 @@
 """The commands of the page "Three machines" that the snapshots have not run. alice and bob approve on their own computers."""
 
 import re
+import time
 
 from commands.clusters import follow_removal, lose
 from machines.admins import PASSWORDS, REQUEST, VAULT
@@ -48,6 +49,9 @@ def test_lost_machine_is_replaced(scene: Scene) -> None:
     assert b.run("strongroom trail verify").count("are as they were written") == 3
     lab["c"].run(f"strongroom evidence --out report --as alice --as-password-file {VAULT}/alice.password")  # It fails if the evidence has a gap.
 
+    # The evidence has waited for the last signatures, so a is idle when it answers its last call.
+    before = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime())
+    last_call = scene.promises.kms(lab, "a", "generate_random", NumberOfBytes=1)["ResponseMetadata"]["RequestId"]
     lose(scene, "a", "bc")
     assert "machine remove a" in b.wait_until_refuses(STATUS, "One more failure stops the service")
     b.wait_until_succeeds("strongroom ready")
@@ -64,6 +68,8 @@ def test_lost_machine_is_replaced(scene: Scene) -> None:
     assert "Only the newest 50" in d.run("strongroom trail list --since 1d")
     assert "alias/old" in d.run("strongroom trail list --since 1d --operation CreateAlias")
     assert "unknown-end" in d.run("strongroom trail verify --json")
+    found = d.run(f"strongroom trail list --since {before} --operation GenerateRandom --json --lines 9999")
+    assert last_call in found or re.search(r'"unknown-end".*the machine a ', found), "an answered call is neither found nor in a gap"
 
     # In TLS 1.3, etcd hangs up while curl already sends. So curl fails in the handshake (35), in HTTP/2 (16), or as it sends or receives (52, 55, 56).
     a.boot()

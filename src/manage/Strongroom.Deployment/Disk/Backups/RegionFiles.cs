@@ -79,8 +79,19 @@ public sealed class RegionFiles(Layout layout)
     /// <exception cref="RefusalException">The region's record can't be read.</exception>
     public RegionRecord? Read(string region) => ReadFile(RecordFile(region));
 
-    /// <summary>Whether logs must still be copied to a region's store from a former one.</summary>
-    public bool HasUncopiedLogs(string region) => FormerLogFiles.In(layout, region) is not [];
+    /// <summary>Returns what this machine must still copy to a region's store from a former one: "backups", "logs", both or nothing.</summary>
+    public IEnumerable<string> ListUncopied(string region)
+    {
+        if (new FormerStoreFiles(layout, region).Pending is not [])
+        {
+            yield return "backups";
+        }
+
+        if (FormerLogFiles.In(layout, region) is not [])
+        {
+            yield return "logs";
+        }
+    }
 
     /// <summary>The region that gets a cluster's automatic backups.</summary>
     public string RegionOf(DeployedCluster cluster)

@@ -91,6 +91,17 @@ internal sealed class TrailAnchoring(Layout layout)
             cancel
         );
 
+    /// <returns>Empty if no HSM can tell.</returns>
+    public async Task<WireFormerHsm[]> ListDeparturesAsync(CancellationToken cancel) =>
+        await AskAsync<WireFormerHsm[]>(
+            async (_, control, limit) =>
+            {
+                var reply = await control.ListDeparturesAsync(limit);
+                return ("it knows no former HSMs", reply.Hsms is [] ? null : reply.Hsms);
+            },
+            cancel
+        ) ?? [];
+
     private async Task<T?> AskAsync<T>(Func<HsmRecord, ControlClient, CancellationToken, Task<(string Cause, T? Answer)>> ask, CancellationToken cancel)
         where T : class
     {

@@ -17,6 +17,9 @@ internal sealed class LogArchive(LogStore store, string log, TimeProvider time)
     private readonly HashSet<string> _readBack = [];
     private volatile string[] _confirmed = [];
     private LogShipper? _shipper;
+
+    // The part that was growing in the last complete run, until it is read back.
+    private string? _unfinished;
     private DateTimeOffset _listed,
         _used;
 
@@ -33,12 +36,21 @@ internal sealed class LogArchive(LogStore store, string log, TimeProvider time)
     /// <summary>The path of the oldest local file that contradicts the repository, or null.</summary>
     public string? Differing { get; private set; }
 
+    /// <summary>The last complete run before a part was deleted unsent, and the last time at which that was noticed. Otherwise null.</summary>
+    public (DateTimeOffset Sent, DateTimeOffset Noticed)? Loss { get; private set; }
+
     /// <summary>Whether the last run has failed.</summary>
     public bool IsFailing { get; private set; }
 
     /// <exception cref="IOException">The repository has failed. The next call tries again.</exception>
     public async Task SendAsync(IReadOnlyList<(string Path, long? Final)> files, LogLimits limits, CancellationToken cancel)
     {
+        var parts = files.Where(file => LogPiece.HasAllRecords(file.Path)).Select(file => PartOf(file.Path)).ToArray();
+        if (_unfinished is not null && parts is [var oldest, ..] && string.CompareOrdinal(oldest, _unfinished) > 0)
+        {
+            Loss = (_used, time.GetUtcNow());
+        }
+
         var shipper = TakeShipper();
         IsFailing = true;
         try
@@ -47,6 +59,7 @@ internal sealed class LogArchive(LogStore store, string log, TimeProvider time)
             await ReadBackAsync(shipper, files, limits.Bytes / 2, cancel);
             Differing = files.Select(file => file.Path).FirstOrDefault(shipper.Differs);
             LastSent = files.Count > 0 ? PartOf(files[^1].Path) : "";
+            _unfinished = parts.LastOrDefault();
         }
         catch (FileNotFoundException gone) when (files.Any(file => Path.GetFileName(file.Path) == Path.GetFileName(gone.FileName)))
         {
@@ -55,6 +68,7 @@ internal sealed class LogArchive(LogStore store, string log, TimeProvider time)
         finally
         {
             _confirmed = [.. _readBack.Order(StringComparer.Ordinal)];
+            _unfinished = _readBack.Contains(_unfinished ?? "") ? null : _unfinished;
         }
 
         (_shipper, _used, IsFailing) = (shipper, time.GetUtcNow(), false);

@@ -134,6 +134,15 @@ internal sealed class LogShipping(Layout layout, TimeProvider time)
             );
         }
 
+        if (archive?.Loss is { } loss && time.GetUtcNow() - loss.Noticed < TimeSpan.FromDays(1))
+        {
+            return new(
+                FindingKind.RecordsAtRisk.Code,
+                subject,
+                $"{title} has lost records after {loss.Sent:u}: their files were deleted before they reached the backup repository. A search of that log names the gap"
+            );
+        }
+
         if (archive is { IsFailing: false })
         {
             return null;

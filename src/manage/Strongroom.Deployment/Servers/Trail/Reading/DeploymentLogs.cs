@@ -29,6 +29,9 @@ public sealed class DeploymentLogs
     private DeploymentLogs(Layout layout, TrailAnchoring anchoring, TrailEnds ends, TimeProvider time) =>
         (_layout, _anchoring, _anchors, _listing, _ends, _time) = (layout, anchoring, ends.Anchors, ends.Listing, ends, time);
 
+    /// <summary>After this time, the cluster's anchors show whether a call to another machine has arrived.</summary>
+    public static TimeSpan AnchoredWithin { get; } = TrailSource.MaxSigningDelay + TimeSpan.FromSeconds(2);
+
     /// <summary>The newest calls of other machines can be missing without a gap, because they need up to a minute to arrive.</summary>
     public bool HasOtherMachines => _anchoring.HasOtherMachines;
 
@@ -40,6 +43,9 @@ public sealed class DeploymentLogs
 
     private TimeSpan Retention => _retention ??= new TrailRetention(_layout).Find()?.Age ?? new TrailFolders(_layout).Retention;
 
+    /// <summary>Returns <see cref="HasOtherMachines"/> before any log is fetched.</summary>
+    public static bool HasOtherMachinesIn(Layout layout) => new TrailAnchoring(layout).HasOtherMachines;
+
     /// <summary>Finds the logs.</summary>
     /// <param name="patience">How long to wait for marks that the cluster knows, but that have not reached the store yet.</param>
     public static Task<DeploymentLogs> FetchAsync(Layout layout, TimeSpan patience, CancellationToken cancel) =>
@@ -50,11 +56,12 @@ public sealed class DeploymentLogs
     {
         var anchoring = new TrailAnchoring(layout);
         var anchors = await anchoring.ListAsync(cancel);
+        var departures = anchors is null ? [] : await anchoring.ListDeparturesAsync(cancel);
         var down = anchors is null ? [] : await anchoring.FindDownAsync(patience, cancel);
         var poll = new PollTimer(patience) { Interval = TimeSpan.FromSeconds(0.5) };
         while (true)
         {
-            var ends = new TrailEnds(await ListAsync(layout, FindOwn(layout), cancel), anchors, down);
+            var ends = new TrailEnds(await ListAsync(layout, FindOwn(layout), cancel), anchors, down) { Departures = departures };
             if (poll.IsOver || !ends.IsWorthWaiting)
             {
                 return new(layout, anchoring, ends, time);
@@ -101,6 +108,15 @@ public sealed class DeploymentLogs
         return [.. gaps.Where(gap => gap.Overlaps(since, until)).Distinct().OrderBy(gap => gap.Until)];
     }
 
+    /// <summary>Returns the gap for the newest calls of other machines, if it concerns a period. A healthy cluster has it too.</summary>
+    /// <param name="asked">A time just before the logs were fetched.</param>
+    public LogGap[] PendingIn(DateTimeOffset since, DateTimeOffset until, DateTimeOffset asked)
+    {
+        var start = asked - AnchoredWithin;
+        var gap = new LogGap("", GapCause.Pending, $"Calls to other machines since {start:u} may not have arrived yet.") { Since = start };
+        return HasOtherMachines && gap.Overlaps(since, until) ? [gap] : [];
+    }
+
     /// <summary>Whether a log has all marks that the cluster knows, and this HSM has signed the last one.</summary>
     public bool EndsAtAnchorOf(string log, string hsm) => _ends.AnchorOf(log) is { } anchor && anchor.Hsm == hsm && !_ends.IsBehind(anchor);
 
@@ -118,8 +134,17 @@ public sealed class DeploymentLogs
     }
 
     /// <summary>Finds the logs in a given repository, without asking an HSM.</summary>
-    internal static async Task<DeploymentLogs> FetchAsync(Layout layout, LogStore? store, TimeProvider time, CancellationToken cancel) =>
-        new(layout, new(layout), new(await TrailListing.FetchAsync(new(layout), () => store, FindOwn(layout), cancel), anchors: [], down: []), time);
+    internal static async Task<DeploymentLogs> FetchAsync(
+        Layout layout,
+        LogStore? store,
+        (WireTrailAnchor[] Anchors, WireFormerHsm[] Departures) cluster,
+        TimeProvider time,
+        CancellationToken cancel
+    )
+    {
+        var listing = await TrailListing.FetchAsync(new(layout), () => store, FindOwn(layout), cancel);
+        return new(layout, new(layout), new(listing, cluster.Anchors, down: []) { Departures = cluster.Departures }, time);
+    }
 
     /// <summary>Updates the cache of the other machines' logs, and keeps it within its size. Returns why that has failed, or null.</summary>
     internal static async Task<string?> TryFetchAsync(Layout layout, string? own, CancellationToken cancel)

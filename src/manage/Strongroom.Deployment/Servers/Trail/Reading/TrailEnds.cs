@@ -16,6 +16,9 @@ internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors
     // A machine sends a mark just after it was signed. So a sudden loss can take this many marks with it.
     private const ulong MaxUnsentMarks = 2;
 
+    /// <summary>When the former HSMs left. The audit log's reader ends its gaps at the same times.</summary>
+    public WireFormerHsm[] Departures { get; init; } = [];
+
     public TrailListing Listing => listing;
 
     public WireTrailAnchor[]? Anchors => anchors;
@@ -72,15 +75,17 @@ internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors
             );
         }
 
+        var until = FindLatestCall(id, end);
+
         // A cluster that was restored has no anchor of a log that began after its backup.
-        if (anchors is null || anchor is { IsMember: true } || end < expiredBefore)
+        if (anchors is null || anchor is { IsMember: true } || (until ?? end) < expiredBefore)
         {
             return null;
         }
 
         var text =
             $"The trail of the machine {Printable.Text(machine)} ends at {end:u}, and the machine has left the cluster. If it was lost, its last calls are missing.";
-        return new(id, GapCause.UnknownEnd, text) { Since = since, Until = FindLatestCall(id, end) };
+        return new(id, GapCause.UnknownEnd, text) { Since = since, Until = until ?? DateTimeOffset.MaxValue };
     }
 
     private LogGap GapBefore(WireTrailAnchor anchor, DateTimeOffset expiredBefore)
@@ -89,7 +94,7 @@ internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors
         var signed = DateTimeOffset.FromUnixTimeSeconds((long)anchor.Time + 1);
         var until = anchor.IsMember ? signed : FindLatestCall(anchor.Log, signed);
         var failure = FailureOf(anchor.Log);
-        if (until < expiredBefore)
+        if ((until ?? signed) < expiredBefore)
         {
             return Gap(GapCause.Expired, "their retention has ended");
         }
@@ -113,19 +118,27 @@ internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors
                 cause,
                 CallsTo(anchor.Machine),
                 head?.Time - TrailSource.MaxSigningDelay,
-                until == DateTimeOffset.MaxValue || (anchor.IsMember && down.Contains(anchor.Hsm)) ? null : until,
+                anchor.IsMember && (failure is not null || down.Contains(anchor.Hsm)) ? null : until,
                 reason
             );
     }
 
-    // A cluster that has outlived a machine knows its last signature. A restored one does not, and the repository may have been away for days. The
-    // machine can then have served until the next log began.
-    private DateTimeOffset FindLatestCall(string id, DateTimeOffset signed)
+    // An idle machine signs nothing, so its last signature does not limit the time of its last call. Returns null if no limit is known.
+    private DateTimeOffset? FindLatestCall(string id, DateTimeOffset signed)
     {
-        var others = Array.FindAll(listing.Logs, log => listing.IdOf(log) != id);
-        var next = others.Select(log => log.Start).Where(start => start > signed).Min() ?? DateTimeOffset.MaxValue;
-        var hasSurvivor = others.Any(log => log.Start <= signed && (IsPresent(listing.IdOf(log)) || log.Newest?.Signature!.Head.Time > next));
-        return hasSurvivor ? signed + TrailSource.MaxSigningDelay : next;
+        string?[] signers = [AnchorOf(id)?.Hsm, NewestOf(id)?.Signature!.Hsm];
+        var known = Array.FindAll(Departures, one => signers.Contains(one.Hsm));
+        if (LatestOf(known) is { } left && left >= signed - TrailSource.MaxSigningDelay)
+        {
+            return left > signed ? left : signed;
+        }
+
+        // A restored cluster does not know the HSMs that joined after its backup. They left with the restore, before any new machine began its log.
+        var oldestPresent = listing.Logs.Where(log => IsPresent(listing.IdOf(log))).Min(log => log.Start);
+        var restored = oldestPresent > signed ? oldestPresent : LatestOf(Departures);
+        return restored > signed ? restored : null;
+
+        static DateTimeOffset? LatestOf(WireFormerHsm[] hsms) => hsms.Max(one => (DateTimeOffset?)AuditTime.FromMicroseconds((long)one.Left));
     }
 
     private bool IsPresent(string id) => id == listing.Own || AnchorOf(id) is { IsMember: true };

@@ -172,6 +172,73 @@ public sealed class TrailReaderTests : IDisposable
         Assert.Equal(machine != "serves", gap?.Until == DateTimeOffset.MaxValue);
     }
 
+    [Fact]
+    public async Task Gap_of_a_lost_machine_lasts_until_its_hsm_left()
+    {
+        await WriteAsync();
+        var listing = await ListAsync("b");
+        int[] idleSeconds = [1, 14, 16, 3600, 40_000_000];
+        foreach (var (idle, unsent) in idleSeconds.SelectMany(_ => Enumerable.Range(0, 4), (seconds, marks) => (seconds, marks)))
+        {
+            var call = _head!.Time.AddSeconds(idle);
+            var left = call.AddMinutes(1);
+            var anchor = new WireTrailAnchor(Id, "a", "hsm-a", false, _head.Sequence + (ulong)unsent, (ulong)_head.Time.ToUnixTimeSeconds(), _head.Chain.ToArray());
+
+            // A restored cluster can lack the anchor, and can know only another HSM of the lost site.
+            WireTrailAnchor[][] anchorLists = [[anchor], []];
+            string[] formerHsms = ["hsm-a", "hsm-z"];
+            var readers =
+                from anchors in anchorLists
+                from hsm in formerHsms
+                select new TrailEnds(listing, anchors, []) { Departures = [new(hsm, (ulong)AuditTime.ToMicroseconds(left))] };
+            foreach (var gap in readers.Select(ends => Assert.Single(ends.FindGaps(call.AddDays(-1)))))
+            {
+                Assert.True(gap.Overlaps(call, call.AddTicks(1)));
+                Assert.Equal(left, gap.Until);
+            }
+        }
+    }
+
+    [Theory]
+    [InlineData("next", 0)]
+    [InlineData("next", 1)]
+    [InlineData("store", 1)]
+    public async Task Former_repository_is_needed_until_both_logs_and_backups_are_copied(string place, byte key)
+    {
+        await WriteAsync();
+        var (next, layout) = (Change(place, key), new Layout(_folder["a"]));
+        var regions = new RegionFiles(layout);
+        var region = Assert.Single(regions.Stored);
+        Assert.Contains("logs", regions.ListUncopied(region));
+
+        var former = new FormerLogs(layout, () => [next()]);
+        await former.CopyAsync(CancellationToken.None);
+        await former.CopyAsync(CancellationToken.None);
+        Assert.Equal(place == "next" ? "backups" : null, regions.ListUncopied(region).SingleOrDefault());
+
+        var backups = new FormerStoreFiles(layout, region);
+        Array.ForEach(backups.Pending, file => backups.NoteCopied(file, _store.Record, []));
+        Assert.Empty(regions.ListUncopied(region));
+    }
+
+    [Theory]
+    [InlineData("", false)]
+    [InlineData("delete *-01.*", false)]
+    [InlineData("delete *-01.*,delete *-02.*", true)]
+    [InlineData("thin", true)]
+    public async Task Loss_is_noted_if_a_part_goes_before_it_is_sent(string harms, bool isLost)
+    {
+        await WriteAsync();
+        var (archive, limits) = (new LogArchive(_store, Id, _time), LoggingMachine.Limits with { Bytes = long.MaxValue });
+        var early = LocalLogs.ListCallFiles(Own).TakeWhile(file => !Path.GetFileName(file.Item1).StartsWith("2026-03-03", StringComparison.Ordinal));
+        await archive.SendAsync([.. early], limits, CancellationToken.None);
+        Array.ForEach(harms.Split(','), harm => Harm(Own, harm));
+
+        await archive.SendAsync(LocalLogs.ListCallFiles(Own), limits, CancellationToken.None);
+
+        Assert.Equal(isLost, archive.Loss is not null);
+    }
+
     [Theory]
     [InlineData("next", 0)]
     [InlineData("next", 1)]

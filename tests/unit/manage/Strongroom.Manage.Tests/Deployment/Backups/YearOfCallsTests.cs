@@ -8,6 +8,7 @@ using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Servers.Trail.Archiving;
 using Strongroom.Deployment.Servers.Trail.Reading;
 using Strongroom.Trail;
+using Strongroom.Wire;
 
 namespace Strongroom.Manage.Tests.Deployment.Backups;
 
@@ -31,6 +32,9 @@ public sealed class YearOfCallsTests : IDisposable
 
     // All calls with the old key.
     private readonly List<Use> _uses = [];
+
+    // What the cluster knows of the machine that it has removed.
+    private (WireTrailAnchor[] Anchors, WireFormerHsm[] Departures) _cluster = ([], []);
 
     public YearOfCallsTests()
     {
@@ -59,6 +63,8 @@ public sealed class YearOfCallsTests : IDisposable
         await LiveUntilAsync(100);
         Call(_machines[1], "UpdateAlias", NewKey, OldKey);
         await LiveUntilAsync(120);
+        _cluster.Anchors = [new(_machines[1].Id, "b", "hsm-b", false, 0, 0, default)];
+        _cluster.Departures = [new("hsm-b", (ulong)AuditTime.ToMicroseconds(_clock.Now))];
         Replace(1); // Only the repository now knows that the alias has moved.
         await LiveUntilAsync(170);
         await LiveUntilAsync(230, hasRepository: false); // This one is too long.
@@ -136,7 +142,7 @@ public sealed class YearOfCallsTests : IDisposable
 
     private async Task<(List<string> Found, LogGap[] Gaps)> SearchAsync(string name)
     {
-        var logs = await DeploymentLogs.FetchAsync(_machines[0].Layout, _store, _clock, Cancel);
+        var logs = await DeploymentLogs.FetchAsync(_machines[0].Layout, _store, _cluster, _clock, Cancel);
         var filter = new CallFilter { Key = new KeySelection(name).WithHistory(logs.Read) };
         return (logs.ReadNewest(filter.ToSearch(), filter.Takes, int.MaxValue, Cancel), logs.GapsIn(filter.Since, filter.Until));
     }
