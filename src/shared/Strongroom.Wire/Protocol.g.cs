@@ -321,6 +321,7 @@ public enum Function : ulong
     OpenRequest = 238,
     AnchorTrail = 240,
     ListTrails = 241,
+    ListDepartures = 248,
     AcceptStoreAndWaive = 242,
     ProveBackup = 243,
     CompareBackups = 244,
@@ -9855,6 +9856,45 @@ public readonly record struct ListTrailsReply(string Cause, WireTrailAnchor[] An
     {
         Fields.Write(writer, Cause);
         Fields.WriteList(writer, Anchors, static (w, item) => item.Write(w));
+    }
+}
+
+/// <summary>Tells when the former HSMs left, and so when their machines' logs of calls can have ended. Since 0.10.0.</summary>
+public readonly record struct ListDeparturesRequest() : IWireRequest<ListDeparturesRequest, ListDeparturesReply>
+{
+    public const int FieldCount = 0;
+
+    static int IWireFields<ListDeparturesRequest>.Count => FieldCount;
+
+    static Function IWireRequest<ListDeparturesRequest, ListDeparturesReply>.Function => Function.ListDepartures;
+
+    public static ListDeparturesRequest Read(CborReader reader)
+    {
+        return new ListDeparturesRequest();
+    }
+
+    public void Write(CborWriter writer)
+    {
+    }
+}
+
+/// <summary>Answers ListDepartures.</summary>
+/// <param name="Hsms">only the newest ones; empty if the HSM can't tell</param>
+public readonly record struct ListDeparturesReply(WireFormerHsm[] Hsms) : IWireFields<ListDeparturesReply>
+{
+    public const int FieldCount = 1;
+
+    static int IWireFields<ListDeparturesReply>.Count => FieldCount;
+
+    public static ListDeparturesReply Read(CborReader reader)
+    {
+        var @hsms = Fields.List(reader, 1000, WireFormerHsm.Read, "ListDeparturesReply.Hsms");
+        return new ListDeparturesReply(@hsms);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.WriteList(writer, Hsms, static (w, item) => item.Write(w));
     }
 }
 

@@ -278,7 +278,10 @@ public static class Refusals
     );
     public static readonly Cause TooFewApprovers = new(Rv.ActionProhibited, "not enough admins have registered a key for approvals");
     public static readonly Cause ApproverNeeded = new(Rv.ActionProhibited, "without this admin there would not be enough approvers");
-    public static readonly Cause QuorumNeedsUser = new(Rv.ActionProhibited, "without this user a key would not have enough approvers. Its owner must first share it with another user, or delete it. `key list --verbose` shows the users and quorum values of each key");
+    public static readonly Cause QuorumNeedsUser = new(
+        Rv.ActionProhibited,
+        "without this user a key would not have enough approvers. Its owner must first share it with another user, or delete it. `key list --verbose` shows the users and quorum values of each key"
+    );
     public static readonly Cause QuorumTimeout = new(Rv.ArgumentsBad, "the time limit of a token must be 1 to 86400 seconds");
     public static readonly Cause QuorumKeyNotCopied = new(Rv.ActionProhibited, "a key that needs approvals can't be copied");
     public static readonly Cause TokenKeyWrong = new(

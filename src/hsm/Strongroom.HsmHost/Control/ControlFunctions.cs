@@ -79,13 +79,12 @@ internal static class ControlFunctions
                     ? new RestoreWithKmsReply()
                     : NotItsRoot
         ),
-        Of<AcceptStoreRequest, AcceptStoreReply>(
-            async (hsm, request, cancel) =>
-                await hsm.Acceptance.AcceptStoreAsync(Words(request.Words), cancel)
-        ),
+        Of<AcceptStoreRequest, AcceptStoreReply>(async (hsm, request, cancel) => await hsm.Acceptance.AcceptStoreAsync(Words(request.Words), cancel)),
         Of<AcceptStoreAndWaiveRequest, AcceptStoreAndWaiveReply>(
             async (hsm, request, cancel) =>
-                (await hsm.Acceptance.AcceptStoreAsync(Words(request.Words), cancel, waivesFipsProvider: true)).Then<AcceptStoreAndWaiveReply>(accepted => new AcceptStoreAndWaiveReply(accepted.Epoch, accepted.Sequence, accepted.NewEpoch))
+                (await hsm.Acceptance.AcceptStoreAsync(Words(request.Words), cancel, waivesFipsProvider: true)).Then<AcceptStoreAndWaiveReply>(
+                    accepted => new AcceptStoreAndWaiveReply(accepted.Epoch, accepted.Sequence, accepted.NewEpoch)
+                )
         ),
         Of<RequestMembershipRequest, RequestMembershipReply>(
             async (hsm, request, cancel) => new RequestMembershipReply(await hsm.Membership.ApplyAsync(request.Cluster, cancel))

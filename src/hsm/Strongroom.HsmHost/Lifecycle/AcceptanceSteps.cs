@@ -31,7 +31,10 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
                     state.ReadInheritedSettings();
                 }
 
-                if (!await running.TryFollowAsync(running.Root!, cancel) && await TryAcceptAsync(asked, waivesFipsProvider, running.Root!, words, cancel) is { } wrong)
+                if (
+                    !await running.TryFollowAsync(running.Root!, cancel)
+                    && await TryAcceptAsync(asked, waivesFipsProvider, running.Root!, words, cancel) is { } wrong
+                )
                 {
                     await guesses.PunishAsync(cancel);
                     Log.WrongAdmin(logger, guesses.Wrong);

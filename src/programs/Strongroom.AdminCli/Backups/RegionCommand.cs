@@ -183,7 +183,9 @@ internal static class RegionCommand
         {
             foreach (var files in regions.ListUncopied(region))
             {
-                Screen.Warning($"Keep the former repository of {region} and its key: this machine has not copied the {files} yet. If this lasts, run `strongroom status`.");
+                Screen.Warning(
+                    $"Keep the former repository of {region} and its key: this machine has not copied the {files} yet. If this lasts, run `strongroom status`."
+                );
             }
         }
 

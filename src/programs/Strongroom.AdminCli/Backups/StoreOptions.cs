@@ -71,9 +71,17 @@ internal static class StoreOptions
     {
         if (parsed.GetValue(From) is { } store)
         {
-            if (!store.Contains("://", StringComparison.Ordinal) && !Directory.Exists(store) && parsed.GetValue(Endpoint) is null && parsed.GetValue(Credentials) is null)
+            if (
+                !store.Contains("://", StringComparison.Ordinal)
+                && !Directory.Exists(store)
+                && parsed.GetValue(Endpoint) is null
+                && parsed.GetValue(Credentials) is null
+            )
             {
-                throw new RefusalException($"There is no folder {Path.GetFullPath(store, Environment.CurrentDirectory)}.", "Check its name, and that its medium is mounted.");
+                throw new RefusalException(
+                    $"There is no folder {Path.GetFullPath(store, Environment.CurrentDirectory)}.",
+                    "Check its name, and that its medium is mounted."
+                );
             }
 
             return Parse(parsed, store);

@@ -63,7 +63,10 @@ internal static class RootsOption
 
         if (!isForNewCluster)
         {
-            throw new RefusalException($"There are no identity CAs in {folder}.", "Mount the medium with the cluster's identity CAs, and name their folder with --ceremony. If they are lost, see docs/operate/restore.md.");
+            throw new RefusalException(
+                $"There are no identity CAs in {folder}.",
+                "Mount the medium with the cluster's identity CAs, and name their folder with --ceremony. If they are lost, see docs/operate/restore.md."
+            );
         }
 
         throw new RefusalException(

@@ -53,7 +53,13 @@ internal static class IdentityDifference
     private static Fact[] OwnFactsOf(IIamEntity entity, HashSet<string> oldKeys) =>
         entity switch
         {
-            User user => [.. user.Keys.Select(key => new Fact(oldKeys.Contains(key.Id) ? $"the access key {key.Id}" : "a new access key", key.IsDisabled ? "disabled" : "enabled"))],
+            User user =>
+            [
+                .. user.Keys.Select(key => new Fact(
+                    oldKeys.Contains(key.Id) ? $"the access key {key.Id}" : "a new access key",
+                    key.IsDisabled ? "disabled" : "enabled"
+                )),
+            ],
             Group team => [.. Each("the member", team.Members)],
             Role role =>
             [
@@ -68,7 +74,11 @@ internal static class IdentityDifference
                 new("the description", Quote(policy.Description)),
                 .. policy.Versions.Select(version => new Fact($"the version {version.Id}", version.Document)),
             ],
-            OidcProvider provider => [new("the source of keys", $"the settings with {HashOf(provider.KeySource)}"), .. Each("the audience", provider.Audiences)],
+            OidcProvider provider =>
+            [
+                new("the source of keys", $"the settings with {HashOf(provider.KeySource)}"),
+                .. Each("the audience", provider.Audiences),
+            ],
             _ => throw new ArgumentException($"{entity.Arn} is of an unknown kind.", nameof(entity)),
         };
 

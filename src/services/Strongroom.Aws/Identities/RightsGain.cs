@@ -64,7 +64,9 @@ public static class RightsGain
         string[] steps =
         [
             .. after.SharesIdentities(before) ? [] : IdentityDifference.Describe(before.Identities(), after.Identities(), shown),
-            .. writes.Where(write => Named.Contains(write.Path.Split('/')[0]) && OfOther(write) is null).Select(write => $"{(write.Content is null ? "remove" : "write")} {RightsText.Quote(write.Path)}"),
+            .. writes
+                .Where(write => Named.Contains(write.Path.Split('/')[0]) && OfOther(write) is null)
+                .Select(write => $"{(write.Content is null ? "remove" : "write")} {RightsText.Quote(write.Path)}"),
         ];
         return steps is [] ? shown : $"{shown}. In detail: {string.Join("; ", steps)}";
 

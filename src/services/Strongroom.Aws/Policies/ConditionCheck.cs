@@ -15,7 +15,10 @@ internal static class ConditionCheck
             }
         }
 
-        var contradictory = conditions.Where(one => !one.HasVariables).GroupBy(one => one.Key, StringComparer.OrdinalIgnoreCase).FirstOrDefault(same => Contradict(same.Key, [.. same]));
+        var contradictory = conditions
+            .Where(one => !one.HasVariables)
+            .GroupBy(one => one.Key, StringComparer.OrdinalIgnoreCase)
+            .FirstOrDefault(same => Contradict(same.Key, [.. same]));
         return contradictory is null ? null : $"no value of {contradictory.Key} meets all its conditions. Write one statement for each alternative";
     }
 
@@ -64,7 +67,8 @@ internal static class ConditionCheck
             _ => Fits("1*", hasWildcards: true), // A key with numbers, dates or addresses can begin with a digit.
         };
 
-        bool Fits(string text, bool hasWildcards, bool ignoreCase = false) => Array.Exists(values.Forms, form => ValueForm.CanMatch(form, text, hasWildcards, ignoreCase));
+        bool Fits(string text, bool hasWildcards, bool ignoreCase = false) =>
+            Array.Exists(values.Forms, form => ValueForm.CanMatch(form, text, hasWildcards, ignoreCase));
     }
 
     // Tries each value, if the key or one of the conditions lists them all.
@@ -75,7 +79,9 @@ internal static class ConditionCheck
             return false;
         }
 
-        var candidates = ConditionValues.Of(key) is { IsEnumeration: true } values ? values.Forms : Array.Find(conditions, one => one.Comparison == "StringEquals")?.Wanted;
+        var candidates = ConditionValues.Of(key) is { IsEnumeration: true } values
+            ? values.Forms
+            : Array.Find(conditions, one => one.Comparison == "StringEquals")?.Wanted;
         return candidates is not null && !Array.Exists(candidates, value => AllHold([value]));
 
         bool AllHold(string[] given) => Array.TrueForAll(conditions, one => one.HoldsFor(given));

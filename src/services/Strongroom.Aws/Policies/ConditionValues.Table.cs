@@ -29,7 +29,9 @@ internal sealed record ConditionValues(string Words, string[] Forms, bool IsEnum
         ("aws:MultiFactorAuthPresent aws:PrincipalIsAWSService aws:SecureTransport aws:ViaAWSService", () => OneOf("true", "false")),
         ("kms:BypassPolicyLockoutSafetyCheck kms:GrantIsForAWSResource kms:MultiRegion kms:ReEncryptOnSameKey", () => OneOf("true", "false")),
         ("kms:RequestAlias kms:ResourceAliases", () => Like("a name such as alias/orders", "alias/!")),
-        ("kms:GranteePrincipal kms:RetiringPrincipal", () => Like("the ARN of an account, user, role or session", $"{UserOrRole} {Iam}root arn:aws~:sts::{Account}:! {Account} AIDA~ AROA! ~.amazonaws.~")),
+        ("kms:GranteePrincipal kms:RetiringPrincipal", () =>
+            Like("the ARN of an account, user, role or session", $"{UserOrRole} {Iam}root arn:aws~:sts::{Account}:! {Account} AIDA~ AROA! ~.amazonaws.~")
+        ),
         ("kms:KeySpec kms:CustomerMasterKeySpec", () => OfMember("CreateKey", "KeySpec")),
         ("kms:KeyUsage kms:CustomerMasterKeyUsage", () => OfMember("CreateKey", "KeyUsage")),
         ("kms:KeyOrigin", () => OfMember("CreateKey", "Origin")),

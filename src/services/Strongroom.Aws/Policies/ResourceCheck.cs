@@ -82,7 +82,8 @@ internal static class ResourceCheck
         };
 
     public static string? FindWrongKeyId(string resource) =>
-        Wildcards.ArnParts(resource) is [_, _, "kms", _, _, var name] && name.StartsWith("key/", StringComparison.Ordinal)
+        Wildcards.ArnParts(resource) is [_, _, "kms", _, _, var name]
+        && name.StartsWith("key/", StringComparison.Ordinal)
         && !Array.Exists(KeyForms, form => ValueForm.CanMatch(form, name, hasWildcards: true))
             ? $"{resource} matches nothing, because no key can have this id. {NameTheKey}"
             : null;

@@ -78,7 +78,9 @@ internal sealed record Statement(bool IsDenial, string[] Actions, bool ExceptAct
         var parts = arn.Split(':', 6);
         parts[3] = inAnyRegion ? "~" : parts[3];
         var form = string.Join(':', parts);
-        return Array.Exists(Resources, pattern => ValueForm.CanMatch(form, pattern, hasWildcards: true) || ValueForm.CanMatch(Partitions.Stored(form), pattern, hasWildcards: true));
+        return Array.Exists(Resources, pattern =>
+            ValueForm.CanMatch(form, pattern, hasWildcards: true) || ValueForm.CanMatch(Partitions.Stored(form), pattern, hasWildcards: true)
+        );
     }
 
     // Policies stored by earlier releases have ARNs with the partition aws in every region. They must still apply.

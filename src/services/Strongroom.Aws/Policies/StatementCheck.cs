@@ -156,7 +156,9 @@ internal static class StatementCheck
             return $"no caller is a principal of the kind {string.Join(" or ", others.OtherKinds)}";
         }
 
-        return FindContradiction(statement) ?? FindMissingValue(statement, one => ConditionKeys.IsAlwaysAbsent(one.Key)) ?? ConditionCheck.FindImpossible(statement.Conditions);
+        return FindContradiction(statement)
+            ?? FindMissingValue(statement, one => ConditionKeys.IsAlwaysAbsent(one.Key))
+            ?? ConditionCheck.FindImpossible(statement.Conditions);
     }
 
     // Each resource of a Deny or an exception must protect something.
@@ -168,8 +170,12 @@ internal static class StatementCheck
         }
 
         var named = PolicyAction.Matching("*").Where(action => statement.Names(action.Name)).ToArray();
-        var idle = Array.Find(statement.Resources, resource => Wildcards.ArnParts(resource) is [_, _, "kms", _, _, _] && !named.Any(action => action.CanBeAbout(resource)));
-        return idle is null ? FirstFault(statement.Resources, ResourceCheck.FindWrongKeyId) : $"none of its actions is checked on {idle}. {ResourceCheck.NameTheKey}";
+        var idle = Array.Find(statement.Resources, resource =>
+            Wildcards.ArnParts(resource) is [_, _, "kms", _, _, _] && !named.Any(action => action.CanBeAbout(resource))
+        );
+        return idle is null
+            ? FirstFault(statement.Resources, ResourceCheck.FindWrongKeyId)
+            : $"none of its actions is checked on {idle}. {ResourceCheck.NameTheKey}";
     }
 
     // These statements can apply, so they are not refused.
@@ -192,7 +198,9 @@ internal static class StatementCheck
             return $"protects only the alias {alias}, and not its key. {ResourceCheck.NameTheKey}";
         }
 
-        var listed = statement.Actions.Where(action => !statement.ExceptActions && !action.Contains('*', StringComparison.Ordinal)).SelectMany(PolicyAction.Matching);
+        var listed = statement
+            .Actions.Where(action => !statement.ExceptActions && !action.Contains('*', StringComparison.Ordinal))
+            .SelectMany(PolicyAction.Matching);
         return listed.FirstOrDefault(action => !IsAbout(statement, action)) is { } missed ? $"has an action without effect: {OtherResources(missed)}" : null;
     }
 

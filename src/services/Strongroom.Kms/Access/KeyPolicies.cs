@@ -35,7 +35,8 @@ internal static class KeyPolicies
     }
 
     /// <summary>Describes the first statements that can never apply. Policies that many keys have are named once.</summary>
-    public static string[] FindIdleStatements(KmsState state) => [.. Describe(state, key => key.Policy.FindIdleStatements()), .. FindDenialsOfOthers(state).Take(100)];
+    public static string[] FindIdleStatements(KmsState state) =>
+        [.. Describe(state, key => key.Policy.FindIdleStatements()), .. FindDenialsOfOthers(state).Take(100)];
 
     /// <summary>Describes the first policies that would be refused as new ones, or that an earlier release read differently.</summary>
     public static string[] FindOutdated(KmsState state) =>

@@ -104,7 +104,9 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
         await new ProcedureRunner(layout, progress, time).RunAsync(Procedure, cancel);
         if (IdentityCaId.Differs(_wanted.Ceremony, _originalCa))
         {
-            progress.Warning($"Warning: the restored cluster has the identity CAs in {_wanted.Ceremony} instead of its original ones. If that is a mistake, restore again before clients write. {EarlierChoices.InEmptyFolder(layout)}");
+            progress.Warning(
+                $"Warning: the restored cluster has the identity CAs in {_wanted.Ceremony} instead of its original ones. If that is a mistake, restore again before clients write. {EarlierChoices.InEmptyFolder(layout)}"
+            );
         }
 
         if (Accepts && _options.IsDoubtful)

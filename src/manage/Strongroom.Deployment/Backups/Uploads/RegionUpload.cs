@@ -27,7 +27,12 @@ internal static class RegionUpload
         var stored = backup with { Bytes = content.Length, Sha256 = await store.UploadAsync(backup.Backup + Ending, content, cancel) };
         var root = BackupFile.ReadOrNull(file)?.RootOfTrust;
         var rootKey = root is null or RootsOfTrust.InFile ? await new RootKeyCopies(layout).ReadAsync(backup.Hsm!, cancel) : null;
-        var card = StoredBackupCard.Of(stored, rootKey, regionKey) with { RootOfTrust = root, Shares = BackupShares.Read(file), IdentityCa = IdentityCaId.OfHsm(layout, backup.Hsm) };
+        var card = StoredBackupCard.Of(stored, rootKey, regionKey) with
+        {
+            RootOfTrust = root,
+            Shares = BackupShares.Read(file),
+            IdentityCa = IdentityCaId.OfHsm(layout, backup.Hsm),
+        };
         await store.UploadAsync(backup.Backup + StoredBackupCard.Ending, card.Write(), cancel);
         return stored;
     }

@@ -11,7 +11,9 @@ namespace Strongroom.Deployment.Disk.Setup;
 public static class IdentityCaId
 {
     public static string? OfFolder(string ceremony) =>
-        Read(CeremonyRoots.RootCertificateFile(ceremony, RootKind.Owner), extensions => extensions.OfType<X509SubjectKeyIdentifierExtension>().FirstOrDefault()?.SubjectKeyIdentifierBytes);
+        Read(CeremonyRoots.RootCertificateFile(ceremony, RootKind.Owner), extensions =>
+            extensions.OfType<X509SubjectKeyIdentifierExtension>().FirstOrDefault()?.SubjectKeyIdentifierBytes
+        );
 
     /// <summary>Returns the id of the CAs that have certified an HSM of this machine.</summary>
     public static string? OfHsm(Layout layout, string? hsm)
@@ -21,7 +23,9 @@ public static class IdentityCaId
             return null;
         }
 
-        return Read(Path.Combine(layout.Hsm(HsmId.Parse(hsm)), "owner-hardware.crt"), extensions => extensions.OfType<X509AuthorityKeyIdentifierExtension>().FirstOrDefault()?.KeyIdentifier);
+        return Read(Path.Combine(layout.Hsm(HsmId.Parse(hsm)), "owner-hardware.crt"), extensions =>
+            extensions.OfType<X509AuthorityKeyIdentifierExtension>().FirstOrDefault()?.KeyIdentifier
+        );
     }
 
     public static string? OfCluster(Layout layout, string? cluster) =>
@@ -35,7 +39,10 @@ public static class IdentityCaId
     {
         if (Differs(ceremony, expected))
         {
-            throw new RefusalException($"{ceremony} has the identity CAs of another cluster. Nothing was certified.", "Name the folder of this cluster's identity CAs with --ceremony.");
+            throw new RefusalException(
+                $"{ceremony} has the identity CAs of another cluster. Nothing was certified.",
+                "Name the folder of this cluster's identity CAs with --ceremony."
+            );
         }
     }
 

@@ -542,5 +542,9 @@ public sealed partial record FindingKind
             "Check that it means what you want. Correct it if necessary, and store it again."
         );
     public static FindingKind IdleStatement { get; } =
-        Advice("idle-statement", "A statement of a policy, or a part of it, never applies.", "Correct or delete the statement. If it is a Deny, check who can do what it names.");
+        Advice(
+            "idle-statement",
+            "A statement of a policy, or a part of it, never applies.",
+            "Correct or delete the statement. If it is a Deny, check who can do what it names."
+        );
 }

@@ -18,7 +18,9 @@ internal static class ProcedureRules
 
     /// <summary>Returns a line to print before the command, or an empty text. The journal names the admins of the last run, who may have been too few.</summary>
     public static string HintFor(string command) =>
-        command is "restore" or "machine recover" ? "Each admin who must approve needs one --as. Add any that are missing, and correct any name that was refused.\n" : "";
+        command is "restore" or "machine recover"
+            ? "Each admin who must approve needs one --as. Add any that are missing, and correct any name that was refused.\n"
+            : "";
 
     /// <summary>Gives the procedure's cause and step to a fault that it has left. Its own finding is only a warning, so it can't replace the fault.</summary>
     public static Finding Explain(Finding found, Finding[] checks)

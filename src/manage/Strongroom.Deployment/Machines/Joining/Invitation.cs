@@ -145,7 +145,10 @@ public sealed class Invitation(Layout layout, MachineList list, TimeProvider tim
     {
         if (list.Member.IsRecovering)
         {
-            throw new RefusalException($"`strongroom machine recover` has not finished on {list.Member.Name}, so no machine can join yet.", "Finish it first. `strongroom status` on that machine prints the command.");
+            throw new RefusalException(
+                $"`strongroom machine recover` has not finished on {list.Member.Name}, so no machine can join yet.",
+                "Finish it first. `strongroom status` on that machine prints the command."
+            );
         }
     }
 }

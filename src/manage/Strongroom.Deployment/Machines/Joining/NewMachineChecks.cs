@@ -46,10 +46,15 @@ internal sealed class NewMachineChecks(Layout layout, IPAddress inviter, JoinTok
         }
 
         // A later refusal would leave the wrong address in the journal, and so in the advice of `status`.
-        var issuer = Array.Find(new JoinFiles(layout, token.Cluster).ReadOffer().Machines, machine => MachinePort.PinOf(machine.Certificate).AsSpan().StartsWith(token.Pin));
+        var issuer = Array.Find(new JoinFiles(layout, token.Cluster).ReadOffer().Machines, machine =>
+            MachinePort.PinOf(machine.Certificate).AsSpan().StartsWith(token.Pin)
+        );
         if (issuer is not null && !IPAddress.Parse(issuer.Address).Equals(inviter))
         {
-            throw new RefusalException($"The token is not from the machine at {inviter}, but from {issuer.Name}.", $"Repeat the command with the address {issuer.Address}.");
+            throw new RefusalException(
+                $"The token is not from the machine at {inviter}, but from {issuer.Name}.",
+                $"Repeat the command with the address {issuer.Address}."
+            );
         }
 
         if (cluster.Mode != DeployedCluster.UnknownMode && (await MachinesReader.ReadAsync(new(layout, cluster), cancel)).IsRemoved)

@@ -296,11 +296,17 @@ public sealed class MachineRecovery(
     private async Task RestartAsync(CancellationToken cancel)
     {
         var cluster = Machines.Cluster;
-        await new HsmProvisioner(layout, commands, progress, time).StartAsync(_clusters.Hsms(cluster)[0], "and repeat this command", cancel, unsealsFromPipe: true);
+        await new HsmProvisioner(layout, commands, progress, time).StartAsync(
+            _clusters.Hsms(cluster)[0],
+            "and repeat this command",
+            cancel,
+            unsealsFromPipe: true
+        );
         await new StoreAcceptance(layout, cluster, askAdmins, progress, time).RunAsync(cancel);
     }
 
-    private async Task BackUpAsync(CancellationToken cancel) => _hasBackup = await new ManualBackups(layout).TryStoreAsync(Machines.Cluster, progress, time, cancel);
+    private async Task BackUpAsync(CancellationToken cancel) =>
+        _hasBackup = await new ManualBackups(layout).TryStoreAsync(Machines.Cluster, progress, time, cancel);
 
     private async Task RequireServiceAsync(CancellationToken cancel)
     {
@@ -314,7 +320,10 @@ public sealed class MachineRecovery(
 
             if (poll.IsOver)
             {
-                throw new RefusalException("The records are recovered, but the HSM does not serve. Repeat the command. To see the cause, run:", OwnCommand.In(layout, "status"));
+                throw new RefusalException(
+                    "The records are recovered, but the HSM does not serve. Repeat the command. To see the cause, run:",
+                    OwnCommand.In(layout, "status")
+                );
             }
         }
     }

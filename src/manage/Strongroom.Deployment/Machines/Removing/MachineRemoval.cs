@@ -105,7 +105,9 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
         else
         {
             progress.Warning($"The last logs of {Names} were probably not sent either, because they go to the same repository as the backup.");
-            progress.Line($"Keep a removed machine running until the repository works, and `strongroom trail list` here shows its last calls. Only then {RetirementSteps}");
+            progress.Line(
+                $"Keep a removed machine running until the repository works, and `strongroom trail list` here shows its last calls. Only then {RetirementSteps}"
+            );
         }
 
         progress.Line(balancerStep);
@@ -392,7 +394,8 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
         return Array.FindAll(asked, one => one.State is not { IsBusy: false, Hsm: MachineState.Active } || one.State.Trust != trust);
     }
 
-    private async Task BackUpAsync(CancellationToken cancel) => _hasBackup = await new ManualBackups(layout).TryStoreAsync(_list.Cluster, progress, time, cancel);
+    private async Task BackUpAsync(CancellationToken cancel) =>
+        _hasBackup = await new ManualBackups(layout).TryStoreAsync(_list.Cluster, progress, time, cancel);
 
     // The record stays as one of no etcd, so that the machine can't join with an approval from before.
     private void Forget()

@@ -10,7 +10,15 @@ public sealed class IdleDenialTests
         Key = Kms + "key/1234abcd-12ab-34cd-56ef-1234567890ab",
         OtherKey = Kms + "key/9999abcd-12ab-34cd-56ef-1234567890ab";
 
-    private static readonly string[] Comparisons = ["StringEquals", "StringEqualsIgnoreCase", "StringLike", "ArnLike", "StringNotEquals", "ForAnyValue:StringLike"];
+    private static readonly string[] Comparisons =
+    [
+        "StringEquals",
+        "StringEqualsIgnoreCase",
+        "StringLike",
+        "ArnLike",
+        "StringNotEquals",
+        "ForAnyValue:StringLike",
+    ];
 
     [Fact]
     public void Each_key_refuses_an_impossible_value_unless_it_has_free_text()

@@ -182,10 +182,22 @@ public sealed class TrailReaderTests : IDisposable
         {
             var call = _head!.Time.AddSeconds(idle);
             var left = call.AddMinutes(1);
-            var anchor = new WireTrailAnchor(Id, "a", "hsm-a", false, _head.Sequence + (ulong)unsent, (ulong)_head.Time.ToUnixTimeSeconds(), _head.Chain.ToArray());
+            var anchor = new WireTrailAnchor(
+                Id,
+                "a",
+                "hsm-a",
+                false,
+                _head.Sequence + (ulong)unsent,
+                (ulong)_head.Time.ToUnixTimeSeconds(),
+                _head.Chain.ToArray()
+            );
 
             // A restored cluster can lack the anchor, and can know only another HSM of the lost site.
-            WireTrailAnchor[][] anchorLists = [[anchor], []];
+            WireTrailAnchor[][] anchorLists =
+            [
+                [anchor],
+                [],
+            ];
             string[] formerHsms = ["hsm-a", "hsm-z"];
             var readers =
                 from anchors in anchorLists
