@@ -23,7 +23,7 @@ public sealed partial class FileWriterTests
         // This machine's copies of the store, and what it knows of a fork.
         "MemberData MachineNotes SideBackupFiles Withdrawals",
         // Backups, and the steps of a restore.
-        "BackupPosition ExpiryRequest BackupFile DownloadFolder FormerLogFiles FormerStoreFiles RecoveryFiles RegionKeyFile FailedBackupTest FolderRegionStore",
+        "BackupPosition ExpiryRequest BackupFile DownloadFolder FormerLogFiles FormerStoreFiles IdentityCaInBackups RecoveryFiles RegionKeyFile FailedBackupTest FolderRegionStore",
         "RootKeyCopies RestoredKmsFolder ServerFolders TrialHsmFolder SettingsInBackups StoresInBackups Transfers",
         // Files for people and for clients.
         "AdminApprovals ApplicationEnvironment Applications ApprovalKeyFile CeremonyRoots ClientConfiguration ClusterAdmins",

@@ -99,8 +99,8 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
     /// <param name="withdrawn">The functions for which the user's public key can no longer be used.</param>
     /// <param name="keeps">A login of this user that must not end; null: all end.</param>
     /// <param name="overlap">How long the present password and its logins stay valid.</param>
-    /// <returns>The user with the new credentials.</returns>
     /// <param name="records">Gets the new generation, and returns further records for the same commit.</param>
+    /// <returns>The user with the new credentials.</returns>
     public async ValueTask<Outcome<UserRecord>> ChangePasswordAsync(
         Mandate mandate,
         string name,

@@ -106,7 +106,8 @@ internal sealed partial class LoginService(
         await caller.LoginGate.WaitAsync(cancel);
         try
         {
-            if (logins.HasChangedPin(caller, request))
+            ulong change = NumberOfPinChange(caller, request, oldPin, newPin);
+if (logins.HasChangedPin(caller, change))
             {
                 return null;
             }
@@ -114,7 +115,7 @@ internal sealed partial class LoginService(
             Outcome changed = await SetOwnPinAsync(caller, oldPin, newPin, request, cancel);
 
             // Another HSM may have finished the first attempt meanwhile.
-            return !changed.IsOk && logins.HasChangedPin(caller, request) ? default(Outcome?) : changed;
+            return !changed.IsOk && logins.HasChangedPin(caller, change) ? default(Outcome?) : changed;
         }
         finally
         {
@@ -122,7 +123,11 @@ internal sealed partial class LoginService(
         }
     }
 
-    private async ValueTask<Outcome> SetOwnPinAsync(
+    // A request with the same number and other PINs is not a repetition. The result is 0 if the request has no number.
+private ulong NumberOfPinChange(CallingInstance caller, ulong request, ReadOnlyMemory<byte> oldPin, ReadOnlyMemory<byte> newPin) =>
+ attempts.TagOf(caller.Instance, request, "old", oldPin.Span) ^ attempts.TagOf(caller.Instance, request, "new", newPin.Span);
+
+private async ValueTask<Outcome> SetOwnPinAsync(
         CallingInstance caller,
         ReadOnlyMemory<byte> oldPin,
         ReadOnlyMemory<byte> newPin,
@@ -153,7 +158,7 @@ internal sealed partial class LoginService(
             login.Role == Role.Admin ? Permission.ChangePasswords : Permission.ChangeOwnPassword,
             mandate =>
                 accounts.ChangePasswordAsync(mandate, login.Name, login.Role, newPassword.Value, KeyServices.None, keeps: login, cancel, records: generation =>
-                    logins.RecordsOfPinChange(caller, request, login, generation)
+                    logins.RecordsOfPinChange(caller, NumberOfPinChange(caller, request, oldPin, newPin), login, generation)
                 )
         );
 
@@ -209,7 +214,7 @@ internal sealed partial class LoginService(
                     KeyServices.None,
                     keeps: null,
                     cancel,
-                    records: generation => logins.RecordsOfPinChange(caller, request, null, generation)
+                    records: generation => logins.RecordsOfPinChange(caller, NumberOfPinChange(caller, request, oldPin, newPin), null, generation)
                 )
             ).WithoutValue();
     }
