@@ -13,8 +13,7 @@ namespace Strongroom.CloudHsmCli.Audit;
 internal static class VerifyLogCommand
 {
     private const string LiveAnchor = "live";
-    private const string FillGaps = "to fill gaps from the backup repository, run `strongroom evidence` on a machine of the cluster";
-
+    private const string Uncovered = "uncovered";
     private static readonly Option<string> Directory = CommonOptions.Path("the folder of the export, or of a log");
     private static readonly Option<string?> Certificate = new("--certificate")
     {
@@ -41,12 +40,17 @@ internal static class VerifyLogCommand
 
     /// <summary>Verifies the log of one HSM. Returns the result, or throws an exception with the findings.</summary>
     public static JsonObject Verify(string directory, string certificateFile, IReadOnlyList<AuditHead> anchors) =>
-        Verify(directory, LogCertificates.Read(certificateFile), anchors);
+        Verify(directory, LogCertificates.Read(certificateFile), anchors).Answer;
 
-    private static JsonObject Verify(string directory, X509Certificate2[] certificates, IReadOnlyList<AuditHead> anchors)
+    private static (JsonObject Answer, IReadOnlyList<LogGap> Gaps) Verify(string directory, X509Certificate2[] certificates, IReadOnlyList<AuditHead> anchors)
     {
         var report = LogVerifier.Verify(directory, certificates, anchors);
-        return report.IsIntact ? Describe(report, LogCertificates.KeySha256(certificates[0])) : throw new CommandRefusedException(report.ToString());
+        if (!report.IsIntact)
+        {
+            throw new CommandRefusedException(report.ToString());
+        }
+
+        return (Describe(report, LogCertificates.KeySha256(certificates[0])), report.Gaps);
     }
 
     private static async Task<JsonNode> RunAsync(Call call)
@@ -66,6 +70,11 @@ internal static class VerifyLogCommand
         }
 
         var answers = VerifyAll(found, anchors);
+        foreach (var gap in answers.Select(answer => answer[Uncovered]).OfType<JsonArray>().SelectMany(gaps => gaps))
+        {
+            await Console.Error.WriteLineAsync($"INCOMPLETE: {gap!["text"]}");
+        }
+
         return named.Contains(LiveAnchor) ? await CompareAsync(call, found, answers, anchors) : Join(answers);
     }
 
@@ -90,15 +99,35 @@ internal static class VerifyLogCommand
 
     private static JsonObject Verify(ExportedLog log, IReadOnlyList<AuditHead> anchors)
     {
-        var answer = Verify(log.Directory, log.Certificates(), log.End is { } end ? [.. anchors, end] : anchors);
+        var (answer, gaps) = Verify(log.Directory, log.Certificates(), log.End is { } end ? [.. anchors, end] : anchors);
+        if (gaps.Count > 0)
+        {
+            answer.Insert(1, Uncovered, new JsonArray([.. gaps.Select(gap => gap.ToJson())]));
+        }
+
         answer["path"] = log.Directory;
         return log.Hsm is not null && (string?)answer["hsm"] is { } hsm && hsm != log.Hsm
             ? throw new CommandRefusedException($"NOT INTACT: the log of {hsm} is in the folder of {log.Hsm}")
             : answer;
     }
 
-    private static JsonObject Join(List<JsonObject> answers) =>
-        answers is [var only] ? only : new JsonObject { ["intact"] = true, ["hsms"] = new JsonArray([.. answers]) };
+    private static JsonObject Join(List<JsonObject> answers)
+    {
+        if (answers is [var only])
+        {
+            return only;
+        }
+
+        var joined = new JsonObject { ["intact"] = true };
+        var gaps = answers.Select(answer => answer[Uncovered]).OfType<JsonArray>().SelectMany(ofLog => ofLog).ToArray();
+        if (gaps.Length > 0)
+        {
+            joined[Uncovered] = new JsonArray([.. gaps.Select(gap => gap!.DeepClone())]);
+        }
+
+        joined["hsms"] = new JsonArray([.. answers]);
+        return joined;
+    }
 
     // The live log is always longer than the copy, because it also contains this login. The events that are missing in the copy are only
     // counted. If the live log is not longer, verification with its head as an anchor shows whether it is another log.
@@ -156,6 +185,6 @@ internal static class VerifyLogCommand
             ["hsm"] = report.CompleteUpTo?.Hsm,
             ["hsm_key_sha256"] = keySha256,
             ["last_event"] = report.LastSequence,
-            ["notes"] = new JsonArray([.. report.Notes.Concat(report.Holes.Take(1).Select(_ => FillGaps)).Select(note => JsonValue.Create(note))]),
+            ["notes"] = new JsonArray([.. report.Notes.Select(note => JsonValue.Create(note))]),
         };
 }

@@ -12,4 +12,15 @@ public sealed record LogHole(AuditHead? Before, OpeningRecord After)
     public ulong Last => After.FirstSequence - 1;
 
     public bool Contains(ulong sequence) => sequence >= First && sequence <= Last;
+
+    /// <summary>A copy can't show whether the events still exist elsewhere, so the cause is always <see cref="GapCause.Unreachable"/>.</summary>
+    internal LogGap ToGap() =>
+        LogGap.Of(
+            After.Hsm,
+            GapCause.Unreachable,
+            FindingText.Invariant($"The events {First} to {Last} of {After.Hsm}"),
+            Before?.Time,
+            After.Time,
+            "they were never copied to this folder, or were deleted from it. The backup repository may have them: run `strongroom evidence` on a machine of the cluster"
+        );
 }

@@ -269,6 +269,7 @@ public sealed class LogVerifier
         {
             HasLostEvents = _state.Lost.Count > 0,
             Holes = _state.Holes,
+            Gaps = [.. new[] { _state.MissingStart }.OfType<LogHole>().Concat(_state.Holes).Select(hole => hole.ToGap())],
         };
     }
 

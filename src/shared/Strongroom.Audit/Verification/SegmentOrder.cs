@@ -42,6 +42,7 @@ internal sealed class SegmentOrder(VerifierState state, IReadOnlyList<X509Certif
 
         if (opening.Segment > 1)
         {
+            state.MissingStart = new(null, opening);
             state.Missing = new CutRecord(opening.Segment - 1, opening.FirstSequence - 1, opening.Before, default, "");
             state.Expected = opening.FirstSequence;
         }

@@ -17,6 +17,9 @@ public sealed record VerificationReport(AuditHead? CompleteUpTo, ulong LastSeque
     /// <summary>The events before <see cref="CompleteUpTo"/> that this copy lacks without a fault. The caller must show them.</summary>
     public IReadOnlyList<LogHole> Holes { get; init; } = [];
 
+    /// <summary>The events that this copy lacks without a fault: its beginning, and the <see cref="Holes"/>.</summary>
+    public IReadOnlyList<LogGap> Gaps { get; init; } = [];
+
     /// <summary>Whether nothing was changed, removed or inserted.</summary>
     public bool IsIntact => Findings.Count == 0;
 

@@ -42,6 +42,9 @@ internal sealed class VerifierState
 
     public List<LogHole> Holes { get; } = [];
 
+    /// <summary>Null if the copy begins with the log's first segment.</summary>
+    public LogHole? MissingStart { get; set; }
+
     /// <summary>The place from which the last segment does not match the hash chain.</summary>
     public Break? Break { get; set; }
 

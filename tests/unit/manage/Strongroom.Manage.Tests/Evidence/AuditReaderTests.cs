@@ -200,6 +200,10 @@ public sealed class AuditReaderTests : IDisposable
 
         Assert.Equal(proven, log.Report.IsIntact ? Numbers(log.SignedEntries()) : null);
         Assert.Equal(proven == "14" ? 1 : 0, log.Report.Holes.Count);
+        if (proven is not null)
+        {
+            Assert.StartsWith(proven == "14" ? "The events 2 to 3 " : "The events 1 to 1 ", Assert.Single(log.Report.Gaps).Text, StringComparison.Ordinal);
+        }
     }
 
     private static string Numbers(IEnumerable<AuditEntry> entries) => string.Concat(entries.Select(entry => entry.Event.Sequence));
