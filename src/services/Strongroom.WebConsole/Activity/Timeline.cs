@@ -62,6 +62,9 @@ internal sealed class Timeline(Visit visit, string key, string show)
 
     public bool HasOtherMachines { get; private set; }
 
+    /// <summary>Whether no key of a cluster has the searched text as its label. This is not a gap, because the text can also name a user or a KMS key.</summary>
+    public bool IsLabelUnknown { get; private set; }
+
     /// <summary>The result of the last verification of the logs of calls. Null if there was none.</summary>
     public JsonNode? Verification { get; private set; }
 
@@ -153,6 +156,7 @@ internal sealed class Timeline(Visit visit, string key, string show)
             Gaps.Add(new RefusedException(FilterText.DescribeLabel(found)));
         }
 
+        IsLabelUnknown |= handle is null && key is not "" && labelled.Count == 0;
         var entries = await reader.ReadNewestAsync(filter, Takes, count, firstOf: null, visit.Cancel);
         Gaps.AddRange(reader.Gaps.Select(gap => new RefusedException(gap.Text)));
         return entries.Select(entry => TimelineEvent.OfAudit(JsonNode.Parse(JsonLines.ToText(entry))!));
