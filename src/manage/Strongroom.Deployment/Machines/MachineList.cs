@@ -9,7 +9,9 @@ namespace Strongroom.Deployment.Machines;
 public sealed class MachineList(Layout layout, DeployedCluster cluster)
 {
     /// <summary>For a machine that was removed. The folder keeps the identities of its servers, which must not return to the cluster.</summary>
-    internal const string HowToBeginAgain = "Run `strongroom stop`, and move the deployment's folder away; it has the audit logs. Then the machine can join.";
+    internal const string HowToBeginAgain =
+        "If the backup repository is failing, keep this machine running until it has sent its logs. "
+        + "Run `strongroom stop`, and move the deployment's folder away. Keep it, because it has any unsent logs. Then the machine can join.";
 
     private readonly ClusterRecords _records = new(layout, cluster.Cluster);
 
