@@ -3,6 +3,7 @@ using Strongroom.Client;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Machines;
 using Strongroom.Trail;
 using Strongroom.Wire;
 
@@ -29,6 +30,10 @@ internal sealed class TrailAnchoring(Layout layout)
 
     public bool HasOtherMachines => KnownCluster.ElsewhereOf(layout, Hsms) is not [];
 
+    /// <summary>Empty unless Strongroom runs the cluster's etcd.</summary>
+    public Machine[] OtherMachines =>
+        Cluster is { Member: { } own } cluster ? Array.FindAll(new MachineList(layout, cluster).Known, machine => machine.Name != own.Name) : [];
+
     private HsmRecord[] Hsms => Cluster is { } cluster ? new ClusterControl(layout).Hsms(cluster) : [];
 
     /// <summary>Returns the HSMs on other machines, if none of them has signed a log. Nothing says which of them share a machine and so a log.</summary>
@@ -38,12 +43,13 @@ internal sealed class TrailAnchoring(Layout layout)
         return anchors is null || anchors.Any(anchor => others.Contains(anchor.Hsm)) ? [] : others;
     }
 
-    /// <summary>Returns the HSMs on other machines that don't serve, or don't say so in time. Their machines can't sign or send new calls.</summary>
+    /// <summary>Returns the HSMs on other machines that don't serve, don't say so in time, or whose servers have failed.</summary>
     public async Task<string[]> FindDownAsync(TimeSpan patience, CancellationToken cancel)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         limit.CancelAfter(patience);
         var places = KnownCluster.ElsewhereOf(layout, Hsms);
+        var failing = Task.WhenAll(OtherMachines.Select(machine => FindWithoutServersAsync(machine, limit.Token)));
         var serves = await Task.WhenAll(
             places.Select(async place =>
             {
@@ -61,7 +67,7 @@ internal sealed class TrailAnchoring(Layout layout)
                 }
             })
         );
-        return [.. places.Where((_, at) => !serves[at]).Select(place => place.Hsm)];
+        return [.. places.Where((_, at) => !serves[at]).Select(place => place.Hsm).Union((await failing).SelectMany(hsms => hsms))];
     }
 
     /// <returns>Null if no HSM can sign now.</returns>
@@ -101,6 +107,21 @@ internal sealed class TrailAnchoring(Layout layout)
             },
             cancel
         ) ?? [];
+
+    // Returns the machine's HSMs if its servers have certainly failed. A slow answer does not count, because a busy machine must not cause a gap.
+    private static async Task<string[]> FindWithoutServersAsync(Machine machine, CancellationToken limit)
+    {
+        try
+        {
+            var hasFailed = await MachinePort.KnockAsync(machine.Address, MachinePort.Port, limit) == PortState.Closed
+                || await MachinePort.FindStateAsync(machine, limit) is { Apis: MachineState.Failing, Faults: [_, ..] };
+            return hasFailed ? machine.Hsms : [];
+        }
+        catch (OperationCanceledException)
+        {
+            return [];
+        }
+    }
 
     private async Task<T?> AskAsync<T>(Func<HsmRecord, ControlClient, CancellationToken, Task<(string Cause, T? Answer)>> ask, CancellationToken cancel)
         where T : class

@@ -1,4 +1,5 @@
 using Strongroom.Audit;
+using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Trail;
 using Strongroom.Wire;
@@ -7,7 +8,7 @@ namespace Strongroom.Deployment.Servers.Trail.Reading;
 
 /// <summary>Compares the end of each log of calls with the cluster's anchor, and names the calls that can be missing after it.</summary>
 /// <param name="anchors">Null if no HSM can tell.</param>
-/// <param name="down">The HSMs on other machines that don't serve.</param>
+/// <param name="down">The HSMs on other machines that don't serve, or whose servers have failed.</param>
 internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors, string[] down)
 {
     private const string NoRepository =
@@ -18,6 +19,8 @@ internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors
 
     /// <summary>When the former HSMs left. The audit log's reader ends its gaps at the same times.</summary>
     public WireFormerHsm[] Departures { get; init; } = [];
+
+    public Machine[] OtherMachines { get; init; } = [];
 
     public TrailListing Listing => listing;
 
@@ -36,13 +39,20 @@ internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors
 
     /// <param name="expiredBefore">The retention of earlier calls has ended.</param>
     public IEnumerable<LogGap> FindGaps(DateTimeOffset expiredBefore) =>
-        listing.Logs.Select(listing.IdOf).Union((anchors ?? []).Select(anchor => anchor.Log)).Select(id => FindGap(id, expiredBefore)).OfType<LogGap>();
+        listing.Logs.Select(listing.IdOf).Union((anchors ?? []).Select(anchor => anchor.Log)).Select(id => FindGap(id, expiredBefore)).OfType<LogGap>()
+            .Concat(FindUnsigned());
 
     // This machine writes a signature down only after the cluster has stored it.
     public bool IsBehind(WireTrailAnchor anchor) =>
         (NewestOf(anchor.Log)?.Signature!.Head.Sequence ?? 0) + (anchor.Log == listing.Own ? 1UL : 0) < anchor.Sequence;
 
     private static string CallsTo(string machine) => $"The calls to the servers of the machine {Printable.Text(machine)}";
+
+    // A machine that fails before its first signature has neither an anchor nor a log in the repository.
+    private IEnumerable<LogGap> FindUnsigned() =>
+        from machine in OtherMachines
+        where anchors is not null && machine.Hsms.Intersect(down).Any() && !machine.Hsms.Intersect(anchors.Select(anchor => anchor.Hsm)).Any()
+        select LogGap.Of("", GapCause.UnknownEnd, CallsTo(machine.Name), null, null, "it has signed none, and does not serve. Run `strongroom status`");
 
     private LogGap? FindGap(string id, DateTimeOffset expiredBefore)
     {
@@ -71,7 +81,7 @@ internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors
                 CallsTo(machine),
                 since,
                 null,
-                $"its trail ends at {end:u}, and its HSM does not serve. Run `strongroom status`"
+                $"its trail ends at {end:u}, and the machine does not serve. Run `strongroom status`"
             );
         }
 

@@ -172,6 +172,20 @@ public sealed class TrailReaderTests : IDisposable
         Assert.Equal(machine != "serves", gap?.Until == DateTimeOffset.MaxValue);
     }
 
+    [Theory]
+    [InlineData("hsm-c", "hsm-a", 1)]
+    [InlineData("hsm-c", "hsm-c", 0)]
+    [InlineData("hsm-z", "hsm-a", 0)]
+    public async Task Machine_that_fails_before_its_first_signature_is_a_gap(string down, string signer, int gaps)
+    {
+        await WriteAsync();
+        var anchor = new WireTrailAnchor(Id, "a", signer, true, _head!.Sequence, (ulong)_head.Time.ToUnixTimeSeconds(), _head.Chain.ToArray());
+
+        var ends = new TrailEnds(await ListAsync("b"), [anchor], [down]) { OtherMachines = [new("c", "", "", "", "") { Hsms = ["hsm-c"] }] };
+
+        Assert.Equal(gaps, ends.FindGaps(default).Count(gap => gap.Log is ""));
+    }
+
     [Fact]
     public async Task Gap_of_a_lost_machine_lasts_until_its_hsm_left()
     {
