@@ -13,13 +13,7 @@ internal sealed record FormerLogFiles(string Folder)
 
     private string KeyFile => Path.Combine(Folder, "region.key");
 
-    public static FormerLogFiles[] In(Layout layout, string region) =>
-        [
-            .. Directory
-                .GetDirectories(Path.Combine(layout.Regions, region), Prefix + "*")
-                .Select(folder => new FormerLogFiles(folder))
-                .Where(files => File.Exists(files.RecordFile)),
-        ];
+    public static FormerLogFiles[] In(Layout layout, string region) => [.. ListAll(layout, region).Where(files => File.Exists(files.RecordFile))];
 
     /// <summary>Call this before a region gets the next repository or key. It does nothing if the logs stay readable.</summary>
     public static void Add(Layout layout, string region, (RegionRecord Record, string Key) former, (RegionRecord Record, string Key) next)
@@ -31,7 +25,10 @@ internal sealed record FormerLogFiles(string Folder)
             return;
         }
 
-        var files = new FormerLogFiles(Path.Combine(layout.Regions, region, Prefix + ResourceName.Draw()));
+        // An interrupted run can leave a folder with only the key. Nothing else would delete it.
+        var files =
+            ListAll(layout, region).FirstOrDefault(left => !File.Exists(left.RecordFile))
+            ?? new FormerLogFiles(Path.Combine(layout.Regions, region, Prefix + ResourceName.Draw()));
         Directory.CreateDirectory(files.Folder, PrivateFile.OwnerOnlyDirectory);
         PrivateFile.Write(files.KeyFile, former.Key + "\n");
         PrivateFile.Write(files.RecordFile, JsonSerializer.Serialize(isSamePlace ? next.Record : former.Record, RegionJson.Default.RegionRecord) + "\n");
@@ -49,4 +46,7 @@ internal sealed record FormerLogFiles(string Folder)
         File.Delete(RecordFile);
         Directory.Delete(Folder, recursive: true);
     }
+
+    private static IEnumerable<FormerLogFiles> ListAll(Layout layout, string region) =>
+        Directory.GetDirectories(Path.Combine(layout.Regions, region), Prefix + "*").Select(folder => new FormerLogFiles(folder));
 }
