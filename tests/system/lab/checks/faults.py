@@ -104,7 +104,7 @@ FAULTS = [
     Fault("denying-key-policy", "database-key-unusable", harms.set_policy("kmip", "kms:Decrypt"), "polic", harms.set_policy("kmip"), "polic", stops_clients=True, denying=("kmip",)),
     Fault("withdrawn-server", "kms-failing", harms.withdraw_server, "withdrawn|not enrolled"),
     Fault("invalid-kms-json", "kms-failing", steps(harms.spoil("kms/kms.json"), send("KILL", SERVERS)), "kms.json", harms.mend("kms/kms.json"), "kms.json"),
-    Fault("invalid-kms-json-while-serving", "key-file-missing", harms.spoil("kms/kms.json"), "kms.json", harms.mend("kms/kms.json"), "Put back"),
+    Fault("invalid-kms-json-while-serving", "key-file-missing", harms.spoil("kms/kms.json"), "kms.json", harms.mend("kms/kms.json"), "Correct the file"),
     Fault("lost-kms-json", "kms-failing", steps(harms.hide("kms/kms.json"), send("KILL", SERVERS)), "kms.json", harms.bring_back("kms"), "Put back"),
     Fault("invalid-hsm-json", "hsm-down", steps(harms.spoil("hsms/*/hsm.json"), send("KILL", HSM)), "hsm.json", harms.mend("hsms/*/hsm.json"), "hsm.json"),
     Fault(

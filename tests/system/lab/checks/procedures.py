@@ -5,7 +5,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Literal
 
-from commands.clusters import follow_machines, follow_removal, lose, lose_majority
+from commands.clusters import USES_NEW_REPOSITORY, follow_machines, follow_removal, lose, lose_majority
 from commands.row import save
 from commands.setups import write_other_answers
 from machines.admins import ADMINS, ALICE, ROOTS, VAULT
@@ -52,6 +52,11 @@ def check(machine: str, line: str) -> Act:
     return lambda scene: wait_for(line, lambda: scene.lab[machine].succeeds(line), seconds=30)
 
 
+def check_new_repository(scene: Scene) -> None:
+    for name in scene.lab.members:
+        check(name, f"{USES_NEW_REPOSITORY} && strongroom backup list")(scene)
+
+
 def check_advice_keeps_stolen(scene: Scene) -> None:
     status = scene.lab["a"].attempt("strongroom status").text
     assert "machine-leaving" not in status or "machine remove c --stolen" in status, status
@@ -92,7 +97,7 @@ PROCEDURES = [
         "new-repository",
         f"backup region store --store /media/offsite-new --key {VAULT}/backups.key",
         before=check("a", "mkdir /media/offsite-new"),
-        after=check("c", "strongroom backup region list | grep offsite-new && strongroom backup list"),
+        after=check_new_repository,
         rival_on="b",
     ),
     Procedure("cluster-key", f"cluster rotate-key {ALICE}", rival_on="b", makes_another=True),

@@ -12,7 +12,7 @@ from machines.lab import Lab
 from machines.machine import Machine, Result
 from probe.signers import BUILT
 
-RANDOM = re.compile(r"(hsm|probe)-[a-z2-7]{11,}(\.[a-z2-7]{11,})?|(?<=cluster-)[a-z2-7]{11,}|(?<=backup-)[a-z2-7]{11,}|[0-9a-f-]{8,}|\d+")
+RANDOM = re.compile(r"(hsm|probe)-[a-z2-7]{11,}(\.[a-z2-7]{11,})?|((?<=cluster-)|(?<=backup-)|(?<=former-logs-))[a-z2-7]{11,}|[0-9a-f-]{8,}|\d+")
 
 
 def without_ids(name: str) -> str:

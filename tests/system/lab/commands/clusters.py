@@ -20,6 +20,9 @@ SIGN_REQUEST = (
 SHOWN_SERIAL = "openssl s_client -connect $(hostname -I | tr -d ' '):2223 </dev/null 2>/dev/null | openssl x509 -noout -serial"
 OWN_HSM = "--hsm $HSM"
 
+# The servers delete the folder former-logs-… when they have copied the logs.
+USES_NEW_REPOSITORY = "strongroom backup region list | grep offsite-new && ! ls -d strongroom/regions/*/former-logs-*"
+
 
 def serves(scene: Scene, machine: Machine) -> bool:
     return machine.succeeds("strongroom ready") and verdicts(probe(scene.lab, scene.promises, machine.name)) == {"right"}
@@ -184,10 +187,10 @@ BACKUPS = Chain(
         ),
         Row(
             f"backup region store --store /media/offsite-new --key {VAULT}/backups.key",
-            succeeds("strongroom backup region list | grep offsite-new && strongroom backup list --from /media/offsite-new | grep $MADE"),
+            succeeds(f"{USES_NEW_REPOSITORY} && strongroom backup list --from /media/offsite-new | grep $MADE"),
             "--store /proc/missing",
             needs_approval=True,
-            within=SETTINGS,
+            within=2 * SETTINGS,
             before="mkdir /media/offsite-new",
         ),
         Row(

@@ -93,8 +93,9 @@ def test_continued_restore_uses_the_etcd_that_its_first_run_has_created(lab: Lab
     restore = f"strongroom restore --from /media/offsite --without-region-store --address {x.address} {ROOTS} {ADMINS}"
     x.assert_refuses(f"{restore} --store etcd --root-of-trust passphrase", "No HSM was made")
     x.assert_refuses(STATUS, "restore .* --root-of-trust passphrase .* --as alice --as bob")
+    x.assert_refuses(restore, "began with --root-of-trust, which", lab.shares)
 
-    x.run(restore, lab.shares)
+    x.run(f"{restore} --root-of-trust shares", lab.shares)
 
     assert json.loads(x.file("hsms/*/hsm.json").read_text())["store"].startswith("etcd://")
 
