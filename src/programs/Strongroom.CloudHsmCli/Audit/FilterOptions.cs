@@ -8,6 +8,7 @@ namespace Strongroom.CloudHsmCli.Audit;
 internal static class FilterOptions
 {
     private const int MaxKeys = 1000;
+    private const int MaxLineLength = 79;
 
     private static readonly Option<string?> User = new("--user", "--username", "--name")
     {
@@ -74,7 +75,27 @@ internal static class FilterOptions
             > MaxKeys => throw new CommandRefusedException($"--key: {total} keys have the label {key}. Give a key reference instead; `key list` shows them"),
             _ => keys.Select(found => found.Handle).ToHashSet(),
         };
-        await Console.Error.WriteLineAsync(FilterText.DescribeLabel(handles));
+        var note = FilterText.DescribeLabel(handles);
+        await Console.Error.WriteLineAsync(Console.IsErrorRedirected ? note : BreakIntoLines(note));
         return handles;
+    }
+
+    // A terminal would break the line inside a word or a key reference.
+    private static string BreakIntoLines(string text)
+    {
+        List<string> lines = [];
+        foreach (var word in text.Split(' '))
+        {
+            if (lines.Count > 0 && lines[^1].Length + word.Length < MaxLineLength)
+            {
+                lines[^1] += " " + word;
+            }
+            else
+            {
+                lines.Add(word);
+            }
+        }
+
+        return string.Join(Environment.NewLine, lines);
     }
 }
