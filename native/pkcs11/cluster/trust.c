@@ -131,9 +131,15 @@ const char *sr_trust_refusal(const struct sr_trust *trust) {
                         : "the server's certificate is valid under the customer CA, but does not have the cluster's key";
 }
 
-// The caller holds the lock.
+static bool has_host_name(const struct sr_cluster_facts *facts) {
+  for (const struct sr_hsm_address *hsm = facts->hsms; hsm < facts->hsms + facts->hsm_count; hsm++)
+    if (strchr(hsm->host, ':') == NULL && hsm->host[strspn(hsm->host, "0123456789.")] != '\0') return true;
+  return false;
+}
+
+// A list with names stays, because DNS keeps it up to date. The caller holds the lock.
 static bool knows(const struct sr_trust *trust, struct sr_cluster_facts *facts) {
-  if (facts->hsm_count == 0) {
+  if (facts->hsm_count == 0 || has_host_name(&trust->facts)) {
     memcpy(facts->hsms, trust->facts.hsms, sizeof facts->hsms);
     facts->hsm_count = trust->facts.hsm_count;
   }

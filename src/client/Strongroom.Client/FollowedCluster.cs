@@ -2,7 +2,6 @@ using System.ComponentModel;
 using System.Text;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging;
-using Strongroom.Files;
 
 namespace Strongroom.Client;
 
@@ -78,14 +77,37 @@ public sealed class FollowedCluster
             };
             try
             {
-                // Several clients of one process may write at once, so the process id is not enough for the draft's name.
-                DurableFile.Replace(file, Encoding.UTF8.GetBytes(content.ToJsonString() + "\n"), Everyone, $"{file}.{Guid.NewGuid():N}");
+                Replace(file, content.ToJsonString() + "\n");
                 _stored = _stored with { Facts = facts };
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {
                 logger.ChangeNotStored(file, e.Message);
             }
+        }
+    }
+
+    // Syncing the folder needs native calls, which this package must not make. If a power cut undoes the rename, the client learns the change again.
+    private static void Replace(string file, string text)
+    {
+        var draft = $"{file}.{Guid.NewGuid():N}";
+        try
+        {
+            using (var stream = new FileStream(draft, FileMode.CreateNew, FileAccess.Write, FileShare.None, bufferSize: 0, FileOptions.WriteThrough))
+            {
+                if (!OperatingSystem.IsWindows())
+                {
+                    File.SetUnixFileMode(stream.SafeFileHandle, Everyone);
+                }
+
+                stream.Write(Encoding.UTF8.GetBytes(text));
+            }
+
+            File.Move(draft, file, overwrite: true);
+        }
+        finally
+        {
+            File.Delete(draft);
         }
     }
 
