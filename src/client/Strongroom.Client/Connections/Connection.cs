@@ -46,13 +46,13 @@ internal sealed class Connection : IAsyncDisposable
         _input = PipeReader.Create(hasOwnThread ? new OwnThreadReads(stream) : stream, new StreamPipeReaderOptions(bufferSize: 16384, leaveOpen: true));
         _outbox = new(stream, hasOwnThread, Break, _closed.Token);
         _deadlines = new(_pending, hasOwnThread ? OwnTimers.Shared : TimeProvider.System);
-        _closed.Token.Register(_deadlines.Dispose);
+        _closed.Token.UnsafeRegister(_ => _deadlines.Dispose(), null);
 
         // Nobody disposes a connection that is retired or broken. Callbacks run in reverse order, so ShutDown runs before Dispose.
-        _closed.Token.Register(stream.Dispose);
+        _closed.Token.UnsafeRegister(_ => stream.Dispose(), null);
         if (hasOwnThread && stream is TlsSocketStream blocking)
         {
-            _closed.Token.Register(blocking.ShutDown);
+            _closed.Token.UnsafeRegister(_ => blocking.ShutDown(), null);
             stream.WriteTimeout = (int)Outbox.WriteWithin.TotalMilliseconds;
         }
 

@@ -37,7 +37,7 @@ internal sealed class SilenceWatch : IAsyncDisposable
     {
         connection.Calling = Begin;
         _connections[connection] = false;
-        connection.Closed.Register(() => _connections.TryRemove(connection, out _));
+        connection.Closed.UnsafeRegister((_, _) => _connections.TryRemove(connection, out _), null);
 
         // DisposeAsync may have missed this connection.
         Interlocked.MemoryBarrier();
