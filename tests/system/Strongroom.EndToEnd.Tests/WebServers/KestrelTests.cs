@@ -10,7 +10,7 @@ public sealed class KestrelTests(QuickstartDeployment deployment) : IDisposable
 {
     private const string Script = """
         . "$DIR/env"
-        export OPENSSL_ENGINES=$REPOSITORY/artifacts/strongroom/engines OPENSSL_MODULES=$REPOSITORY/artifacts/strongroom/ossl-modules
+        export OPENSSL_ENGINES=$REPOSITORY/artifacts/strongroom/engines OPENSSL_MODULES=$REPOSITORY/artifacts/strongroom/providers
         cp "$REPOSITORY/examples/kestrel/server.cs" .
         (. "$REPOSITORY/tools/build.sh" && RunAnalyzers=false sdk build server.cs --output built) >build.log || { cat build.log; exit 1; }
         serve() (

@@ -132,7 +132,7 @@ public sealed class KmipObjectTests(KmsWorld world)
                 ("new", version >= 11, version >= 14, version < 20),
                 (all["x-a"].Value.Text, all.ContainsKey("Fresh"), all.ContainsKey("Comment"), all.ContainsKey("Operation Policy Name"))
             );
-            Assert.Equal(version == 21, all.ContainsKey("Key Format Type"));
+            Assert.Equal(version >= 20, all.ContainsKey("Key Format Type"));
             Assert.Equal(SHA256.HashData(Secret), response.BytesOf(DigestValue));
         }
     }
