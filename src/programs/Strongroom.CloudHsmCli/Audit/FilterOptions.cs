@@ -37,11 +37,12 @@ internal static class FilterOptions
     public static Option[] All => [User, Key, Operation, Result, Failures, Since, Until];
 
     /// <param name="call">The call. With --key, an admin must be logged in, because the HSM is asked which keys have the label.</param>
+    /// <param name="takeNote">Gets the note on what a search by label leaves out. Null prints that note to standard error.</param>
     /// <exception cref="CommandRefusedException">The value of an option is not valid.</exception>
-    public static async Task<EntryFilter> ReadAsync(Call call)
+    public static async Task<EntryFilter> ReadAsync(Call call, Action<string>? takeNote = null)
     {
         var filter = Read(call);
-        return call.Get(Key) is { } key ? filter with { Keys = await KeysAsync(call, key) } : filter;
+        return call.Get(Key) is { } key ? filter with { Keys = await KeysAsync(call, key, takeNote ?? PrintNote) } : filter;
     }
 
     private static EntryFilter Read(Call call)
@@ -60,7 +61,7 @@ internal static class FilterOptions
     }
 
     // A number is a handle, for scripts written for the first release. Any other text is a label.
-    private static async Task<IReadOnlySet<ulong>> KeysAsync(Call call, string key)
+    private static async Task<IReadOnlySet<ulong>> KeysAsync(Call call, string key, Action<string> takeNote)
     {
         if (FilterText.TryNumber(key, out var handle))
         {
@@ -75,10 +76,9 @@ internal static class FilterOptions
             > MaxKeys => throw new CommandRefusedException($"--key: {total} keys have the label {key}. Give a key reference instead; `key list` shows them"),
             _ => keys.Select(found => found.Handle).ToHashSet(),
         };
-        var note = FilterText.DescribeLabel(handles);
-        await Console.Error.WriteLineAsync(Console.IsErrorRedirected ? note : BreakIntoLines(note));
-        return handles;
-    }
+        takeNote(FilterText.DescribeLabel(handles)); return handles; }
+
+private static void PrintNote(string note) => Console.Error.WriteLine(Console.IsErrorRedirected ? note : BreakIntoLines(note));
 
     // A terminal would break the line inside a word or a key reference.
     private static string BreakIntoLines(string text)

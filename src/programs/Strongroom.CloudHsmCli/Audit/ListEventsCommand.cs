@@ -37,7 +37,9 @@ internal static class ListEventsCommand
             throw new CommandRefusedException("Give either --json or --output table");
         }
 
-        var filter = await FilterOptions.ReadAsync(call);
+        string? note = null;
+var isTable = call.Get(CommonOptions.Output) == CommonOptions.Table;
+var filter = await FilterOptions.ReadAsync(call, isTable ? null : text => note = text);
         await using var logs = await ClusterLogs.OpenAsync(call);
         var position = new ListPosition(call.Get(StartingToken), [.. logs.All.Select(log => log.Hsm)]);
         await using var reader = await logs.OpenReaderAsync();
@@ -47,8 +49,7 @@ internal static class ListEventsCommand
         var gaps = last ? reader.GapsAmong(page, count) : reader.Gaps;
         var answer = new JsonObject
         {
-            ["events"] =
-                call.Get(CommonOptions.Output) == CommonOptions.Table
+            ["events"] = isTable
                     ? await EventTable.RowsAsync(call, page)
                     : new JsonArray([.. page.Select(e => JsonNode.Parse(JsonLines.ToText(e)))]),
             ["returned_event_count"] = page.Count,
@@ -58,8 +59,8 @@ internal static class ListEventsCommand
             answer["next_token"] = next;
         }
 
-        // Every old cluster lacks the beginning of its logs. So a gap changes the exit status only if the user has asked for a period.
-        call.IsIncomplete |= filter.From is not null && gaps.Count > 0;
+        if (note is not null) { answer["note"] = note; }
+
         return logs.Complete(answer, gaps);
     }
 

@@ -25,8 +25,8 @@ public sealed class AuditTests(QuickstartDeployment deployment) : IDisposable
         _cli.AsUser(["key", .. change.Split(' '), "--filter", $"attr.label={label}"]);
         var present = _cli.AsUser(generate).GetProperty("key").GetProperty("key-reference").GetString();
 
-        Assert.Matches($"label now: {present}. It leaves out .*{operation}", _cli.Run(["audit", "list", "--key", label], "admin", _cli.AdminPin).Errors);
-        Assert.Equal(earlier, Events("--operation", operation, "--result", "ok", "--last")[^1].GetProperty("keyReference").GetString());
+        Assert.Matches($"label now: {present}. It leaves out .*{operation}", _cli.Run(["audit", "list", "--key", label], "admin", _cli.AdminPin).Output);
+Assert.Equal(earlier, Events("--operation", operation, "--result", "ok", "--last")[^1].GetProperty("keyReference").GetString());
     }
 
     [Fact]
