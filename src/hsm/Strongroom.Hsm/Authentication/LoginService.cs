@@ -107,7 +107,7 @@ internal sealed partial class LoginService(
         try
         {
             ulong change = NumberOfPinChange(caller, request, oldPin, newPin);
-if (logins.HasChangedPin(caller, change))
+            if (logins.HasChangedPin(caller, change))
             {
                 return null;
             }
@@ -124,10 +124,10 @@ if (logins.HasChangedPin(caller, change))
     }
 
     // A request with the same number and other PINs is not a repetition. The result is 0 if the request has no number.
-private ulong NumberOfPinChange(CallingInstance caller, ulong request, ReadOnlyMemory<byte> oldPin, ReadOnlyMemory<byte> newPin) =>
- attempts.TagOf(caller.Instance, request, "old", oldPin.Span) ^ attempts.TagOf(caller.Instance, request, "new", newPin.Span);
+    private ulong NumberOfPinChange(CallingInstance caller, ulong request, ReadOnlyMemory<byte> oldPin, ReadOnlyMemory<byte> newPin) =>
+        attempts.TagOf(caller.Instance, request, "old", oldPin.Span) ^ attempts.TagOf(caller.Instance, request, "new", newPin.Span);
 
-private async ValueTask<Outcome> SetOwnPinAsync(
+    private async ValueTask<Outcome> SetOwnPinAsync(
         CallingInstance caller,
         ReadOnlyMemory<byte> oldPin,
         ReadOnlyMemory<byte> newPin,

@@ -76,9 +76,11 @@ internal static class FilterOptions
             > MaxKeys => throw new CommandRefusedException($"--key: {total} keys have the label {key}. Give a key reference instead; `key list` shows them"),
             _ => keys.Select(found => found.Handle).ToHashSet(),
         };
-        takeNote(FilterText.DescribeLabel(handles)); return handles; }
+        takeNote(FilterText.DescribeLabel(handles));
+        return handles;
+    }
 
-private static void PrintNote(string note) => Console.Error.WriteLine(Console.IsErrorRedirected ? note : BreakIntoLines(note));
+    private static void PrintNote(string note) => Console.Error.WriteLine(Console.IsErrorRedirected ? note : BreakIntoLines(note));
 
     // A terminal would break the line inside a word or a key reference.
     private static string BreakIntoLines(string text)

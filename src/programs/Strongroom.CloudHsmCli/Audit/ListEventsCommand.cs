@@ -38,8 +38,8 @@ internal static class ListEventsCommand
         }
 
         string? note = null;
-var isTable = call.Get(CommonOptions.Output) == CommonOptions.Table;
-var filter = await FilterOptions.ReadAsync(call, isTable ? null : text => note = text);
+        var isTable = call.Get(CommonOptions.Output) == CommonOptions.Table;
+        var filter = await FilterOptions.ReadAsync(call, isTable ? null : text => note = text);
         await using var logs = await ClusterLogs.OpenAsync(call);
         var position = new ListPosition(call.Get(StartingToken), [.. logs.All.Select(log => log.Hsm)]);
         await using var reader = await logs.OpenReaderAsync();
@@ -49,9 +49,7 @@ var filter = await FilterOptions.ReadAsync(call, isTable ? null : text => note =
         var gaps = last ? reader.GapsAmong(page, count) : reader.Gaps;
         var answer = new JsonObject
         {
-            ["events"] = isTable
-                    ? await EventTable.RowsAsync(call, page)
-                    : new JsonArray([.. page.Select(e => JsonNode.Parse(JsonLines.ToText(e)))]),
+            ["events"] = isTable ? await EventTable.RowsAsync(call, page) : new JsonArray([.. page.Select(e => JsonNode.Parse(JsonLines.ToText(e)))]),
             ["returned_event_count"] = page.Count,
         };
         if (next is not null)
@@ -59,7 +57,10 @@ var filter = await FilterOptions.ReadAsync(call, isTable ? null : text => note =
             answer["next_token"] = next;
         }
 
-        if (note is not null) { answer["note"] = note; }
+        if (note is not null)
+        {
+            answer["note"] = note;
+        }
 
         return logs.Complete(answer, gaps);
     }

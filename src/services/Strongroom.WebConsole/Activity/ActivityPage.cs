@@ -61,7 +61,9 @@ internal static class ActivityPage
                 Join(timeline.KeysOfAlias.Select(MeaningOfAlias)),
                 When(
                     timeline.IsLabelUnknown,
-                    Hint("A searched cluster has no key with this label. For a deleted or renamed HSM key, search for its reference. The operations DestroyObject and ModifyObject show it.")
+                    Hint(
+                        "A searched cluster has no key with this label. For a deleted or renamed HSM key, search for its reference. The operations DestroyObject and ModifyObject show it."
+                    )
                 ),
                 Join(timeline.Gaps.Select(gap => Refusal(gap, "warn"))),
                 await EventTable.OfAsync(visit, events),

@@ -26,7 +26,7 @@ public sealed class AuditTests(QuickstartDeployment deployment) : IDisposable
         var present = _cli.AsUser(generate).GetProperty("key").GetProperty("key-reference").GetString();
 
         Assert.Matches($"label now: {present}. It leaves out .*{operation}", _cli.Run(["audit", "list", "--key", label], "admin", _cli.AdminPin).Output);
-Assert.Equal(earlier, Events("--operation", operation, "--result", "ok", "--last")[^1].GetProperty("keyReference").GetString());
+        Assert.Equal(earlier, Events("--operation", operation, "--result", "ok", "--last")[^1].GetProperty("keyReference").GetString());
     }
 
     [Fact]

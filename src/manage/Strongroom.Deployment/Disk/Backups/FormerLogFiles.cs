@@ -26,8 +26,7 @@ internal sealed record FormerLogFiles(string Folder)
         }
 
         // An interrupted run can leave a folder with only the key. Nothing else would delete it.
-        var files =
-            ListAll(layout, region).FirstOrDefault(left => !File.Exists(left.RecordFile))
+        var files = ListAll(layout, region).FirstOrDefault(left => !File.Exists(left.RecordFile))
             ?? new FormerLogFiles(Path.Combine(layout.Regions, region, Prefix + ResourceName.Draw()));
         Directory.CreateDirectory(files.Folder, PrivateFile.OwnerOnlyDirectory);
         PrivateFile.Write(files.KeyFile, former.Key + "\n");

@@ -113,7 +113,8 @@ internal sealed class TrailAnchoring(Layout layout)
     {
         try
         {
-            var hasFailed = await MachinePort.KnockAsync(machine.Address, MachinePort.Port, limit) == PortState.Closed
+            var hasFailed =
+                await MachinePort.KnockAsync(machine.Address, MachinePort.Port, limit) == PortState.Closed
                 || await MachinePort.FindStateAsync(machine, limit) is { Apis: MachineState.Failing, Faults: [_, ..] };
             return hasFailed ? machine.Hsms : [];
         }

@@ -61,7 +61,11 @@ public sealed class DeploymentLogs
         var poll = new PollTimer(patience) { Interval = TimeSpan.FromSeconds(0.5) };
         while (true)
         {
-            var ends = new TrailEnds(await ListAsync(layout, FindOwn(layout), cancel), anchors, down) { Departures = departures, OtherMachines = anchoring.OtherMachines };
+            var ends = new TrailEnds(await ListAsync(layout, FindOwn(layout), cancel), anchors, down)
+            {
+                Departures = departures,
+                OtherMachines = anchoring.OtherMachines,
+            };
             if (poll.IsOver || !ends.IsWorthWaiting)
             {
                 return new(layout, anchoring, ends, time);

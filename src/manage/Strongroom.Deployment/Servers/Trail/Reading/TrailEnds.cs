@@ -39,7 +39,11 @@ internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors
 
     /// <param name="expiredBefore">The retention of earlier calls has ended.</param>
     public IEnumerable<LogGap> FindGaps(DateTimeOffset expiredBefore) =>
-        listing.Logs.Select(listing.IdOf).Union((anchors ?? []).Select(anchor => anchor.Log)).Select(id => FindGap(id, expiredBefore)).OfType<LogGap>()
+        listing
+            .Logs.Select(listing.IdOf)
+            .Union((anchors ?? []).Select(anchor => anchor.Log))
+            .Select(id => FindGap(id, expiredBefore))
+            .OfType<LogGap>()
             .Concat(FindUnsigned());
 
     // This machine writes a signature down only after the cluster has stored it.
