@@ -1,5 +1,3 @@
-using Strongroom.Audit.Records;
-
 namespace Strongroom.Audit.Verification;
 
 /// <summary>Tracks the newest segments whose deletion the HSM has signed. Anyone can append a record, so a cut counts only after its head.</summary>

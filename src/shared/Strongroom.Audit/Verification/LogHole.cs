@@ -1,5 +1,3 @@
-using Strongroom.Audit.Records;
-
 namespace Strongroom.Audit.Verification;
 
 /// <summary>Events that a copy of a log lacks. They begin after the last signed head, because no later signature covers the records before a hole.</summary>

@@ -1,4 +1,3 @@
-using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Backups;
 
 namespace Strongroom.Deployment.Servers.Trail.Archiving;
