@@ -1,7 +1,7 @@
 using Strongroom.Client;
 using Strongroom.Wire;
 
-namespace Strongroom.HsmHost.Tests.Identity;
+namespace Strongroom.HsmHost.Identity;
 
 /// <summary>A client whose configuration has a learned file. native/tests/follow_test.c tests the PKCS#11 library.</summary>
 [SystemTest(Needs.Processes)]

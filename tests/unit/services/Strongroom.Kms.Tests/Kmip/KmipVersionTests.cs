@@ -52,7 +52,7 @@ public sealed class KmipVersionTests(KmsWorld world)
             X509,
             Ttlv.Of(DigitalSignatureAlgorithm, ItemType.Enumeration, 14),
             Ttlv.Of(X509CertificateIdentifier, Ttlv.Of(IssuerDistinguishedName, Secret), Ttlv.Of(CertificateSerialNumber, Secret)),
-            Ttlv.Of(X509CertificateSubject, Ttlv.Of(SubjectAlternativeName, Secret), Ttlv.Of(SubjectAlternativeName, Secret[1..])),
+            Ttlv.Of(X509CertificateSubject, Ttlv.Of(SubjectAlternativeName, Secret), Ttlv.Of(SubjectAlternativeName, Secret.AsMemory(1..))),
             Ttlv.Of(CertificateIssuerCN, "client"),
         ];
         Ttlv[] derived = [Ttlv.Of(CertificateLength, user.Certificate.RawData.Length), Ttlv.Of(CertificateSubjectCN, "client")];
