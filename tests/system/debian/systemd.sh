@@ -238,10 +238,11 @@ etcd_waits() { # it must never fall back to the owner
 }
 
 etcd_moves() { # from the unit of 0.9.0. An upgrade replaces the unit and the supervisor while etcd runs
-    local unit=/usr/lib/systemd/system/strongroom@.service
-    inside systemctl stop strongroom@n strongroom-etcd@n && inside sed -i.packaged '/_ETCD_USER=/d; s/ strongroom-etcd@%i.service//' $unit || return
+    local unit=/etc/systemd/system/strongroom@n.service # an edit of the template would also stop the etcd of m
+    inside systemctl stop strongroom@n strongroom-etcd@n && inside cp /usr/lib/systemd/system/strongroom@.service $unit &&
+        inside sed -i '/_ETCD_USER=/d; s/ strongroom-etcd@%i.service//' $unit || return
     inside systemctl daemon-reload && inside systemctl start strongroom@n && until_true inside bash -c "strongroom unseal --dir $dir-n </media/m/secret" && works n
-    inside mv $unit.packaged $unit && inside systemctl daemon-reload && inside pgrep -u strongroom-n -x etcd || return
+    inside rm $unit && inside systemctl daemon-reload && inside pgrep -u strongroom-n -x etcd || return
     inside systemctl kill --kill-whom=main --signal=KILL strongroom@n && until_true as_etcd n && works n && ! inside pgrep -u strongroom-n -x etcd
 }
 
