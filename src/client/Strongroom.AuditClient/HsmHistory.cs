@@ -6,7 +6,7 @@ using Strongroom.Wire;
 
 namespace Strongroom.AuditClient;
 
-/// <summary>What the cluster knows about the log of a present or former HSM.</summary>
+/// <summary>The cluster's information about the log of a present or former HSM.</summary>
 public sealed record HsmHistory(string Hsm)
 {
     /// <summary>The segments that the HSM has listed just now. Empty if it has left, or does not answer.</summary>

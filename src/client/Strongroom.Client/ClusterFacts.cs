@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 
 namespace Strongroom.Client;
 
-/// <summary>The parts of a client's configuration that planned changes of the cluster outdate.</summary>
+/// <summary>The parts of a client's configuration that a planned change of the cluster can make stale.</summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ClusterFacts
 {
@@ -57,7 +57,7 @@ public sealed class ClusterFacts
         return new(learned.Key, NextKey == basis.NextKey ? learned.NextKey : NextKey, Hsms.SequenceEqual(basis.Hsms) ? learned.Hsms : Hsms);
     }
 
-    /// <summary>If the reply lacks the address that was asked, the client comes through NAT. Then it keeps its addresses, as it keeps names.</summary>
+    /// <summary>If the reply lacks the address that was asked, the client comes through NAT. It then keeps its addresses. Host names are always kept.</summary>
     internal ClusterFacts After(GetClusterTrustReply reply, IPEndPoint asked)
     {
         var listed = Array.ConvertAll(reply.Hsms, hsm => new DnsEndPoint(hsm.Address, (int)hsm.Port));

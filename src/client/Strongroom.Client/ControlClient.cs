@@ -247,7 +247,7 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
     /// <summary>Lists the newest mark of each log of calls.</summary>
     public Task<ListTrailsReply> ListTrailsAsync(CancellationToken cancel = default) => CallAsync<ListTrailsRequest, ListTrailsReply>(new(), cancel);
 
-    /// <summary>Tells when the former HSMs left the cluster.</summary>
+    /// <summary>Returns the times at which the former HSMs left the cluster.</summary>
     public Task<ListDeparturesReply> ListDeparturesAsync(CancellationToken cancel = default) =>
         CallAsync<ListDeparturesRequest, ListDeparturesReply>(new(), cancel);
 

@@ -58,7 +58,7 @@ public sealed class FollowedCluster
         }
     }
 
-    /// <summary>Takes the facts and stores them, if their key is trusted. Their sender must have proved that key.</summary>
+    /// <summary>Applies and stores the facts if their key is trusted. The sender must have proved that it holds that key.</summary>
     internal void Learn(ClusterFacts facts, ILogger logger)
     {
         lock (_lock)

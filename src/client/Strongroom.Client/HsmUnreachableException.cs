@@ -21,6 +21,6 @@ public sealed class HsmUnreachableException : Exception
 
     internal bool IsCertificateExpired { get; init; }
 
-    /// <summary>Whether the request may be repeated because of the version of its HSM.</summary>
+    /// <summary>Whether the HSM is new enough to recognise a repetition of the request.</summary>
     internal bool IsRecognised { get; set; }
 }

@@ -48,7 +48,7 @@ internal sealed class PartCopies(TrailPart local, ITrailArchive? archive)
     public long? LastSecond { get; set; }
 
     /// <summary>Returns the forms that exist, fullest first. Each comes with the reason why it lacks calls, or null.</summary>
-    /// <remarks>A file is looked up only when its turn comes. So a reader follows a part that gets its next form meanwhile.</remarks>
+    /// <remarks>A file is looked up only when its turn comes. So a reader follows a part that is compressed or thinned meanwhile.</remarks>
     public IEnumerable<(TrailPart Part, GapCause? Lack)> ListForms()
     {
         List<TrailPart> shortened = [];
@@ -97,7 +97,7 @@ internal sealed class PartCopies(TrailPart local, ITrailArchive? archive)
             }
             catch (FileNotFoundException) when (part.Archive is null && !part.Has(part.File))
             {
-                // The part has got its next form.
+                // The part was compressed or thinned meanwhile.
             }
             catch (InvalidDataException damaged)
             {

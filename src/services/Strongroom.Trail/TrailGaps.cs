@@ -21,7 +21,7 @@ internal sealed class TrailGaps(TrailSource log, DateTimeOffset expiredBefore)
 
             var last = first + _parts.Skip(first + 1).TakeWhile(part => LackOf(part) == cause).Count();
 
-            // Nothing says when a log began whose oldest parts are gone.
+            // If a log's oldest parts are gone, its start time is unknown.
             DateTimeOffset? from = first == 0 && cause == GapCause.Deleted ? null : StartOf(_parts[first]);
             gaps.Add(GapOf(cause, from, EndOf(_parts[last]), _parts[first].Failure));
             first = last;

@@ -38,7 +38,7 @@ public sealed class TrailKeeping(string folder, Func<DateTimeOffset, bool> isExp
             TryRewrite(part, PartForm.Compressed, cancel);
         }
 
-        // Expired parts go first, because their space can spare younger ones.
+        // Delete expired parts first. That may free enough space to keep the younger ones whole.
         Expire();
         Thin(maxBytes, cancel);
     }

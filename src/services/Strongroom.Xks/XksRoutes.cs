@@ -9,7 +9,7 @@ internal sealed class XksRoutes(RecordSet records)
 
     public RecordSet Records { get; } = records;
 
-    /// <summary>Returns the first key store below whose path a request's path is.</summary>
+    /// <summary>Returns the first key store whose path is a prefix of the request's path.</summary>
     public XksStore? Find(string path)
     {
         foreach (var store in _stores)

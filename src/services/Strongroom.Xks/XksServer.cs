@@ -152,7 +152,7 @@ public sealed class XksServer(
 
         return true;
 
-        // A client learns new addresses only from an HSM that it reaches. Each call reads the answer to the previous call's question.
+        // A client learns new addresses only from an HSM that it reaches. This check does not wait: it uses the lookup that an earlier check started.
         bool HaveHsmsMoved()
         {
             if (moved is { IsCompletedSuccessfully: true, Result: true })

@@ -18,7 +18,7 @@ internal sealed class CountedEvents(AuditOptions options, SegmentRoom room)
     private readonly Allowance _others = new(options);
     private readonly SortedDictionary<AuditOperation, long> _counts = [];
 
-    // By the user's name, because a user can open any number of connections. Only admins create users, so callers can't make these grow.
+    // Keyed by user name, because a user can open any number of connections. Only admins create users, so callers can't make these grow.
     private readonly Dictionary<(string User, bool IsUse), Allowance> _refusals = [];
     private readonly Dictionary<(string User, AuditOperation Operation), long> _refusalCounts = [];
 

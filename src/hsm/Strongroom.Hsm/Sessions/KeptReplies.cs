@@ -5,7 +5,7 @@ namespace Strongroom.Hsm.Sessions;
 
 /// <summary>
 /// The newest requests of a session, or those of an instance that belong to no session, with their replies. A client that has lost a reply
-/// repeats the request with the same id, and gets the first reply. The last request alone would not be enough, because the threads of a
+/// repeats the request with the same id, and gets the first reply. Keeping only the last one is not enough, because the threads of a
 /// .NET program share a session.
 /// </summary>
 public sealed class KeptReplies

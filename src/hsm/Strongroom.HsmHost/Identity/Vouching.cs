@@ -61,7 +61,7 @@ internal sealed class Vouching(HardwareIdentity identity, ClusterIdentity cluste
     /// <summary>Returns the SHA-256 of the present TLS key, that of the next one or an empty text, and the customer's CA.</summary>
     public (string Key, string NextKey, string Anchor) DescribeTrust()
     {
-        // In this order, a key that is just being installed is in one of the two.
+        // Read the next key before the certificate. A key that is installed meanwhile then appears in at least one of them.
         var next = module.Membership.NextKey;
         var stored = module.Membership.Certificate;
         using var certificate = Pem.OneCertificate(stored?.Certificate ?? cluster.Certificate, ClusterIdentity.CertificateItem);

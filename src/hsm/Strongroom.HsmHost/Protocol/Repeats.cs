@@ -46,7 +46,7 @@ internal static partial class Repeats
         var rv = frame.IsEmpty ? Rv.GeneralError : (Rv)exchange.Reader.Reply(frame[Frames.PrefixSize..]).Rv;
         var isRefusedLogin = kept.Reply.Kind == ReplyKind.Login && rv != Rv.Ok;
 
-        // After these two answers, the store may work again or know the result.
+        // These two answers are not final: by the next attempt, the store may work again or know the result.
         var isFinal = rv != Redirection.Behind.Rv && rv != Rv.DeviceError;
         kept.Reply.Owner.End(kept.Reply, isRefusedLogin ? default : frame.Span, isFinal);
     }

@@ -37,7 +37,7 @@ internal static class RootsOption
 
     /// <summary>Returns the absolute path of the folder with the roots. Refuses a folder without roots.</summary>
     /// <param name="cluster">The id of the cluster whose roots are needed. Null if this machine does not have it yet.</param>
-    /// <param name="isForNewCluster">Whether new CAs would do.</param>
+    /// <param name="isForNewCluster">Whether new CAs are acceptable.</param>
     public static string Find(ParseResult parsed, string? cluster = null, bool isForNewCluster = false)
     {
         var layout = parsed.Layout();

@@ -84,7 +84,7 @@ internal static class ExportLogCommand
         return logs.Complete(answer, await FindGapsAsync(call, logs, directory));
     }
 
-    // The folder can have more than the HSMs, from earlier exports. So it is the folder that is searched.
+    // Search the folder, because earlier exports can contain events that the HSMs no longer have.
     private static async Task<IReadOnlyList<LogGap>> FindGapsAsync(Call call, ClusterLogs logs, string directory)
     {
         var archive = new AuditArchive { Unreachable = "To copy logs from the backup repository too, run `strongroom evidence` on a machine of the cluster." };

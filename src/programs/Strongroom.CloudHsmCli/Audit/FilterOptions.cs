@@ -37,7 +37,7 @@ internal static class FilterOptions
     public static Option[] All => [User, Key, Operation, Result, Failures, Since, Until];
 
     /// <param name="call">The call. With --key, an admin must be logged in, because the HSM is asked which keys have the label.</param>
-    /// <param name="takeNote">Gets the note on what a search by label leaves out. Null prints that note to standard error.</param>
+    /// <param name="takeNote">Receives the note about keys that a search by label misses. Null prints it to standard error.</param>
     /// <exception cref="CommandRefusedException">The value of an option is not valid.</exception>
     public static async Task<EntryFilter> ReadAsync(Call call, Action<string>? takeNote = null)
     {

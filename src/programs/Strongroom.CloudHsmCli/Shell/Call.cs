@@ -11,7 +11,7 @@ internal sealed class Call(CommandShell shell, ParseResult parsed, CancellationT
 
     public CancellationToken Cancel { get; } = cancel;
 
-    /// <summary>Whether something is missing in the answer because an HSM did not answer, or a log has a gap. Then the exit status is 2.</summary>
+    /// <summary>Whether something is missing in the answer because an HSM did not answer. Then the exit status is 2.</summary>
     public bool IsIncomplete { get; set; }
 
     public Prompt Prompt => Shell.Prompt;

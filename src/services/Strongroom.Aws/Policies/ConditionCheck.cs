@@ -1,6 +1,6 @@
 namespace Strongroom.Aws.Policies;
 
-/// <summary>Finds conditions that no request can meet. In case of doubt, a request can. Each search returns the cause, or null.</summary>
+/// <summary>Finds conditions that no request can meet. A doubtful condition is not reported. Each search returns the cause, or null.</summary>
 internal static class ConditionCheck
 {
     private static readonly Dictionary<string, string[]> NoVariables = [];

@@ -8,7 +8,7 @@ public static class Stages
 {
     private const int MaxAssumed = 16;
 
-    // Counting the waiting work takes a lock for each thread of the pool. So a long queue answers this thread's next questions too.
+    // Counting the waiting work takes a lock for each thread of the pool. So after it has seen a long queue, a thread skips the next counts.
     [ThreadStatic]
     private static long _assumed;
 

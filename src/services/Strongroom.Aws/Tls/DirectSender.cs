@@ -14,7 +14,7 @@ internal sealed class DirectSender : PipeWriter
 
     private readonly PipeWriter _pipe;
 
-    // Null since the pipe has taken over.
+    // Null after the pipe has taken over.
     private Socket? _socket;
 
     // Rented only while records wait for a flush.

@@ -306,7 +306,7 @@ internal sealed class RecordSync(
         return true;
     }
 
-    // The approval is kept if the trail refuses the change, or if the commit meets another change.
+    // The approval is kept if the trail refuses the change, or if the commit conflicts with another change.
     private async Task<bool> WriteApprovedAsync(string? act, Func<Task<bool>> write, CancellationToken cancel)
     {
         var approval = act is null ? null : await rights.RequireAsync(act, cancel);

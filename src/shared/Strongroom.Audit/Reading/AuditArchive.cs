@@ -3,7 +3,7 @@ namespace Strongroom.Audit.Reading;
 /// <summary>The copies of a cluster's audit logs that a program can read without the HSMs.</summary>
 public sealed class AuditArchive
 {
-    /// <summary>Of several copies of a segment, the preferred one is first.</summary>
+    /// <summary>If a segment has several copies, the preferred one is first.</summary>
     public List<SegmentCopy> Segments { get; } = [];
 
     /// <summary>For each HSM in the backup repository, a function that downloads its certificates as PEM.</summary>

@@ -55,7 +55,7 @@ public static class BundleInstallation
         return (bundle, failure);
     }
 
-    // A copy of an earlier bundle must keep working, and must not bring back a key that may be stolen. A bundle with an unknown key starts again.
+    // A copy of an earlier bundle must keep working, and must not bring back a key that may be stolen. A bundle with an unknown key is used as it is.
     private static Bundle WithLearned(Bundle given, Bundle? installed, ClusterFacts? facts)
     {
         if (

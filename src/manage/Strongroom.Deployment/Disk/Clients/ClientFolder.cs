@@ -23,7 +23,7 @@ internal sealed class ClientFolder(Layout layout)
 
     public void DeleteLearned() => File.Delete(Learned);
 
-    /// <summary>What the programs of this machine know of a cluster. Null if the configuration does not follow it, or is damaged.</summary>
+    /// <summary>A cluster's keys and addresses, as local programs know them. Null if the configuration does not follow it, or is damaged.</summary>
     public ClusterFacts? ReadFacts(string cluster)
     {
         try

@@ -32,7 +32,7 @@ internal static class KeptAuditLogs
     public static List<SegmentCopy> ListSegments(Layout layout, string cluster) =>
         [.. ListFolders(layout, cluster).SelectMany(log => SegmentsIn(log.Value).Select(file => SegmentCopy.Of(log.Key, file)))];
 
-    /// <summary>Returns the folder for the id of each removed HSM. Of several HSMs with the same id, it takes the last one.</summary>
+    /// <summary>Returns the folder for the id of each removed HSM. If several HSMs had the same id, it takes the last one.</summary>
     public static Dictionary<string, string> ListFolders(Layout layout, string cluster)
     {
         var kept = Path.GetDirectoryName(layout.LostAudit(HsmId.New()))!;

@@ -39,7 +39,7 @@ internal sealed class TrailRetention(Layout layout)
         return (TimeSpan.FromDays(Math.Max(own.Age.Days, days)), Math.Max(own.Bytes, gigabytes << 30));
     }
 
-    /// <summary>Returns how long the repository keeps a cluster's logs. They are those of all machines, so this machine's files alone never shorten it.</summary>
+    /// <summary>Returns how long the repository keeps a cluster's logs. All machines share this time, so a local edit can't shorten it.</summary>
     /// <returns>Null while the shared settings can't be read. The audit logs' time is null if they have no limit.</returns>
     public (TimeSpan Trail, TimeSpan? Audit)? FindInRepository(string cluster)
     {
@@ -63,7 +63,7 @@ internal sealed class TrailRetention(Layout layout)
         return (TimeSpan.FromDays(trailDays), TimeSpan.FromDays(Math.Max(trailDays, auditDays.Max() ?? 0)));
     }
 
-    /// <summary>Estimates from hsm.json when an HSM needs space. This only times the reading back and the forecast. The HSM decides what it deletes.</summary>
+    /// <summary>Estimates from hsm.json when an HSM needs space. Only the read-back and the forecast use this. The HSM decides what it deletes.</summary>
     public LogLimits ReadAuditLimits(HsmRecord hsm)
     {
         try

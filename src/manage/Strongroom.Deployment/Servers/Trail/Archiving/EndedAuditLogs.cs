@@ -4,8 +4,8 @@ using Strongroom.Deployment.Disk.Servers;
 namespace Strongroom.Deployment.Servers.Trail.Archiving;
 
 /// <summary>
-/// Sends the logs of erased and removed HSMs to the repository. A removal tries at once, because the machine may be switched off next. It does not fail with
-/// the repository: the control plane tries again, and reports failures. Not thread-safe.
+/// Sends the logs of erased and removed HSMs to the repository. A removal tries at once, because the machine may be switched off next. If the repository
+/// fails, the removal continues. The control plane then tries again, and reports failures. Not thread-safe.
 /// </summary>
 internal sealed class EndedAuditLogs(Layout layout)
 {

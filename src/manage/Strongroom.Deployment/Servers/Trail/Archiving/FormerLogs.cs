@@ -11,7 +11,7 @@ internal sealed class FormerLogs(Layout layout, Func<LogStore[]> listStores)
     public FormerLogs(Layout layout)
         : this(layout, () => [.. DeploymentFile.Read(layout).Clusters.Select(cluster => LogStore.Of(layout, cluster)).OfType<LogStore>()]) { }
 
-    /// <summary>A change waits for the second call that sees it. Until then, its command may still be writing the new settings.</summary>
+    /// <summary>Copying starts at the second call that sees a change. At the first, the command may still be writing the new settings.</summary>
     /// <exception cref="IOException">Some logs were not copied.</exception>
     public async Task CopyAsync(CancellationToken cancel)
     {

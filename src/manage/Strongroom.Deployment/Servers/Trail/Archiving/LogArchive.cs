@@ -2,7 +2,7 @@ using Strongroom.Deployment.Disk.Servers;
 
 namespace Strongroom.Deployment.Servers.Trail.Archiving;
 
-/// <summary>Keeps one log in the repository, and knows which local parts the machine can free without a loss. One loop sends.</summary>
+/// <summary>Keeps one log in the repository, and knows which local parts the machine can free without a loss. Only one loop may send.</summary>
 internal sealed class LogArchive(LogStore store, string log, TimeProvider time)
 {
     // New records wait while old ones are read back.
@@ -63,7 +63,7 @@ internal sealed class LogArchive(LogStore store, string log, TimeProvider time)
         }
         catch (FileNotFoundException gone) when (files.Any(file => Path.GetFileName(file.Path) == Path.GetFileName(gone.FileName)))
         {
-            // A local file got its next form meanwhile. The next run sends that.
+            // A local file was compressed or thinned meanwhile. The next run sends the new file.
         }
         finally
         {

@@ -3,7 +3,7 @@ using Strongroom.Deployment.Backups.Repositories;
 
 namespace Strongroom.Deployment.Servers.Trail.Archiving;
 
-/// <summary>Deletes a cluster's logs in the repository when their days are over, also those of other and of lost machines.</summary>
+/// <summary>Deletes a cluster's logs in the repository when their retention ends, also those of other and of lost machines.</summary>
 /// <param name="hasPassed">Whether this machine knows that a duration has passed since a date. The repository's clock must agree.</param>
 internal sealed class LogExpiry(LogStore store, Func<DateTimeOffset, TimeSpan, bool> hasPassed)
 {

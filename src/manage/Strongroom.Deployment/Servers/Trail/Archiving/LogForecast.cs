@@ -2,7 +2,7 @@ using Strongroom.Trail;
 
 namespace Strongroom.Deployment.Servers.Trail.Archiving;
 
-/// <summary>Says weeks ahead when a lack of space will cost records, at the rate of the last week.</summary>
+/// <summary>Predicts from the last week's growth when records will be deleted for lack of space.</summary>
 internal static class LogForecast
 {
     private const int WarningDays = 28,
@@ -10,7 +10,7 @@ internal static class LogForecast
 
     /// <summary>For a log that does not reach a repository.</summary>
     /// <param name="parts">The local parts that have all their records, oldest first.</param>
-    /// <returns>The days until the first record goes. Null if that is far away, or if the record is old enough by then.</returns>
+    /// <returns>The days until the first record is deleted. Null if that is far away, or if the record is old enough by then.</returns>
     public static int? FindDaysUntilLoss(IReadOnlyList<(DateTimeOffset End, long Bytes, bool IsStored)> parts, LogLimits limits, DateTimeOffset now)
     {
         var onlyHere = parts.Where(part => !part.IsStored).ToArray();

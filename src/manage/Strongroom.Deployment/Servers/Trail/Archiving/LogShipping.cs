@@ -40,7 +40,7 @@ internal sealed class LogShipping(Layout layout, TimeProvider time)
         }
     }
 
-    /// <summary>A failure for one HSM does not keep the others from their turn.</summary>
+    /// <summary>A failure for one HSM does not stop the others' logs from being sent.</summary>
     public Task SendAuditLogsAsync(CancellationToken cancel)
     {
         var deployment = DeploymentFile.Read(layout);
@@ -81,7 +81,7 @@ internal sealed class LogShipping(Layout layout, TimeProvider time)
         }
         catch (FileNotFoundException)
         {
-            // A file got its next form meanwhile. The last forecast stays until the next round.
+            // A file was compressed or thinned meanwhile. The last forecast stays until the next round.
         }
     }
 

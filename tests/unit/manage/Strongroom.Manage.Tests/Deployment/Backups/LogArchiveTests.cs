@@ -8,7 +8,7 @@ using Strongroom.Trail;
 
 namespace Strongroom.Manage.Tests.Deployment.Backups;
 
-/// <summary>What the repository keeps of a log, and for how long.</summary>
+/// <summary>The parts of a log that the repository keeps, and for how long.</summary>
 public sealed class LogArchiveTests : IDisposable, IProgress<ProgressReport>
 {
     private const string Source = "trail-a";

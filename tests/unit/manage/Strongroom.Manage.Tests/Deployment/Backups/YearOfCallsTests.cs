@@ -33,7 +33,7 @@ public sealed class YearOfCallsTests : IDisposable
     // All calls with the old key.
     private readonly List<Use> _uses = [];
 
-    // What the cluster knows of the machine that it has removed.
+    // The cluster's record of the machine that it has removed.
     private (WireTrailAnchor[] Anchors, WireFormerHsm[] Departures) _cluster = ([], []);
 
     public YearOfCallsTests()
