@@ -20,6 +20,8 @@ internal sealed class SyslogReceiver(DnsEndPoint to, string? caFile) : IReceiver
 
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(10);
 
+    private static readonly TimeSpan RefusesWithin = TimeSpan.FromSeconds(1);
+
     private SslStream? _stream;
 
     public async Task<Rejection?> SendAsync(IReadOnlyList<ForwardedMessage> items, CancellationToken cancel)
@@ -80,8 +82,19 @@ internal sealed class SyslogReceiver(DnsEndPoint to, string? caFile) : IReceiver
         await DisposeAsync();
         var stream = _stream = await new Outgoing { ReadTls = () => ReceiverTrust.Options(caFile) }.ConnectTlsAsync(to, cancel);
         _gone = stream.ReadAsync(new byte[1], CancellationToken.None).AsTask();
+
+        // With TLS 1.3 or a proxy, a refusal arrives after the handshake. Until then, writes succeed and are lost.
+        await _gone.WaitAsync(RefusesWithin, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        cancel.ThrowIfCancellationRequested();
+        if (_gone.IsCompleted)
+        {
+            throw new IOException(
+                "it closed the connection after the TLS handshake. Check that it does not require a client certificate, and that any proxy reaches its backend"
+            );
+        }
+
         return stream;
     }
 
-    private Task<int>? _gone;
+    private Task? _gone;
 }

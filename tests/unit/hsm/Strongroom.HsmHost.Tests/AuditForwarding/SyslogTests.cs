@@ -94,7 +94,28 @@ public sealed class SyslogTests(TestHsm hsm) : IClassFixture<TestHsm>, IDisposab
         await forwarding.CaughtUpAsync();
     }
 
-    private void Start()
+    [Fact]
+    public async Task Refusal_after_the_handshake_is_reported()
+    {
+        var forwarding = new ForwardingHsm(hsm);
+        await File.WriteAllTextAsync(_folder.File("ca.pem"), _authority.Pem, TestContext.Current.CancellationToken);
+        Start(authMode: "x509/certvalid");
+        await forwarding.ForwardAsync("syslog", $"{_address}:6514", _folder.File("ca.pem"));
+        await Waiting.UntilAsync(
+            async () =>
+            {
+                await forwarding.DigestAsync(1); // Causes another connection if rsyslog has refused too late.
+                return hsm.Process.Log.Contains("closed the connection after the TLS handshake", StringComparison.Ordinal);
+            },
+            "the refusal is in the log"
+        );
+
+        Stop();
+        Start();
+        await forwarding.CaughtUpAsync();
+    }
+
+    private void Start(string authMode = "anon")
     {
         using var certificate = _authority.IssueServer(_address);
         File.WriteAllText(_folder.File("cert.pem"), certificate.ExportCertificatePem());
@@ -110,7 +131,7 @@ public sealed class SyslogTests(TestHsm hsm) : IClassFixture<TestHsm>, IDisposab
                 DefaultNetstreamDriverCAFile="{{_folder.File("ca.pem")}}" DefaultNetstreamDriverCertFile="{{_folder.File(
                 "cert.pem"
             )}}" DefaultNetstreamDriverKeyFile="{{_folder.File("key.pem")}}")
-            module(load="imtcp" StreamDriver.Name="ossl" StreamDriver.Mode="1" StreamDriver.AuthMode="anon")
+            module(load="imtcp" StreamDriver.Name="ossl" StreamDriver.Mode="1" StreamDriver.AuthMode="{{authMode}}")
             input(type="imtcp" address="{{_address}}" port="6514")
             template(name="fields" type="string" string="%syslogfacility%|%syslogseverity%|%hostname%|%app-name%|%msgid%|%msg%\n")
             action(type="omfile" file="{{_folder.File("received")}}" template="fields")
