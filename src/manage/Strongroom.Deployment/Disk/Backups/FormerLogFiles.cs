@@ -40,6 +40,19 @@ internal sealed record FormerLogFiles(string Folder)
         return (record, Convert.FromHexString(RegionKeyFile.Parse(File.ReadAllText(KeyFile), KeyFile)));
     }
 
+    /// <returns>Null if the logs were copied meanwhile, or if a file can't be read. The transfer reports such a file.</returns>
+    public byte[]? TryReadKey()
+    {
+        try
+        {
+            return Read().Key;
+        }
+        catch (Exception failed) when (failed is IOException or UnauthorizedAccessException or RefusalException)
+        {
+            return null;
+        }
+    }
+
     public void Delete()
     {
         File.Delete(RecordFile);

@@ -72,9 +72,9 @@ internal readonly record struct LogBranch(string Log, int Number)
 
         try
         {
-            var stored = await store.GetAsync(Source, piece, cancel);
+            var stored = await store.TryGetWithAnyKeyAsync(Source, piece, cancel);
             var local = await LocalLogs.ReadPieceAsync(path, decompresses: !own.ContainsKey(piece.File), piece, cancel);
-            return stored.AsSpan().SequenceEqual(local);
+            return stored is not null && stored.AsSpan().SequenceEqual(local);
         }
         catch (Exception damaged)
             when (damaged.GetBaseException() is CryptographicException or InvalidDataException or NotSupportedException or OverflowException)

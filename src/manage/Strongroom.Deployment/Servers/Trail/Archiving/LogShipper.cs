@@ -79,7 +79,8 @@ internal sealed class LogShipper(LogStore store, string log)
             var stored = await store.TryGetAsync(_source, piece, cancel);
             if (stored is null)
             {
-                await store.PutAsync(_source, piece, local, cancel);
+                var original = await store.TryGetWithAnyKeyAsync(_source, piece, cancel);
+                await store.PutAsync(_source, piece, original ?? local, cancel);
                 stored = await store.GetAsync(_source, piece, cancel);
             }
 
@@ -169,7 +170,7 @@ internal sealed class LogShipper(LogStore store, string log)
         }
 
         var last = LogPiece.From(0, await store.ListPiecesAsync(_source, growing, cancel)).LastOrDefault();
-        if (last is null || await store.TryGetAsync(_source, last, cancel) is not { } stored)
+        if (last is null || await store.TryGetWithAnyKeyAsync(_source, last, cancel) is not { } stored)
         {
             return false;
         }

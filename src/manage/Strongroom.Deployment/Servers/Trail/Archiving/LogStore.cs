@@ -166,6 +166,22 @@ internal sealed class LogStore(RegionRecord record, byte[] regionKey, string clu
         }
     }
 
+    /// <summary>Also reads a piece that is still encrypted with a <see cref="Former"/> key. Use it to compare a local file with the repository.</summary>
+    /// <returns>Null if the piece is damaged.</returns>
+    public async Task<byte[]?> TryGetWithAnyKeyAsync(string source, LogPiece piece, CancellationToken cancel)
+    {
+        // The present key is last, because a transfer can encrypt the piece with it meanwhile.
+        foreach (var key in Former.Select(files => files.TryReadKey()).OfType<byte[]>())
+        {
+            if (await new LogStore(record, key, cluster).TryGetAsync(source, piece, cancel) is { } content)
+            {
+                return content;
+            }
+        }
+
+        return await TryGetAsync(source, piece, cancel);
+    }
+
     public async Task DeleteAsync(string source, LogPiece piece, CancellationToken cancel)
     {
         using var store = Open(source, piece);

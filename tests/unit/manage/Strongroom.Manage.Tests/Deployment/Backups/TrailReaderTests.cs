@@ -303,6 +303,18 @@ public sealed class TrailReaderTests : IDisposable
         Assert.Contains(Assert.Single(next().Former).Folder, failure.Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("", 1)]
+    [InlineData("cut *.marks", 2)]
+    public async Task New_key_begins_a_branch_only_when_the_disk_went_back(string harm, int branch)
+    {
+        await WriteAsync();
+        string[] files = [.. LocalLogs.ListCallFiles(Own).Select(file => file.Item1)];
+        Harm(Own, harm);
+
+        Assert.Equal(branch, (await LogBranch.ChooseAsync(Change("store", 1)(), Id, files, CancellationToken.None)).Number);
+    }
+
     [Fact]
     public async Task Log_keeps_its_branch_in_a_new_repository()
     {
