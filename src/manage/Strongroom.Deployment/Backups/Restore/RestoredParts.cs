@@ -121,10 +121,10 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
     }
 
     // A restore chooses by epoch. So the restored cluster needs a higher epoch than any earlier history of it has reached, such as that of a trial.
-    private async Task OutrankStoredBackupsAsync(RegionRecord store, CancellationToken cancel)
+    private async Task OutrankStoredBackupsAsync(ListedBackup[] listed, CancellationToken cancel)
     {
         const ulong MaxEpoch = 1_000_000;
-        var last = (await ListedBackup.ListAsync(store, cancel))
+        var last = listed
             .Where(backup => backup.Entry is { Position.Epoch: <= MaxEpoch } entry && entry.Content == cluster.Cluster)
             .Max(backup => backup.Entry!.Position?.Epoch);
         var clusters = new ClusterControl(layout);
@@ -132,6 +132,34 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
         {
             await using var control = new ControlClient(clusters.ControlSocket(hsm));
             await control.SkipEpochsAsync(last!.Value, cancel);
+        }
+    }
+
+    // Neither --key nor a card proves which key is the present one, so the operator decides.
+    private void WarnOfReplacedKey(RegionFiles regions, ListedBackup[] listed, string? givenKey)
+    {
+        var region = regions.TargetOf(regions.RegionOf(cluster))!;
+        if (!new RegionKeyFile(regions.KeyFile(region)).Exists)
+        {
+            return;
+        }
+
+        var used = StoredBackupCard.IdOf(Convert.FromHexString(regions.ReadKeyText(region)));
+        var other = listed.Where(backup => backup.Entry?.Content == cluster.Cluster).MaxBy(backup => backup.Arrived)?.Card?.RegionKeyId ?? used;
+        var origin = "its last backup in the store";
+        if (other == used && givenKey is not null)
+        {
+            other = StoredBackupCard.IdOf(Convert.FromHexString(givenKey));
+            origin = "--key";
+        }
+
+        if (other != used)
+        {
+            progress.Warning(
+                $"The restored cluster uses the region key {used}, but {origin} has the key {other}. The cluster can't read logs stored with {other}.\n"
+                    + $"If {other} is the newer key, choose it again after the restore: "
+                    + $"{OwnCommand.In(layout, "backup region store", "--region", region)} --store STORE --key FILE"
+            );
         }
     }
 
@@ -187,13 +215,20 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
         var unused = $"The backups of {cluster.Cluster} go to {store.Store}, but don't arrive there yet.";
         try
         {
-            await OutrankStoredBackupsAsync(store, cancel);
+            var listed = await ListedBackup.ListAsync(store, cancel);
+            await OutrankStoredBackupsAsync(listed, cancel);
+            if (takesStores)
+            {
+                WarnOfReplacedKey(regions, listed, source?.Key);
+            }
+
             ServiceFolders.Require(layout, store);
             progress.Done($"its daily backups go to {store.Store}");
             if (takesStores && source?.Store.Store is { } fetched && fetched != store.Store)
             {
                 progress.Warning(
-                    $"That was the store when the backup was made. If {fetched} has replaced it, choose that again with `strongroom backup region store`."
+                    $"That was the store when the backup was made. If {fetched} has replaced it, choose that again with `strongroom backup region store`. "
+                        + "Give its present key with --key. Until then, searches lack the logs from after that change."
                 );
             }
 

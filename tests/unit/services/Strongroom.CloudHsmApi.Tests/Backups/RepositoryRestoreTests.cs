@@ -120,6 +120,33 @@ public sealed class RepositoryRestoreTests : IProgress<ProgressReport>
         Assert.Empty(Directory.GetFileSystemEntries(empty.Root));
     }
 
+    // The keys are those of the restored settings and of the command. The stored backup has region.key.
+    [Theory]
+    [InlineData("region.key", null, false, false)]
+    [InlineData("region.key", "region.key", false, false)]
+    [InlineData("region.key", "other.key", false, true)]
+    [InlineData("other.key", null, false, true)]
+    [InlineData("other.key", "other.key", false, true)]
+    [InlineData("other.key", "region.key", true, false)]
+    public async Task Restore_warns_when_the_region_key_may_have_been_replaced(string restored, string? given, bool isTrial, bool warns)
+    {
+        using var world = new BackupWorld();
+        var cancel = TestContext.Current.CancellationToken;
+        var store = new RegionRecord(RegionRecord.CurrentFormat, world.Folder("store"));
+        await world.SetStoreAsync(store);
+        world.Make();
+        await world.SettleAsync();
+        await File.WriteAllTextAsync(world.PathOf("other.key"), new string('1', 64), cancel);
+        await world.SetStoreAsync(store, key: restored);
+        var key = given is null ? null : (await File.ReadAllTextAsync(world.PathOf(given), cancel)).Trim();
+        var parts = new RestoredParts(world.Layout, world.Cluster, this, world.Clock);
+
+        await parts.InstallStoresAsync(!isTrial, cancel, (store, key));
+
+        Assert.Empty(parts.Missing);
+        Assert.Equal(warns, _reported.Contains("is the newer key", StringComparison.Ordinal));
+    }
+
     void IProgress<ProgressReport>.Report(ProgressReport value) => _reported += value.Text;
 
     private static void Damage(string stem, string how)
