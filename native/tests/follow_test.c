@@ -1,7 +1,10 @@
 // Tests how a library with a learned file follows its cluster. Each `serves` is a new run of a program.
 #include <unistd.h>
 
+#include "api/instance.h"
 #include "application.h"
+#include "base/protocol.g.h"
+#include "base/system.h"
 #include "check.h"
 
 static struct mock_hsm later;  // the cluster after a change of its key, its CA and its address
@@ -60,6 +63,49 @@ static void Announced_key_replaces_the_first_under_any_CA(void) {
   CHECK(serves_at(&hsm));
   CHECK(serves_at(&later));
   CHECK(!serves_at(&hsm));
+}
+
+static CK_SESSION_HANDLE start_before_announcement(void) {
+  begin();
+  announce(&hsm, first_key, "");
+  configure(first_key, hsm.port);
+  initialize();
+  CK_SESSION_HANDLE session = open_session();
+  CHECK_EQUAL(sign(session, 1), CKR_OK);
+  announce(&hsm, first_key, later_key);
+  return session;
+}
+
+static void Running_program_learns_when_it_reconnects(void) {
+  CK_SESSION_HANDLE session = start_before_announcement();
+  hsm.control->fault_function = SR_FUNCTION_PERFORM;
+  hsm.control->fault = MOCK_CLOSE;
+  sign(session, 1);
+  CHECK_EQUAL(sign(session, 1), CKR_OK);
+  finalize();
+  CHECK(serves_at(&later));
+}
+
+static void Failed_question_is_repeated_soon(void) {
+  const struct {
+    uint64_t function;
+    int lost_request;  // the second one is the confirmation
+  } cases[] = {{SR_FUNCTION_LIST_HSMS, 1}, {SR_FUNCTION_GET_CLUSTER_TRUST, 1}, {SR_FUNCTION_GET_CLUSTER_TRUST, 2}};
+  for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+    CK_SESSION_HANDLE session = start_before_announcement();
+    struct sr_cluster *cluster = &sr_instance_enter()->clusters[0];
+    sr_instance_leave();
+    _Atomic uint64_t *due = cases[i].function == SR_FUNCTION_LIST_HSMS ? &cluster->list_at : &cluster->trust.learn_at;
+    hsm.control->seen = 0;
+    hsm.control->fault_function = cases[i].function;
+    hsm.control->fault_every = cases[i].lost_request;
+    hsm.control->fault = MOCK_CLOSE;
+    *due = 0;
+    CHECK_EQUAL(C_SignInit(session, &ecdsa, 1), CKR_OK);
+    CHECK(hsm.control->seen > 0);
+    CHECK(*due <= sr_now() + 10000);
+    finalize();
+  }
 }
 
 static void Discarded_next_key_is_forgotten(void) {
@@ -141,6 +187,8 @@ int main(void) {
   snprintf(path, sizeof path, "%s/config.json", hsm.directory);
   setenv("STRONGROOM_PKCS11_CONFIG", path, 1);
   RUN(Announced_key_replaces_the_first_under_any_CA);
+  RUN(Running_program_learns_when_it_reconnects);
+  RUN(Failed_question_is_repeated_soon);
   RUN(Discarded_next_key_is_forgotten);
   RUN(New_configured_key_ends_what_was_learned);
   RUN(Nothing_is_stored_without_a_proven_change);

@@ -67,6 +67,19 @@ bool sr_dispatch_once(struct sr_cluster *cluster, struct sr_call *call, uint64_t
   return call->outcome == SR_ANSWERED && call->rv == CKR_OK;
 }
 
+void sr_retry_soon(_Atomic uint64_t *due) {
+  enum { RETRY_INTERVAL = 10000 };  // milliseconds
+  uint64_t planned = *due, soon = sr_now() + RETRY_INTERVAL;
+  if (soon < planned) atomic_compare_exchange_strong(due, &planned, soon);
+}
+
+bool sr_dispatch_periodic(struct sr_cluster *cluster, struct sr_call *call, uint64_t hsm, _Atomic uint64_t *due) {
+  if (sr_dispatch_once(cluster, call, hsm)) return true;
+  if (call->outcome == SR_UNSENT) *due = 0;  // its idle link had ended
+  else if (call->outcome != SR_ANSWERED || call->rv == SR_STATUS_BEHIND) sr_retry_soon(due);
+  return false;
+}
+
 bool sr_serves(struct sr_cluster *cluster, uint64_t hsm) {
   struct sr_call call;
   new_echo(cluster, &call);

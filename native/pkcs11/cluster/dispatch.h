@@ -23,6 +23,10 @@ enum sr_retry {
 CK_RV sr_dispatch(struct sr_caller *caller, struct sr_call *call, enum sr_lane lane, enum sr_retry retry);
 // Makes one attempt at one HSM, and logs no refusal. Returns whether the reply is CKR_OK.
 bool sr_dispatch_once(struct sr_cluster *cluster, struct sr_call *call, uint64_t hsm);
+// Like sr_dispatch_once, for a request that is repeated at the time `due`. Without an answer, it is due sooner.
+bool sr_dispatch_periodic(struct sr_cluster *cluster, struct sr_call *call, uint64_t hsm, _Atomic uint64_t *due);
+// Makes a periodic task due within ten seconds. A retry after each call could delay every call of the application.
+void sr_retry_soon(_Atomic uint64_t *due);
 // Whether the HSM answers an echo, which it does only if it has the newest changes. If not, it is avoided for a while.
 bool sr_serves(struct sr_cluster *cluster, uint64_t hsm);
 // Reports that a reply does not have the expected fields.

@@ -48,7 +48,8 @@ static bool has_news(struct sr_cluster *cluster, const struct sr_attempt *attemp
   struct sr_call call;
   struct sr_cluster_facts facts;
   new_question(cluster, &call);
-  bool is_answered = sr_dispatch_once(cluster, &call, attempt->hsm) && read_answer(&call, &attempt->address, &facts);
+  bool is_answered = sr_dispatch_periodic(cluster, &call, attempt->hsm, &cluster->trust.learn_at) &&
+                     read_answer(&call, &attempt->address, &facts);
   sr_call_end(&call);
   return is_answered && !sr_trust_knows(&cluster->trust, &facts);
 }
@@ -77,6 +78,7 @@ void sr_follow(struct sr_cluster *cluster, uint64_t number) {
   pthread_mutex_unlock(&cluster->lock);
   if (hsm == NULL) cluster->trust.learn_at = 0;
   if (hsm == NULL || !has_news(cluster, &attempt)) return;
+  sr_retry_soon(&cluster->trust.learn_at);  // the probe may be busy, or the confirmation may fail
 
   pthread_mutex_lock(&cluster->lock);
   bool is_probe_busy = cluster->is_probing;

@@ -147,6 +147,7 @@ static void open_link(struct sr_cluster *cluster, struct sr_hsm *hsm, struct sr_
   if (io == SR_IO_OK) {
     hsm->peer = place->link.connection.peer;
     cluster->connection_count++;
+    if (!is_further) cluster->trust.learn_at = 0;  // the last question may have gone to a dead link
     if (hsm->links == 0) cluster->lacks_prefetch = false;  // the HSM may have been upgraded
     if (hsm->links == 0 || attempt.round_trip < hsm->round_trip) hsm->round_trip = attempt.round_trip;
     hsm->links += is_current(place, hsm);

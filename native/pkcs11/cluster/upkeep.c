@@ -41,7 +41,8 @@ static void ask_for_list(struct sr_cluster *cluster) {
   sr_cluster_new_call(cluster, &call);
   sr_write_list_hsms(&call.frame, call.id, call.epoch, call.sequence, &(sr_list_hsms_request){0});
   if (hsm == 0) cluster->list_at = 0;  // the next connection requests it
-  else if (sr_dispatch_once(cluster, &call, hsm) && sr_read_list_hsms(&call.reader, &call.arena, &reply))
+  else if (sr_dispatch_periodic(cluster, &call, hsm, &cluster->list_at) &&
+           sr_read_list_hsms(&call.reader, &call.arena, &reply))
     sr_cluster_take_list(cluster, &reply);
   sr_call_end(&call);
 }

@@ -8,6 +8,7 @@ namespace Strongroom.Client.Connections;
 internal sealed class Home(TimeSpan listInterval, Connector connector, KnownHsms hsms, HomeState state, Scouts scouts, bool ownsLogin)
 {
     private const long ReviewMilliseconds = 1000;
+    private const long RetryMilliseconds = 10_000;
     private static readonly TimeSpan ListWithin = TimeSpan.FromSeconds(10);
 
     // From Environment.TickCount64. _reviewAt is long.MaxValue while a review runs.
@@ -77,12 +78,33 @@ internal sealed class Home(TimeSpan listInterval, Connector connector, KnownHsms
         {
             var list = await connection.CallAsync<ListHsmsRequest, ListHsmsReply>(connector.NextId(), new(), within, CancellationToken.None).InContext();
             hsms.List(list.Hsms);
+            await LearnAsync(connection).InContext();
+        }
+        catch (Exception e) when (e is HsmRefusedException or HsmUnreachableException or HsmBehindException)
+        {
+            PlanRetry(e);
+        }
+    }
+
+    /// <summary>Asks an HSM for the planned changes of a <see cref="FollowedCluster"/>. Other clients send nothing.</summary>
+    public async Task LearnAsync(Connection connection)
+    {
+        try
+        {
             await Following.LearnAsync(connector, connection).InContext();
         }
         catch (Exception e) when (e is HsmRefusedException or HsmUnreachableException or HsmBehindException)
         {
-            // HSMs of older releases refuse this request. Then the HSMs of the options are used. If the connection broke, the next call
-            // notices it.
+            PlanRetry(e);
+        }
+    }
+
+    // HSMs of older releases refuse these requests. Then the options are used. If the connection broke, the next call notices it.
+    private void PlanRetry(Exception failure)
+    {
+        if (failure is not HsmRefusedException)
+        {
+            Volatile.Write(ref _listAt, Math.Min(Volatile.Read(ref _listAt), Environment.TickCount64 + RetryMilliseconds));
         }
     }
 

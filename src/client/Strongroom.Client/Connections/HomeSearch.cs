@@ -104,6 +104,12 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
                 var connection = hsm.Connections.Pick() ?? await OpenAsync(hsm, time, giveUp, cancel).InContext();
                 hsms.Reached(hsm, connection.Visit!.Hsm);
 
+                // A program that makes few calls may never have an open connection when the periodic request is due.
+                if (hsm == hsms.Home && options.FollowCluster)
+                {
+                    await home.LearnAsync(connection).InContext();
+                }
+
                 // The options may contain only some HSMs of the cluster, and a lost HSM may have been removed. So the list can show a better one.
                 if (hsm != hsms.Home && options.FollowCluster && !hasListed)
                 {

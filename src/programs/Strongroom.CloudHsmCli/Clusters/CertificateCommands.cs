@@ -64,7 +64,7 @@ internal static class CertificateCommands
                 ["path"] = call.Need(RequestPath),
                 ["next-cluster-key"] = next.KeySha256,
                 ["message"] =
-                    $"Before you install its certificate, let every client accept the key: configure-cli --next-cluster-key {next.KeySha256}. Do the same with configure-pkcs11. Clients with a bundle learn the key when they are used",
+                    $"Before you install its certificate, let every client accept the key: configure-cli --next-cluster-key {next.KeySha256}. Do the same with configure-pkcs11. Clients with a bundle ask for the key only every 30 seconds while they make calls. Wait two minutes, and then until each has made another call. A client that misses the key fails when it next connects",
             };
         }
 

@@ -57,6 +57,28 @@ public sealed class FollowingTests(TestHsm hsm) : IClassFixture<TestHsm>, IDispo
     }
 
     [Fact]
+    public async Task Running_program_learns_when_it_reconnects()
+    {
+        // This ends an announcement that another test may have left.
+        await hsm.ExchangeKeyAsync();
+        await using var client = new HsmClient(Configure(hsm.KeySha256, Learned));
+        await client.GetClusterInfoAsync(Cancel);
+        Assert.Null(Facts.NextKey);
+        await AnnounceAsync();
+
+        foreach (var connection in client.Connections.ToArray())
+        {
+            connection.Retire();
+        }
+
+        await client.GetClusterInfoAsync(Cancel);
+
+        Assert.NotNull(Facts.NextKey);
+        await hsm.ExchangeKeyAsync();
+        await UseAsync();
+    }
+
+    [Fact]
     public async Task New_configured_key_ends_what_was_learned()
     {
         var running = Configure(hsm.KeySha256, Learned);
