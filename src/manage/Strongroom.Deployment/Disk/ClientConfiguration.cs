@@ -58,7 +58,13 @@ public sealed record ClientConfiguration(ClientConfiguration.Cluster[] Clusters,
         if (FindEntry(layout, Clusters[0].ClusterId) is { } former)
         {
             Keep(former, document["clusters"]![0]!, ["zone", "key_types", "options"]);
-            Keep(former.Root, document, ["retry_seconds"]);
+            Keep(former.Root, document, ["retry_seconds", "logging"]);
+        }
+
+        // The configure tools replace "log" with "logging".
+        if (document["logging"] is not null)
+        {
+            document.AsObject().Remove("log");
         }
 
         PrivateFile.Write(PathIn(layout), document.ToJsonString(new JsonSerializerOptions { WriteIndented = true }) + "\n", PrivateFile.Everyone);

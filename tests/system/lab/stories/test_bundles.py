@@ -78,9 +78,10 @@ def test_each_client_learns_by_itself(scene: Scene) -> None:
 
 def test_stale_bundle_says_so_and_is_repaired(scene: Scene) -> None:
     lab, a, client = scene.lab, scene.lab["a"], scene.lab.client
-    client.run("configure-pkcs11 --enable-default-key-uses")
+    client.run("configure-pkcs11 --enable-default-key-uses --log-level warn")
     assert "accepts the access key" in client.run(CONNECT)
     client.run("jq -e '.clusters[0].options.enable_default_key_uses' $STRONGROOM_PKCS11_CONFIG")
+    client.run("""jq -e '.logging.log_level == "warn" and .log == null' $STRONGROOM_PKCS11_CONFIG""")
     a.run("strongroom endpoint certificate --new-ca")
     for name in "bc":
         lab[name].run("strongroom endpoint certificate")
