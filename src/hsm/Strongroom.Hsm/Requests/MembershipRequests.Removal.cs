@@ -3,6 +3,7 @@ using Strongroom.Files;
 using Strongroom.Hsm.Authentication;
 using Strongroom.Hsm.KmsState;
 using Strongroom.Hsm.Membership;
+using Strongroom.Hsm.SharedRecords;
 using Strongroom.Store.Commits;
 
 namespace Strongroom.Hsm.Requests;
@@ -93,7 +94,7 @@ public sealed partial class MembershipRequests
             done = await DecideAsync(
                 allowed.Value,
                 view =>
-                    JudgeLeaving(view, hsm) is { } refusal && (!isErased || refusal != Refusals.LastHolder)
+                    JudgeWithdrawal(view, hsm, isErased) is { } refusal
                         ? Proposal.Refuse<Outcome>(refusal)
                         : Proposal.Write(
                             Outcome.Ok,
@@ -118,6 +119,16 @@ public sealed partial class MembershipRequests
         }
 
         return done;
+    }
+
+    private Cause? JudgeWithdrawal(ISealedView view, string hsm, bool isErased)
+    {
+        if (JudgeLeaving(view, hsm) is { } refusal && (!isErased || refusal != Refusals.LastHolder))
+        {
+            return refusal;
+        }
+
+        return isErased ? StolenMachines.RefuseReceipt(_state, view, hsm) : null;
     }
 
     // Writes the cluster's record without changes. The commit creates a head that is encrypted under the key of the new epoch.

@@ -15,6 +15,7 @@ internal sealed record ListedMachine(
     bool IsBeingRemoved,
     bool IsStolen,
     bool IsSecond,
+    string? KmsServer,
     string[] Hsms
 )
 {
@@ -62,6 +63,7 @@ internal sealed record ListedMachine(
             (bool?)json["is_being_removed"] ?? false,
             (bool?)json["is_stolen"] ?? false,
             (bool?)json["is_second"] ?? false,
+            (string?)json["kms_server"],
             [.. (json["hsms"]?.AsArray() ?? []).Select(hsm => (string?)hsm ?? "")]
         );
 

@@ -25,7 +25,7 @@ internal sealed class MachineListRules(ClusterView state, ApprovalRequests reque
 
         if (before?.Stage == ListedMachine.Leaving && after is { Stage: ListedMachine.Leaving, Store: ListedMachine.Removed })
         {
-            return Requirement.None;
+            return before.IsSameAs(after with { Store = before.Store }) ? Requirement.None : Refused;
         }
 
         if (before is not null && before.IsSameAs(after))
@@ -51,6 +51,11 @@ internal sealed class MachineListRules(ClusterView state, ApprovalRequests reque
 
         // A removal withdraws the listed HSMs. A stolen machine must not put another machine's HSM in the place of its own.
         if (after.Hsms.Except(before.Hsms).Any(hsm => ListMachinesOf(before.Store).Any(other => other.Hsms.Contains(hsm))))
+        {
+            return Refused;
+        }
+
+        if (before.IsBeingRemoved && HidesFromRemoval(before, after))
         {
             return Refused;
         }
@@ -81,9 +86,17 @@ internal sealed class MachineListRules(ClusterView state, ApprovalRequests reque
         && after.Stage == before.Stage
         && requests.Permit(MachineActs.TreatAsStolen(before.Name), QuorumService.Cluster, isFinal: false) is not null;
 
-    // After init, a move, a restore or a recovery, a machine lists itself for its new etcd. That must not displace a machine that other HSMs still work with.
+    // A continued removal withdraws only the HSMs and the KMS server that are still listed.
+    private bool HidesFromRemoval(ListedMachine before, ListedMachine after) =>
+        before.Hsms.Except(after.Hsms).Any(state.Membership.Members.ContainsKey) || (before.KmsServer is not null && before.KmsServer != after.KmsServer);
+
+    // After init, a move, a restore or a recovery, a machine lists itself for its new etcd.
     private bool BeginsList(ListedMachine? displaced, ListedMachine first) =>
-        !ListMachinesOf(first.Store).Any() && (displaced is null || !HasHsm(displaced) || state.Membership.Members.Count == 1);
+        !ListMachinesOf(first.Store).Any() && (displaced is null || displaced.Store == ListedMachine.Removed || IsOfAbandonedEtcd(displaced));
+
+    // A leaving machine has no HSM either, but the other machines of its etcd do. The survivor of a recovery has the cluster's only HSM.
+    private bool IsOfAbandonedEtcd(ListedMachine machine) =>
+        !ListMachinesOf(machine.Store).Any(other => other.Name != machine.Name && HasHsm(other)) && (!HasHsm(machine) || state.Membership.IsAlone);
 
     private IEnumerable<ListedMachine> ListMachinesOf(string store) =>
         state

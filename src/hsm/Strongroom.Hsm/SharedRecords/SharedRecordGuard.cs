@@ -35,6 +35,11 @@ internal sealed class SharedRecordGuard(ClusterView state, ApprovalRequests requ
             return new(Refusal: Malformed);
         }
 
+        if (StolenMachines.RefuseMark(state, view, record) is { } late)
+        {
+            return new(Refusal: late);
+        }
+
         try
         {
             return IsOn ? Judge(record) : Requirement.None;

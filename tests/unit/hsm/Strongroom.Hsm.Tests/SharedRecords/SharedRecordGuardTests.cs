@@ -212,6 +212,35 @@ public sealed class SharedRecordGuardTests : IAsyncLifetime
         }
     }
 
+    [Theory]
+    [InlineData("Member")]
+    [InlineData("Leaving")]
+    public async Task Record_of_a_leaving_machine_cannot_be_overwritten(string stage)
+    {
+        Assert.Null(await ListAsync("a"));
+        Assert.Null(await ListLeavingAsync());
+        await _world.TurnOnAsync();
+        await Requests.OpenAsync(MachineActs.Remove("b", "192.0.2.1", SHA256.HashData("b"u8)), "", QuorumService.Cluster, TestHsm.Cancel);
+        await ApproveAsync("admin", "admin2");
+
+        Assert.NotNull(await ListLeavingAsync(("store", "another etcd")));
+        Assert.NotNull(await ListLeavingAsync(("store", "removed"), ("stage", "Member")));
+        Assert.NotNull(await ListLeavingAsync(("store", "removed"), ("certificate", Pem("x"))));
+        Assert.NotNull(await ListLeavingAsync(("kms_server", "kms-other")));
+        Assert.Null(await ListLeavingAsync(("stage", "Leaving")));
+        Assert.Null(await ListAsync("a", ("store", "recovered")));
+
+        Task<Cause?> ListLeavingAsync(params (string, JsonNode)[] edits) =>
+            ListAsync("b", [("is_being_removed", true), ("stage", stage), ("kms_server", "kms-b"), .. edits]);
+    }
+
+    [Fact]
+    public async Task Stolen_mark_is_refused_when_the_hsms_have_left()
+    {
+        Assert.Null(await ListAsync("b", ("is_being_removed", true)));
+        Assert.NotNull(await ListAsync("b", ("is_being_removed", true), ("is_stolen", true)));
+    }
+
     private static string Pem(string content) => PemEncoding.WriteString("CERTIFICATE", Encoding.ASCII.GetBytes(content)) + "\n";
 
     private Task<Cause?> ListAsync(string name, params (string Member, JsonNode Value)[] edits)

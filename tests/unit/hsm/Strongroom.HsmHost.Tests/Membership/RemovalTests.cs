@@ -1,3 +1,4 @@
+using System.Text;
 using Strongroom.Client;
 using Strongroom.Wire;
 
@@ -10,6 +11,24 @@ public sealed class RemovalTests
     private static readonly WireAdminWord[] Admin = [new("admin", TestCluster.AdminPassword, null)];
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Receipt_is_refused_when_the_machine_was_marked_as_stolen_meanwhile()
+    {
+        await using var cluster = await TestCluster.StartAsync(2);
+        var hsm = cluster.Nodes[1].Hsm;
+        await using var staying = cluster.Nodes[0].Control();
+        await using var leaving = cluster.Nodes[1].Control();
+        var receipt = await leaving.EraseAsync(hsm, Cancel);
+        var machine = $$"""{"name":"b","zone":"b","address":"","certificate":"","store":"etcd","stage":"Member","is_stolen":true,"hsms":["{{hsm}}"]}""";
+        var version = (await staying.ReadSharedRecordsAsync(0, "", Cancel)).Version;
+        Assert.NotEqual(0UL, await staying.WriteSharedRecordAsync(version, new("machines/b", Encoding.UTF8.GetBytes(machine)), Cancel));
+
+        var refusal = await Assert.ThrowsAsync<HsmRefusedException>(() => staying.WithdrawHsmAsync(hsm, receipt, Admin, Cancel));
+
+        Assert.Contains("marked as stolen", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(2UL, await staying.WithdrawHsmAsync(hsm, null, Admin, Cancel));
+    }
 
     [Fact]
     public async Task Two_removals_at_once_leave_one_HSM_that_serves()

@@ -1,0 +1,66 @@
+using Strongroom.Hsm.Membership;
+using Strongroom.Store.Commits;
+
+namespace Strongroom.Hsm.SharedRecords;
+
+/// <summary>
+/// Ensures that the removal of a machine that is marked as stolen ends all login tickets. Commands can overlap and be killed, so the HSM checks this in its
+/// transactions, with or without a quorum.
+/// </summary>
+internal static class StolenMachines
+{
+    private static readonly Cause TooLate = new(
+        Rv.FunctionRejected,
+        "the machine's HSMs have left the cluster meanwhile. To end all login tickets, run `strongroom cluster rotate-key --end-logins`"
+    );
+
+    private static readonly Cause ReceiptOfThief = new(
+        Rv.FunctionRejected,
+        "the HSM's machine is marked as stolen, so its receipt does not count. Run `strongroom machine remove` with --stolen"
+    );
+
+    /// <summary>Refuses a new mark if the machine has no HSM whose removal could end the tickets.</summary>
+    public static Cause? RefuseMark(ClusterView state, ISealedView view, SharedRecord record)
+    {
+        if (Find(record) is not { IsStolen: true } marked || Find(state.Shared.ByName.GetValueOrDefault(record.Name)) is { IsStolen: true })
+        {
+            return null;
+        }
+
+        return marked.Hsms.Any(hsm => view.Version(MemberRecord.PathOf(hsm)) is not null) ? null : TooLate;
+    }
+
+    /// <summary>Refuses the receipt of a stolen machine's HSM, because a removal with a receipt ends no ticket.</summary>
+    public static Cause? RefuseReceipt(ClusterView state, ISealedView view, string hsm)
+    {
+        foreach (SharedRecord record in state.Shared.ByName.Values)
+        {
+            if (Find(record) is not { } machine || !machine.Hsms.Contains(hsm))
+            {
+                continue;
+            }
+
+            // After a mark in the same commit, the removal is evaluated again.
+            view.Version(SharedRecord.Prefix + record.Name);
+            if (machine.IsStolen)
+            {
+                return ReceiptOfThief;
+            }
+        }
+
+        return null;
+    }
+
+    // A cluster without a quorum stores any content.
+    private static ListedMachine? Find(SharedRecord? record)
+    {
+        try
+        {
+            return record?.Name.StartsWith(ListedMachine.Prefix, StringComparison.Ordinal) == true ? ListedMachine.Read(record) : null;
+        }
+        catch (Exception failure) when (SharedJson.IsMalformed(failure))
+        {
+            return null;
+        }
+    }
+}
