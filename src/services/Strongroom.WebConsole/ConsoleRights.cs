@@ -19,7 +19,7 @@ internal static class ConsoleRights
         }
 
         // The KMS approves and logs this write like any other new right. A record that stayed would permit the same proxies a second time.
-        records.Change(all => Setting.Write(all, Setting.NewConsoleProxies, added));
+        records.Change(all => Setting.Write(all, Setting.NewConsoleProxies, $"{added}. {Describe(wanted)}"));
         records.Change(all => Setting.Write(all, Setting.NewConsoleProxies, null));
     }
 
@@ -35,6 +35,16 @@ internal static class ConsoleRights
                 "Finish the restore, wait until `strongroom ready` succeeds, and repeat the command."
             );
         }
+    }
+
+    // The same command can change these settings, so the approval covers them too.
+    private static string Describe(ConsoleSettings settings)
+    {
+        var tls = settings is { Certificate: { } certificate, Key: { } key }
+            ? $"the certificate {RightsText.Quote(certificate)} with the key {RightsText.Quote(key)}"
+            : "no certificate of its own";
+        return $"That console listens at {RightsText.Quote(settings.Listen)}, has the URL {RightsText.Quote(settings.PublicAddress.AbsoluteUri)}, "
+            + $"the proxies {string.Join(',', settings.Proxies)} and {tls}, and ends sessions after {settings.IdleMinutes} idle minutes";
     }
 
     private static JsonNode? ProviderOf(ConsoleSettings? settings) => settings is null ? null : SharedConsole.ValueOf(settings)["provider"];

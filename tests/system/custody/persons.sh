@@ -82,6 +82,9 @@ for change in 'enable --proxy 127.0.0.1' "oidc --issuer $AWS_ENDPOINT_URL --clie
     read -ra words <<<"$change"
     refused 'waits for 2' strongroom console "${words[@]}"
     approve alice bob
+    strongroom console enable --idle-minutes 720 >said
+    refused 'waits for 2' strongroom console "${words[@]}"
+    strongroom console enable --idle-minutes 30 >said
     strongroom console "${words[@]}" >said
 done
 strongroom console enable --proxy '' >said

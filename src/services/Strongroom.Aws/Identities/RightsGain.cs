@@ -95,7 +95,7 @@ public static class RightsGain
                     ? $"believe the callers' addresses that these proxies name: {now["value"]}"
                     : null,
                 "shared-settings" => ProviderIn(now) is { } provider && !JsonNode.DeepEquals(provider, ProviderIn(old))
-                    ? RightsText.OfSingleSignOn(provider, after.Identities())
+                    ? RightsText.OfSingleSignOn(provider, ConsoleIn(now)!["idle_minutes"], after.Identities())
                     : null,
                 _ => $"write {write.Path}",
             };
@@ -215,8 +215,10 @@ public static class RightsGain
             select (@group.Account, member, policy: new LabelledPolicy($"{RightsText.Quote(policy.Name)} of the group {@group.Name}", policy.Document))
         ).ToLookup(one => (one.Account, one.member), one => one.policy);
 
-    private static JsonNode? ProviderIn(JsonNode? shared) =>
-        (string?)shared?["name"] == "console" && (string?)shared["json"] is { } json ? JsonNode.Parse(json)?["provider"] : null;
+    private static JsonNode? ProviderIn(JsonNode? shared) => ConsoleIn(shared)?["provider"];
+
+    private static JsonNode? ConsoleIn(JsonNode? shared) =>
+        (string?)shared?["name"] == "console" && (string?)shared["json"] is { } json ? JsonNode.Parse(json) : null;
 
     private static string Compact(string policy) => PolicyText.Format(policy);
 

@@ -67,14 +67,14 @@ public static class RightsText
     }
 
     /// <summary>The client secret can verify ID tokens, so its hash is signed too.</summary>
-    internal static string OfSingleSignOn(JsonNode provider, IdentityRecord? identities)
+    internal static string OfSingleSignOn(JsonNode provider, JsonNode? idleMinutes, IdentityRecord? identities)
     {
         var roles = (provider["roles"] as JsonArray ?? []).Select(pair => $"the group {Show(pair?["group"])} gets {RoleOf(pair?["role_id"])}");
         var secret = provider["client_secret"] is { } hidden ? $"the client secret with the hash {HashOf(hidden)}" : "no client secret";
         var names = provider["name_claim"] is { } claim ? $"the claim {Show(claim)}" : "the verified e-mail address or the subject";
         return $"let {Show(provider["issuer"])} log people in to the console, with the client id {Show(provider["client_id"])}, {secret}, "
             + $"the scopes {Show(provider["scopes"])}, names from {names}, and groups from the claim {Show(provider["groups_claim"])}"
-            + $"{OfAuthorities((string?)provider["authorities"])}: {string.Join(", or else ", roles)}";
+            + $"{OfAuthorities((string?)provider["authorities"])}: {string.Join(", or else ", roles)}. Sessions end after {idleMinutes?.ToJsonString()} idle minutes";
 
         // Without the prefix, the hash of a long secret would be its HMAC key (RFC 2104, section 2).
         static string HashOf(JsonNode value) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"client-secret:{value}")));
