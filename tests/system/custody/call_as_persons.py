@@ -19,7 +19,7 @@ HERE = pathlib.Path(__file__).parent
 MODELS = HERE.parents[2] / "src/services/Strongroom.Aws/ApiModels"
 SERVICES = ("iam", "sts", "cloudhsmv2")
 URL, REGION = os.environ["AWS_ENDPOINT_URL"], os.environ["AWS_REGION"]
-PATTERNS = {"done": "^done$", "approvals": "waits for 2"}
+PATTERNS = {"done": "^done$", "set-up": "^done$", "approvals": "waits for 2"}
 
 
 def read_operations():
@@ -119,10 +119,23 @@ def run(who, person, rows):
     codes = set()
     for result, line in rows:
         said = call(person, line)
+        if result == "set-up":
+            approve(find_codes(said))
+            codes -= find_codes(said)
+            said = call(person, line)
         if not re.search(PATTERNS.get(result, result), said):
             print(f"expected '{result}' of {line} for {who}, got: {said}")
-        codes.update(re.findall(r"\(code ([0-9-]+)", said))
+        codes |= find_codes(said)
     return codes
+
+
+def find_codes(said):
+    return set(re.findall(r"\(code ([0-9-]+)", said))
+
+
+def approve(codes):
+    for admin in ("alice", "bob"):
+        decide(admin, "--request", codes)
 
 
 def decide(admin, option, codes):
@@ -132,9 +145,7 @@ def decide(admin, option, codes):
 
 def prepare():
     first = read_rows("first")
-    codes = run("the set-up", OPERATOR, first)
-    for admin in ("alice", "bob"):
-        decide(admin, "--request", codes)
+    approve(run("the set-up", OPERATOR, first))
     run("the set-up", OPERATOR, [("done", line) for result, line in first if result == "approvals"] + read_rows("second"))
 
 

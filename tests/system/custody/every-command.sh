@@ -19,9 +19,19 @@ protections() {
     as_alice cluster mtls list-trust-anchors
     strongroom status --json | jq -c '[.hsms[].epoch] | max' || true
 }
-kms() { # OPERATION JSON
-    curl -sSf --noproxy '*' --cacert "$AWS_CA_BUNDLE" --aws-sigv4 "aws:amz:$AWS_REGION:kms" -u "$AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY" \
-        -H 'Content-Type: application/x-amz-json-1.1' -H "X-Amz-Target: TrentService.$1" -d "$2" "$AWS_ENDPOINT_URL/"
+call() { # SERVICE TARGET JSON
+    curl -sS --fail-with-body --noproxy '*' --cacert "$AWS_CA_BUNDLE" --aws-sigv4 "aws:amz:$AWS_REGION:$1" -u "$AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY" \
+        -H 'Content-Type: application/x-amz-json-1.1' -H "X-Amz-Target: $2" -d "$3" "$AWS_ENDPOINT_URL/"
+}
+# Sets OWN, and signs the cluster's request with the person's own CA.
+create_own_cluster() {
+    strongroom cluster create --ceremony roots --json >own.json 2>said
+    OWN=$(jq -r .cluster own.json)
+    export OWN
+    jq -r .activation_code own.json >own.code
+    strongroom cluster csr --cluster "$OWN" --out own.csr >said
+    openssl req -x509 -key db/client.key -subj /CN=own -days 999 -out own-ca.crt
+    openssl x509 -req -in own.csr -CA own-ca.crt -CAkey db/client.key -days 99 -out own.crt 2>said
 }
 is_expected() { # RESULT EXIT-CODE
     case $1 in
@@ -59,7 +69,7 @@ set -a
     HOST=${AWS_ENDPOINT_URL#https://} && HOST=${HOST%:*}
     VAULT_ADDR=https://$HOST:8200 VAULT_CACERT=$AWS_CA_BUNDLE VAULT_TOKEN=none
     for name in ENDPOINT_URL REGION ACCESS_KEY_ID SECRET_ACCESS_KEY CA_BUNDLE; do declare "OTHER_AWS_$name=$(printenv "AWS_$name")"; done
-    KEY=$(kms CreateKey '{"MultiRegion": true}' | jq -r .KeyMetadata.KeyId)
+    KEY=$(call kms TrentService.CreateKey '{"MultiRegion": true}' | jq -r .KeyMetadata.KeyId)
     WEB=$(strongroom iam key list --json | grep -oP 'AKIA\w+' | grep -vx "$AWS_ACCESS_KEY_ID")
     strongroom kmip serve >said
     approved iam role create --role job --trust trust.json
@@ -85,5 +95,19 @@ run_part serving
 approved iam api enable
 /usr/bin/python3 "$here/call_as_persons.py" | tee -a wrong
 protections | diff before - | tee -a wrong || true
+
+create_own_cluster
+run_part own-cluster
+create_own_cluster
+eventually call cloudhsm BaldrApiService.InitializeCluster \
+    "$(jq -n --rawfile SignedCert own.crt --rawfile TrustAnchor own-ca.crt '{ClusterId: env.OWN, $SignedCert, $TrustAnchor}')"
+strongroom cluster delete --cluster "$OWN" --yes >said
 run_part ending
+
+strongroom stop >said
+export STRONGROOM_DIR=$PWD/bare
+trap 'strongroom stop' EXIT
+jq '. + {kms: "none", backups: "none", applications: [], admin_keys: "vault/others"}' answers.json >bare.json
+strongroom init --answers bare.json >said 2>&1
+run_part without-kms
 [ ! -s wrong ]

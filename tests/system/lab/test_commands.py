@@ -19,6 +19,7 @@ from machines.machine import ROOT
 from snapshots import Snapshots
 
 CHAINS = [IAM, USERS, ENDPOINT, DATABASES, KMS, TRANSFERS, VOLUMES, MACHINES, DISASTERS, TRUST, BACKUPS, HSMS, RETIREMENT, BY_HAND, SETUPS]
+LEFT_TO_THE_LAB = re.findall(r"^lab-(\w+): .*? \| (.*)", (ROOT / "tests/system/custody/commands.txt").read_text(), re.MULTILINE)
 ONLY_READING = re.compile(
     r"status|ready|doctor|logs|usage|help|version|config (haproxy|prometheus)|completion \w+|trail (follow|verify)"
     r"|cluster (csr|certificates)|kms (access|servers|domain-keys)|.* (list(-\w+)?|describe|show)"
@@ -33,9 +34,11 @@ def test_each_command_has_a_row() -> None:
 @pytest.mark.always
 def test_rows_show_what_the_table_of_persons_leaves_to_the_lab() -> None:
     """A trial also runs a guarded row with one approval, or with one admin."""
-    left = re.findall(r"^lab-(\w+): .*? \| (.*)", (ROOT / "tests/system/custody/commands.txt").read_text(), re.MULTILINE)
-    assert left
-    for result, line in left:
+    assert LEFT_TO_THE_LAB
+    for result, line in LEFT_TO_THE_LAB:
+        if result == "reads":
+            assert ONLY_READING.fullmatch(line)
+            continue
         rows = [row for chain in CHAINS for row in chain.rows if f"{line} ".startswith(f"{row.command} ")]
         row = max(rows, key=lambda row: len(row.command))
         assert result == ("approvals" if row.needs_approval or ADMINS in row.line else "done"), line
@@ -48,6 +51,9 @@ def test_commands(lab: Lab, snapshots: Snapshots, findings: Findings, chain: Cha
     scene = snapshots.start(lab, single if chain.start == "single" else full)
     if chain.start == "strict":
         lab.admins.run_with_token("cluster setting set --approve-rights on")
+        for result, line in LEFT_TO_THE_LAB:
+            if result == "reads":
+                lab["a"].run(f"strongroom {line}")
 
     secrets = {PLANTED, *scene.promises.secrets}
     for row in chain.rows:

@@ -228,6 +228,20 @@ public sealed class QuorumTests : IDisposable
         Assert.Equal("ed25519", alice.Data([.. unwrap, wrapped]).GetProperty("key").GetProperty("attributes").GetProperty("curve").GetString());
         Assert.Equal(Failed, alice.Refused([.. unwrap, wrapped]));
 
+        // An export needs the approvals of both keys, and uses them up.
+        string[] export = ["key", "export", "--filter", .. filter, "--wrapping-filter", "attr.label=q-wrap", "--path", _scratch["exported"]],
+            ofKey = ["--approval", _scratch["token"]],
+            ofWrappingKey = ["--wrapping-approval", _scratch["wrapping-token"]];
+        Assert.Equal(Needed, alice.Refused(export));
+        Token(alice, "key-management", signers, [user, "q_bob"], ["attr.label=q-wrap"]);
+        File.Move(_scratch["token"], _scratch["wrapping-token"]);
+        alice.Refused([.. export, .. ofWrappingKey]);
+        Assert.False(File.Exists(_scratch["exported"]));
+        Token(alice, "key-management", signers, [user, "q_bob"], filter);
+        alice.Data([.. export, .. ofKey, .. ofWrappingKey]);
+        Assert.NotEmpty(File.ReadAllBytes(_scratch["exported"]));
+        Assert.Equal(Failed, alice.Refused([.. export, .. ofKey, .. ofWrappingKey]));
+
         foreach (var label in new[] { "q-key", "q-pub", "q-wrap", "q-ed", "q-ed-pub", "q-again" })
         {
             alice.Data("key", "delete", "--filter", "attr.label=" + label);

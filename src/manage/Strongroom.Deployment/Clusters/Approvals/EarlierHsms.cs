@@ -27,13 +27,13 @@ public sealed class EarlierHsms(ClusterControl clusters, DeployedCluster cluster
             versions.Add(await FindVersionAsync(hsm, cancel));
         }
 
-        return versions.Exists(IsEarlier) ? change with { Key = default } : change;
+        return Adapt(change, versions);
     }
 
     /// <summary>Refuses the statement of a repair if it is too long for the HSM that would get it.</summary>
     public async Task RequireReadableAsync(string statement, CancellationToken cancel)
     {
-        if (Encoding.UTF8.GetByteCount(statement) <= MaxStatementBytes)
+        if (FitsEveryRelease(statement))
         {
             return;
         }
@@ -47,6 +47,12 @@ public sealed class EarlierHsms(ClusterControl clusters, DeployedCluster cluster
             );
         }
     }
+
+    /// <param name="versions">Null for an HSM that does not answer. The key then stays, because a stopped HSM must not weaken a request.</param>
+    internal static ApprovedChange Adapt(ApprovedChange change, IEnumerable<string?> versions) =>
+        versions.Any(IsEarlier) ? change with { Key = default } : change;
+
+    internal static bool FitsEveryRelease(string statement) => Encoding.UTF8.GetByteCount(statement) <= MaxStatementBytes;
 
     private static bool IsEarlier(string? version) => Version.TryParse(version, out var parsed) && parsed < new Version(0, 10, 0);
 

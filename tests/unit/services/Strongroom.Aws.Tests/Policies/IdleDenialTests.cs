@@ -76,6 +76,17 @@ public sealed class IdleDenialTests
         });
     }
 
+    [Fact]
+    public void Deny_applies_with_a_warning_when_only_one_of_its_values_is_impossible()
+    {
+        var policy = Policy.Parse(Document("'Action':'*','Resource':'*','Condition':{'StringEquals':{'kms:RequestAlias':['alias/pay','pay']}}"));
+        var request = new PolicyRequest("kms:Encrypt", Key, new Dictionary<string, string[]> { ["kms:RequestAlias"] = ["alias/pay"] });
+
+        Assert.True(IsAccepted(policy));
+        Assert.Equal(Decision.Denied, Policy.Decide([policy], request));
+        Assert.Contains("never matches 'pay'", Assert.Single(policy.FindIdleStatements()), StringComparison.Ordinal);
+    }
+
     private static string Document(string members) => ("{'Statement':{'Effect':'Deny'," + members + "}}").Replace('\'', '"');
 
     private static Policy Deny(string comparison, string key, string value) =>
