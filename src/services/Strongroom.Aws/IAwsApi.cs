@@ -40,6 +40,9 @@ public interface IAwsApi
     /// <summary>Whether it logs the calls that it answers. The server logs all others.</summary>
     bool LogsItself => false;
 
+    /// <summary>Lets an API that <see cref="LogsItself"/> log a request that is not valid, with its resources.</summary>
+    Task LogInvalidAsync(AwsCall call, AwsException refusal) => Task.CompletedTask;
+
     /// <summary>Returns the API's own name for an error that all APIs have, such as AccessDeniedException. SDKs have types only for these names.</summary>
     string NameOfError(string code) => code;
 

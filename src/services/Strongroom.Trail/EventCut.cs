@@ -9,6 +9,11 @@ internal static class EventCut
     private const int MaxName = 400;
     private const int MaxParameters = 32;
 
+// The longest policy that an API's model accepts.
+private const int MaxRights = 128 << 10;
+
+private static readonly string[] Rights = ["policy", "policyDocument", "assumeRolePolicyDocument", "rights"];
+
     private static readonly string[] Chosen = ["awsRegion", "userAgent", "errorMessage", "requestParameters", "responseElements"];
     private static readonly (int Text, int Items)[] Steps = [(1024, 64), (512, 32), (128, 32), (64, 8), (32, 0)];
 
@@ -29,7 +34,16 @@ internal static class EventCut
         }
     }
 
-    private static JsonNode? Cut(JsonNode? value, (int Text, int Items) max, int depth)
+    /// <summary>Like <see cref="Apply"/>, but a policy stays whole. Otherwise padding could hide a new right. Returns whether anything was cut.</summary>
+public static bool ApplyToChange(JsonObject logged, int maxBytes) { var parameters = logged["requestParameters"] as JsonObject ?? [];
+var rights = parameters.Where(one => Rights.Contains(one.Key) && $"{one.Value}".Length <= MaxRights).ToList();
+rights.ForEach(one => parameters.Remove(one.Key));
+var isLong = logged.ToJsonString().Length > maxBytes;
+if (isLong) { Apply(logged, maxBytes); }
+
+rights.ForEach(one => logged["requestParameters"]![one.Key] = one.Value); return isLong; }
+
+private static JsonNode? Cut(JsonNode? value, (int Text, int Items) max, int depth)
     {
         switch (value)
         {
@@ -42,7 +56,7 @@ internal static class EventCut
 
                 return kept;
             case JsonArray items:
-                return new JsonArray([.. items.Take(max.Items).Select(item => Cut(item, max, depth + 1))]);
+                return new JsonArray([.. items.DistinctBy(item => item?.ToJsonString()).Take(max.Items).Select(item => Cut(item, max, depth + 1))]);
             case JsonValue one when one.TryGetValue(out string? text):
                 return depth == 1 && IsName(text) ? text : Shorten(text, max.Text);
             default:
@@ -52,7 +66,7 @@ internal static class EventCut
 
     // Searches find a call by such parameters.
     private static bool IsName(string text) =>
-        text.Length <= MaxName && text.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is ':' or '/' or '_' or '-');
+        text.Length <= MaxName && text.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is ':' or '/' or '_' or '-' or '.' or '@' or '=' or ',');
 
     private static string Shorten(string text, int max)
     {

@@ -5,12 +5,15 @@ namespace Strongroom.Trail;
 
 /// <summary>
 /// Keeps a caller from pushing other events out of the log with large or refused calls. Every API passes its events through here. The event of a call that
-/// may have changed something is never cut or left out. Thread-safe.
+/// may have changed something is never left out. Thread-safe.
 /// </summary>
 public sealed class EventLimits(TimeProvider time)
 {
     /// <summary>Longer events are cut.</summary>
     public const int MaxBytes = 4096;
+
+/// <summary>The limit for a call that may have changed something. It does not include the text of a policy.</summary>
+public const int MaxChangeBytes = 32 << 10;
 
     /// <summary>After this many refusals of a user or role, one is logged each second. A refusal counts once for each whole KiB, and at least once.</summary>
     public const int MaxRefusals = 10_000;
@@ -30,7 +33,7 @@ public sealed class EventLimits(TimeProvider time)
 
     private long Second => time.GetTimestamp() / time.TimestampFrequency;
 
-    /// <summary>Returns an event as it must be logged. The result is empty if the event is only counted.</summary>
+    /// <summary>Returns an event as it must be logged. For a counted refusal, the result is empty, or an earlier refusal whose turn has come.</summary>
     public ReadOnlySpan<byte> Apply(ReadOnlySpan<byte> json)
     {
         if (json.Length <= MaxBytes && json.IndexOf("\"errorCode\":"u8) < 0)
@@ -39,10 +42,9 @@ public sealed class EventLimits(TimeProvider time)
         }
 
         var logged = JsonNode.Parse(json)!.AsObject();
-        if (MayHaveChanged(logged))
-        {
-            return json;
-        }
+        if (MayHaveChanged(logged)) { if (json.Length <= MaxChangeBytes || !EventCut.ApplyToChange(logged, MaxChangeBytes)) { return json; }
+
+Note(logged, "cutFromBytes", json.Length); return BytesOf(logged); }
 
         if (json.Length > MaxBytes)
         {
@@ -53,7 +55,7 @@ public sealed class EventLimits(TimeProvider time)
         return logged["errorCode"] is null ? BytesOf(logged) : Admit(logged);
     }
 
-    /// <summary>Returns the newest counted refusal of each caller whose turn has come. So a count is also logged if no further refusal follows.</summary>
+    /// <summary>Returns the counted refusals whose turn has come. So a count is also logged if no further refusal follows.</summary>
     /// <param name="isLast">Whether the server stops, so that nothing may wait.</param>
     internal List<byte[]> TakeCounted(bool isLast)
     {
@@ -62,11 +64,12 @@ public sealed class EventLimits(TimeProvider time)
             var (now, events) = (Second, new List<byte[]>());
             foreach (var (caller, refusals) in _callers)
             {
-                if (refusals.IsWaiting && (isLast || refusals.HasRoom(now)))
+                while (refusals.IsWaiting && (isLast || refusals.HasRoom(now)))
                 {
                     events.Add(refusals.Take(now));
                 }
-                else if (refusals.IsRested(now))
+                
+if (refusals.IsRested(now))
                 {
                     _callers.Remove(caller);
                 }
@@ -133,26 +136,19 @@ public sealed class EventLimits(TimeProvider time)
     {
         // Each logged refusal moves this time ahead.
         private long _restedAt = long.MinValue;
-        private long _waiting;
-        private JsonObject? _newest;
+        private readonly CountedRefusals _counted = new();
 
-        public bool IsWaiting => _newest is not null;
+public bool IsWaiting => !_counted.IsEmpty;
 
         public bool HasRoom(long now) => _restedAt < now + max;
 
         public bool IsRested(long now) => _restedAt <= now;
 
-        public void Add(JsonObject refused) => (_newest, _waiting) = (refused, _waiting + 1);
+        public void Add(JsonObject refused) => _counted.Add(refused);
 
         public byte[] Take(long now)
         {
-            if (_waiting > 1)
-            {
-                Note(_newest!, "refusalsNotLogged", _waiting - 1);
-            }
-
-            var bytes = BytesOf(_newest!);
-            (_newest, _waiting) = (null, 0);
+            var bytes = BytesOf(_counted.Take());
             _restedAt = Math.Max(_restedAt, now) + Math.Max(1, bytes.Length / 1024);
             return bytes;
         }

@@ -10,4 +10,7 @@ public interface IReceiver : IAsyncDisposable
     /// <returns>Null if the receiver has rejected nothing.</returns>
     /// <exception cref="IOException">The receiver did not accept the items. They will be sent again.</exception>
     Task<Rejection?> SendAsync(IReadOnlyList<ForwardedMessage> items, CancellationToken cancel);
+
+    /// <summary>Whether records that counted as sent may be lost. The next call sends them again, even if it has no items.</summary>
+bool MustRepeat => false;
 }

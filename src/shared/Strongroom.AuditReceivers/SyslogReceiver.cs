@@ -11,18 +11,32 @@ namespace Strongroom.AuditReceivers;
 /// <summary>
 /// Sends events as syslog messages (RFC 5424) over TLS (RFC 5425). The facility is 13 (log audit), the message's id is the operation, and
 /// the text is a JSON object.
-/// Syslog has no acknowledgements. If a connection breaks, messages that were already sent may be lost, so the whole batch is sent again.
+/// Syslog has no acknowledgements. If a connection breaks, messages that were already sent may be lost, so the last batches are sent again.
 /// The receiver can detect missing and repeated events by the events' numbers.
 /// </summary>
 internal sealed class SyslogReceiver(DnsEndPoint to, string? caFile) : IReceiver
 {
     private const int Facility = 13;
 
+// More than the buffers of a TCP connection hold by default.
+private const int MaxRecentBytes = 16 << 20;
+
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(10);
 
     private static readonly TimeSpan RefusesWithin = TimeSpan.FromSeconds(1);
 
-    private SslStream? _stream;
+    // A record counts as read if its connection stays open for this long.
+private static readonly TimeSpan ReadsWithin = TimeSpan.FromSeconds(8);
+
+// The batches that don't count as read yet, oldest first.
+private readonly Queue<(long Written, byte[] Bytes)> _recent = new();
+
+private SslStream? _stream;
+
+// The result is the timestamp at which the connection has ended.
+private Task<long>? _ended;
+
+public bool MustRepeat => _recent.Count > 0 && _ended is null or { IsCompleted: true };
 
     public async Task<Rejection?> SendAsync(IReadOnlyList<ForwardedMessage> items, CancellationToken cancel)
     {
@@ -34,14 +48,7 @@ internal sealed class SyslogReceiver(DnsEndPoint to, string? caFile) : IReceiver
             bytes.Write(message);
         }
 
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        try
-        {
-            var stream = await ConnectAsync(cancel);
-            deadline.CancelAfter(MaxWait);
-            await stream.WriteAsync(bytes.GetBuffer().AsMemory(0, (int)bytes.Length), deadline.Token);
-            await stream.FlushAsync(deadline.Token);
-            return null;
+        try { await DeliverAsync(bytes.ToArray(), cancel); return null;
         }
         catch (Exception e)
             when (e is IOException or SocketException or AuthenticationException || (e is OperationCanceledException && !cancel.IsCancellationRequested))
@@ -58,7 +65,7 @@ internal sealed class SyslogReceiver(DnsEndPoint to, string? caFile) : IReceiver
     {
         if (_stream is { } stream)
         {
-            _stream = null;
+            (_stream, _ended) = (null, null);
             await stream.DisposeAsync();
         }
     }
@@ -70,31 +77,37 @@ internal sealed class SyslogReceiver(DnsEndPoint to, string? caFile) : IReceiver
             $"<{(Facility * 8) + (int)item.Severity}>1 {item.Time.UtcDateTime:yyyy-MM-ddTHH:mm:ss.ffffffZ} {item.Source} strongroom {item.Reboot} {item.Operation} - {item.Json}"
         );
 
-    // Syslog receivers never send data. So if a read completes, the connection has ended. This is detected before the next batch is
-    // written.
-    private async Task<SslStream> ConnectAsync(CancellationToken cancel)
-    {
-        if (_stream is { } known && _gone is { IsCompleted: false })
-        {
-            return known;
-        }
+    // Syslog receivers have nothing to say, so reading only shows when the connection ends.
+private static async Task<long> ReadToEndAsync(Stream stream) { await stream.CopyToAsync(Stream.Null).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); return TimeProvider.System.GetTimestamp(); }
 
-        await DisposeAsync();
-        var stream = _stream = await new Outgoing { ReadTls = () => ReceiverTrust.Options(caFile) }.ConnectTlsAsync(to, cancel);
-        _gone = stream.ReadAsync(new byte[1], CancellationToken.None).AsTask();
+private async Task DeliverAsync(byte[] bytes, CancellationToken cancel) {
+if (_ended is { IsCompleted: true }) { ForgetRead(await _ended); await DisposeAsync();
+if (MustRepeat) { throw new IOException("it closed the connection, and may not have read the last records"); } }
 
-        // With TLS 1.3 or a proxy, a refusal arrives after the handshake. Until then, writes succeed and are lost.
-        await _gone.WaitAsync(RefusesWithin, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        cancel.ThrowIfCancellationRequested();
-        if (_gone.IsCompleted)
-        {
-            throw new IOException(
-                "it closed the connection after the TLS handshake. Check that it does not require a client certificate, and that any proxy reaches its backend"
-            );
-        }
+if (MustRepeat) { await ConnectAsync(cancel);
+foreach (var (_, unread) in _recent) { await WriteAsync(unread, cancel); }
 
-        return stream;
-    }
+// No further record is risked until this connection has lasted.
+await RequireOpenAsync(ReadsWithin, cancel); _recent.Clear(); }
 
-    private Task? _gone;
+if (bytes.Length == 0) { return; }
+
+if (_stream is null) { await ConnectAsync(cancel); }
+
+await WriteAsync(bytes, cancel); var now = TimeProvider.System.GetTimestamp(); _recent.Enqueue((now, bytes)); ForgetRead(now); }
+
+private void ForgetRead(long now) { var size = _recent.Sum(batch => batch.Bytes.Length);
+while (_recent.TryPeek(out var oldest) && (size > MaxRecentBytes || TimeProvider.System.GetElapsedTime(oldest.Written, now) > ReadsWithin)) { size -= _recent.Dequeue().Bytes.Length; } }
+
+private async Task WriteAsync(byte[] bytes, CancellationToken cancel) { using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel); deadline.CancelAfter(MaxWait);
+await _stream!.WriteAsync(bytes, deadline.Token); await _stream.FlushAsync(deadline.Token); }
+
+private async Task ConnectAsync(CancellationToken cancel) { _stream = await new Outgoing { ReadTls = () => ReceiverTrust.Options(caFile) }.ConnectTlsAsync(to, cancel);
+_ended = ReadToEndAsync(_stream); await RequireOpenAsync(RefusesWithin, cancel); }
+
+// With TLS 1.3 or a proxy, a refusal arrives after the handshake. Until then, writes succeed and are lost.
+private async Task RequireOpenAsync(TimeSpan period, CancellationToken cancel) { Task ended = _ended!;
+await ended.WaitAsync(period, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); cancel.ThrowIfCancellationRequested();
+if (ended.IsCompleted) { throw new IOException("it closed the connection after the TLS handshake. Check that it does not require a client certificate, that any proxy reaches its backend, and that it keeps idle connections for 10 s"); } }
+
 }

@@ -1,4 +1,7 @@
 using System.Text.Json;
+using Strongroom.Audit;
+using Strongroom.Audit.Following;
+using Strongroom.Audit.Records;
 using Strongroom.AuditReceivers;
 
 namespace Strongroom.HsmHost.AuditForwarding;
@@ -7,7 +10,8 @@ namespace Strongroom.HsmHost.AuditForwarding;
 /// The position in the log up to which a receiver has all events. It is stored in the state directory, so that forwarding continues from
 /// there after a restart. Without this file, all events are sent again.
 /// </summary>
-internal sealed record ForwardPosition(uint Segment, ulong Sequence)
+/// <param name="Opened">When the segment was begun. It distinguishes two segments with the same number. Null in the files of 0.9.0.</param>
+internal sealed record ForwardPosition(uint Segment, ulong Sequence, DateTimeOffset? Opened = null)
 {
     public static string FileOf(StateDirectory state, ForwardSettings receiver) => state.File($"audit-forward-{receiver.Name}.json");
 
@@ -25,4 +29,13 @@ internal sealed record ForwardPosition(uint Segment, ulong Sequence)
 
     /// <exception cref="StateException">The file can't be written.</exception>
     public void Write(string path) => StateFile.Write(path, JsonSerializer.SerializeToUtf8Bytes(this, HsmJson.Default.ForwardPosition));
+
+    /// <summary>Whether a log continues from here. False if it was put back to a time before this segment.</summary>
+public async ValueTask<bool> IsInAsync(IAuditFeed feed, CancellationToken cancel) { try { using var reader = await feed.OpenAsync(Segment, cancel);
+if (reader is null) { return await feed.NextAsync(0, cancel) > Segment; // The oldest segments were deleted.
+}
+
+return reader.Next() == SegmentStep.Record && RecordReader.Read(reader.Record) is OpeningRecord opening && (Opened is null || Opened == opening.Time); }
+catch (AuditFormatException) { return true; // The follower reports the damage.
+} }
 }

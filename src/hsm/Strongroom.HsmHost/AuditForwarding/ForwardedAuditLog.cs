@@ -1,4 +1,5 @@
 using System.Globalization;
+using Strongroom.Audit;
 using Strongroom.Audit.Following;
 using Strongroom.AuditReceivers;
 
@@ -8,7 +9,9 @@ namespace Strongroom.HsmHost.AuditForwarding;
 internal sealed class ForwardedAuditLog : IForwardedLog
 {
     private readonly string _positionFile;
-    private readonly AuditFollower _follower;
+    private readonly IAuditFeed _feed;
+private AuditFollower? _follower;
+private AuditEntry? _newest;
     private ForwardPosition _saved;
     private ulong _read;
 
@@ -20,7 +23,7 @@ internal sealed class ForwardedAuditLog : IForwardedLog
     {
         _positionFile = positionFile;
         _reached = _saved = ForwardPosition.Read(positionFile);
-        _follower = new AuditFollower(feed, _saved.Segment, _saved.Sequence);
+        _feed = feed;
     }
 
     public bool IsAtEnd { get; private set; }
@@ -33,7 +36,9 @@ internal sealed class ForwardedAuditLog : IForwardedLog
 
     public async ValueTask<IReadOnlyList<ForwardedMessage>> ReadAsync(int most, CancellationToken cancel)
     {
-        var last = _follower.Last;
+        if (_follower is null) { _reached = await _saved.IsInAsync(_feed, cancel) ? _saved : new(0, 0); _follower = new(_feed, _reached.Segment, _reached.Sequence); }
+
+var last = _follower.Last;
         var items = await _follower.NextAsync(most, cancel);
         IsAtEnd = items.Count < most;
         List<ForwardedMessage> messages = [];
@@ -49,7 +54,7 @@ internal sealed class ForwardedAuditLog : IForwardedLog
                     messages.Add(message with { Severity = Severity.Critical, Operation = "MissingEvents", Json = json });
                 }
 
-                last = number;
+                last = number; _newest = item.Entry;
                 _read++;
             }
 
@@ -61,7 +66,9 @@ internal sealed class ForwardedAuditLog : IForwardedLog
 
     public void Acknowledge()
     {
-        _reached = new(_follower.Segment, _follower.Last);
+        if (_newest is { } entry) { _reached = new(entry.Log.Segment, entry.Event.Sequence, entry.Log.Time); }
+
+
         Volatile.Write(ref _sent, _read);
     }
 
@@ -83,5 +90,5 @@ internal sealed class ForwardedAuditLog : IForwardedLog
         }
     }
 
-    public void Dispose() => _follower.Dispose();
+    public void Dispose() => _follower?.Dispose();
 }

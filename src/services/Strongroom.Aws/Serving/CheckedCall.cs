@@ -40,7 +40,9 @@ internal static class CheckedCall
     {
         try
         {
-            InputValidation.Check(input, operation.Input);
+            try { InputValidation.Check(input, operation.Input); } catch (AwsException invalid) when (api.LogsItself) { await api.LogInvalidAsync(Authorize(api, operation.Name, input, who, origin, requestId, now), invalid); throw; }
+
+
             var logged = api.LogsItself ? null : served;
             logged?.Parameters = TrailMembers.Of(input, operation.Input);
             if (!DelegatedCall.IsReading(operation.Name))

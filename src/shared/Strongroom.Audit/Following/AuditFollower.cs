@@ -15,6 +15,7 @@ public sealed class AuditFollower(IAuditFeed feed, uint segment, ulong after) : 
     private AuditFormatException? _damage; // of the segment that is being read
     private bool _isDamageReported;
     private ulong _lastHead = after;
+    private bool _isNewSegment;
 
     /// <summary>The segment that is being read.</summary>
     public uint Segment { get; private set; } = segment;
@@ -83,7 +84,10 @@ public sealed class AuditFollower(IAuditFeed feed, uint segment, ulong after) : 
 
     private void Take(AuditRecord record, List<FollowedItem> items)
     {
-        if (_entries.Take(record) is { } entry && entry.Event.Sequence > Last)
+        // After a power failure, a new segment can use the numbers of lost events again.
+if (_isNewSegment && record is OpeningRecord opening) { _isNewSegment = false; Last = Math.Min(Last, opening.FirstSequence - 1); _lastHead = Math.Min(_lastHead, Last); }
+
+if (_entries.Take(record) is { } entry && entry.Event.Sequence > Last)
         {
             Last = entry.Event.Sequence;
             items.Add(new FollowedItem(entry, null));
@@ -142,7 +146,8 @@ public sealed class AuditFollower(IAuditFeed feed, uint segment, ulong after) : 
         }
 
         _whole?.Dispose();
-        (Segment, _whole, _tail, _entries, _offset) = (next, null, new SegmentTail(), new SegmentEntries(), 0);
+        _isNewSegment = true;
+(Segment, _whole, _tail, _entries, _offset) = (next, null, new SegmentTail(), new SegmentEntries(), 0);
         return true;
     }
 }

@@ -15,7 +15,6 @@ from machines.admins import ALICE, VAULT
 from machines.lab import find
 from machines.machine import DISK_SIZE, Machine
 from machines.network import system
-from machines.waiting import within
 from probe.outcomes import Denied, Unavailable
 from probe.promises import EVERYBODY
 from probe.signers import hsm_at
@@ -138,8 +137,8 @@ def add_dead_receiver(scene: Scene, machine: Machine) -> None:
 
     # The other machines get the setting too, and warn until their HSMs have started with it.
     for other in (scene.lab[name] for name in scene.lab.members if name != machine.name):
-        assert within(30, lambda: "siem" in other.file("hsms/*/hsm.json").read_text())
         other.run(f"strongroom hsm restart --hsm {other.hsm}", scene.lab.shares)
+        assert 'receiver="siem"' in other.run(f"curl -s http://{other.address}:9223/metrics")
 
 
 def start_receiver(scene: Scene, machine: Machine) -> None:

@@ -39,12 +39,12 @@ internal sealed class ForwardingFiles(string folder, string name)
         return receivers;
     }
 
-    /// <summary>Returns the name of a part, and the number of its bytes that the receiver has. Without a valid file, that is the log's beginning.</summary>
-    public (string Part, long Bytes) ReadPosition()
+    /// <summary>Returns the name of a part, how many of its bytes the receiver has, and their ending. Without a valid file, the name is empty.</summary>
+    public (string Part, long Bytes, string Ending) ReadPosition()
     {
         var words = File.Exists(_position) ? File.ReadAllText(_position).Split(' ') : [];
-        return words.Length == 2 && long.TryParse(words[1], out var bytes) ? (words[0], bytes) : ("", 0);
+        return words.Length >= 2 && long.TryParse(words[1], out var bytes) ? (words[0], bytes, words.ElementAtOrDefault(2) ?? "") : ("", 0, "");
     }
 
-    public void WritePosition(string part, long bytes) => PrivateFile.Write(_position, string.Create(CultureInfo.InvariantCulture, $"{part} {bytes}"));
+    public void WritePosition(string part, long bytes, string ending) => PrivateFile.Write(_position, string.Create(CultureInfo.InvariantCulture, $"{part} {bytes} {ending}"));
 }

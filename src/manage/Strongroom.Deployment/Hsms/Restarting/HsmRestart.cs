@@ -1,5 +1,6 @@
 using System.Net;
 using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Clusters.Settings;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
@@ -96,6 +97,11 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
         var id = hsm.Id;
         var began = time.GetTimestamp();
         progress.Note($"Restarting {id}");
+
+// An HSM reads its settings only when it starts. People restart the next HSM sooner than the servers share an edit.
+if (!isSilent) { new SharedSettings(layout).UpdateHsms(cluster.Cluster); }
+
+
         var status = await RestartAsync();
         if (StateOf(status) == HsmRunState.Sealed)
         {
@@ -119,7 +125,8 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
         var isBack = StateOf(status) is not (HsmRunState.Down or HsmRunState.Failed or HsmRunState.Sealed or HsmRunState.Unaccepted);
         if (isBack)
         {
-            progress.Step(status.IsServing ? "every HSM serves" : $"{id} is restarted", time.GetElapsedTime(began));
+            new SharedSettings(layout).UpdateHsms(cluster.Cluster);
+progress.Step(status.IsServing ? "every HSM serves" : $"{id} is restarted", time.GetElapsedTime(began));
         }
 
         showStatus(status);

@@ -84,6 +84,7 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
     {
         await new ProcedureRunner(layout, progress, time).RunAsync(Procedure, cancel);
         Array.ForEach(_leaving, machine => progress.Done($"{machine.Name} is removed"));
+        ReceiverBacklog.Report(layout, _list.Cluster.Cluster, Names, progress);
         var balancerStep =
             $"Take {string.Join(" and ", _leaving.Select(machine => machine.Address))} out of the load balancer. `strongroom config haproxy` prints the new configuration.";
         if (_mayKeepTickets.Count > 0)

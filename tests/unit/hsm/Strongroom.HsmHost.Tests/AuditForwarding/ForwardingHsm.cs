@@ -14,14 +14,14 @@ internal sealed class ForwardingHsm(TestHsm hsm)
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
     /// <summary>Sets "audit.forward" and restarts the HSM.</summary>
-    public async Task ForwardAsync(string kind, string to, string ca)
+    public async Task ForwardAsync(string kind, string to, string ca, string name = "there")
     {
         var path = Path.Combine(hsm.State, "hsm.json");
         var settings = JsonNode.Parse(await File.ReadAllTextAsync(path, Cancel))!;
         settings["audit"]!["forward"] = new JsonArray(
             new JsonObject
             {
-                ["name"] = "there",
+                ["name"] = name,
                 ["kind"] = kind,
                 ["to"] = to,
                 ["ca"] = ca,

@@ -12,6 +12,9 @@ internal sealed class ForwardedTrail(string folder, string machine, string recei
 {
     private const int MaxBatchBytes = 1 << 20;
 
+// A line ends with its value of the hash chain, so this many bytes identify it.
+private const int EndingBytes = 16;
+
     private readonly ForwardingFiles _files = new(folder, receiver);
     private readonly List<ForwardedMessage> _batch = [];
 
@@ -57,7 +60,7 @@ internal sealed class ForwardedTrail(string folder, string machine, string recei
 
         // After a power failure, the position must not be beyond the part's end.
         Array.Find(TrailPart.In(folder), part => part.Name == position.Part.Name)?.Sync();
-        _files.WritePosition(position.Part.Name, position.Bytes);
+        _files.WritePosition(position.Part.Name, position.Bytes, position.Ending);
         _saved = position;
     }
 
@@ -68,10 +71,9 @@ internal sealed class ForwardedTrail(string folder, string machine, string recei
         _read ??= _saved = ReadSavedPosition();
 
         var parts = TrailPart.In(folder);
-        if (parts is [.., { Form: PartForm.Plain } newest] && IsBeyond(newest))
-        {
-            // Somebody has cut the log. Its new calls are before the position.
-            _read = new(newest, 0);
+        if (_read is { } read && parts is [.., { Form: PartForm.Plain } newest] && !IsIn(read, parts)) {
+// The log was cut or put back. Its new calls can be in any part of that day.
+_read = new(Array.Find(parts, part => part.Day >= read.Part.Day && part.Form <= PartForm.Compressed) ?? newest, 0);
         }
 
         foreach (var message in parts.Where(IsAhead).SelectMany(ReadPart))
@@ -88,13 +90,24 @@ internal sealed class ForwardedTrail(string folder, string machine, string recei
 
     private Position? ReadSavedPosition()
     {
-        var (name, bytes) = _files.ReadPosition();
-        return TrailPart.Parse(Path.Combine(folder, $"{name}.jsonl")) is { } part ? new(part, bytes) : null;
+        var (name, bytes, ending) = _files.ReadPosition();
+        return TrailPart.Parse(Path.Combine(folder, $"{name}.jsonl")) is { } part ? new(part, bytes, ending) : null;
     }
 
     private static int Compare(TrailPart one, TrailPart other) => (one.Day, one.Number).CompareTo((other.Day, other.Number));
 
-    private bool IsBeyond(TrailPart newest) => _read is { } read && (Compare(read.Part, newest) > 0 || OffsetIn(newest) > LocalLogs.CountWritten(newest.File));
+    // Whether the log still has the last line that was read.
+private static bool IsIn(Position read, TrailPart[] parts) {
+if (Array.Find(parts, part => part.Name == read.Part.Name) is not { } listed) { return Compare(read.Part, parts[0]) < 0; }
+
+try { return read.Bytes == 0 || read.IsFinished || listed.Use(part => part.Form > PartForm.Compressed || HasEnding(part, read)); }
+catch (Exception cut) when (cut is InvalidDataException or EndOfStreamException) { return false; } }
+
+private static bool HasEnding(TrailPart part, Position read) { var found = new byte[(read.Ending.Length / 2) + 1];
+using var content = part.Open(Math.Max(0, read.Bytes - found.Length)); content.ReadExactly(found);
+return found[^1] == '\n' && EndingOf(found.AsSpan(..^1)) == read.Ending; }
+
+private static string EndingOf(ReadOnlySpan<byte> line) => Convert.ToHexString(line[Math.Max(0, line.Length - EndingBytes)..]);
 
     private bool IsAhead(TrailPart part)
     {
@@ -112,11 +125,11 @@ internal sealed class ForwardedTrail(string folder, string machine, string recei
         var (part, opened) = listed.Use(present => (present, present.Open(OffsetIn(present))));
         using var content = opened;
         using var lines = TrailLines.Of(content).GetEnumerator();
-        _read = new(part, OffsetIn(part));
+        _read = OffsetIn(part) > 0 ? _read! : new(part, 0);
         bool? hasLine;
         while ((hasLine = TryMoveNext(lines)) == true)
         {
-            _read = _read with { Bytes = _read.Bytes + lines.Current.Length + 1 };
+            _read = _read with { Bytes = _read.Bytes + lines.Current.Length + 1, Ending = EndingOf(lines.Current.Span) };
             if (TrailLines.IsEvent(lines.Current.Span))
             {
                 yield return MessageOf(Encoding.UTF8.GetString(lines.Current.Span));
@@ -163,5 +176,5 @@ internal sealed class ForwardedTrail(string folder, string machine, string recei
     private ForwardedMessage Notice(string operation, JsonObject members) =>
         new(time.GetUtcNow(), Severity.Critical, machine, 0, operation, members.ToJsonString());
 
-    private sealed record Position(TrailPart Part, long Bytes, bool IsFinished = false);
+    private sealed record Position(TrailPart Part, long Bytes, string Ending = "", bool IsFinished = false);
 }

@@ -24,6 +24,7 @@ public sealed class DeploymentLogs
     private readonly TrailListing _listing;
     private readonly TrailEnds _ends;
     private readonly TimeProvider _time;
+    private readonly List<(DateTimeOffset Since, DateTimeOffset Until)> _counted = [];
     private TimeSpan? _retention;
 
     private DeploymentLogs(Layout layout, TrailAnchoring anchoring, TrailEnds ends, TimeProvider time) =>
@@ -89,7 +90,7 @@ public sealed class DeploymentLogs
     public List<string> ReadNewest(TrailSearch search, Func<string, bool> takes, int count, CancellationToken cancel)
     {
         var waiting = new CommandEvents(_layout).Read().Select(one => (Id: $"{one.Event["eventID"]}", Line: one.Event.ToJsonString())).ToArray();
-        List<string>[] found = [.. Logs.Select(log => search.ReadNewest(log, count, cancel))];
+        List<string>[] found = [.. Logs.Select(log => search.NotingCounted(_counted).ReadNewest(log, count, cancel))];
         var commands = waiting
             .Where(one => takes(one.Line) && !found[0].Exists(line => line.Contains(one.Id, StringComparison.Ordinal)))
             .Select(one => one.Line);
@@ -108,7 +109,7 @@ public sealed class DeploymentLogs
     public LogGap[] GapsIn(DateTimeOffset since, DateTimeOffset until, TimeSpan? retention = null)
     {
         var expired = ExpiredBefore(_time.GetUtcNow(), retention);
-        LogGap[] gaps = [.. _ends.FindGaps(expired), .. Logs.SelectMany(log => log.FindGaps(since, until, expired)), .. FindUnknownLogs()];
+        LogGap[] gaps = [.. _ends.FindGaps(expired), .. Logs.SelectMany(log => log.FindGaps(since, until, expired)), .. FindUnknownLogs(), .. FindCounted()];
         return [.. gaps.Where(gap => gap.Overlaps(since, until)).Distinct().OrderBy(gap => gap.Until)];
     }
 
@@ -201,7 +202,10 @@ public sealed class DeploymentLogs
         return isDue ? (anchor.Sequence, AuditDigest.From(anchor.Chain.Span)) : null;
     }
 
-    private IEnumerable<LogGap> FindUnknownLogs()
+    private LogGap[] FindCounted() { const string Reason = "a caller had so many that they were only counted. `refusalsNotLogged` in `strongroom trail list --failures --json` has their number";
+return _counted is [] ? [] : [LogGap.Of("", GapCause.Lost, "Some refused calls", _counted.Min(one => one.Since), _counted.Max(one => one.Until), Reason)]; }
+
+private IEnumerable<LogGap> FindUnknownLogs()
     {
         foreach (var hsm in _anchoring.FindSilent(_anchors))
         {
