@@ -18,6 +18,9 @@ internal sealed class LogArchive(LogStore store, string log, TimeProvider time)
     private volatile string[] _confirmed = [];
     private LogShipper? _shipper;
 
+    // The newest growing file of the last run.
+    private (string Path, long? Final) _end;
+
     // The part that was growing in the last complete run, until it is read back.
     private string? _unfinished;
     private DateTimeOffset _listed,
@@ -51,7 +54,12 @@ internal sealed class LogArchive(LogStore store, string log, TimeProvider time)
             Loss = (_used, time.GetUtcNow());
         }
 
-        var shipper = TakeShipper();
+        // A log can be put back while this process runs. Only a new shipper compares it with the repository.
+var end = files.LastOrDefault(file => file.Final > 0);
+if (string.CompareOrdinal(end.Path, _end.Path) < 0 || (end.Path == _end.Path && end.Final < _end.Final)) { _shipper = null; }
+
+_end = end;
+var shipper = TakeShipper();
         IsFailing = true;
         try
         {
