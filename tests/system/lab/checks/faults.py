@@ -115,5 +115,6 @@ FAULTS = [
         send("KILL", "^socat "),
         "in use",
     ),
+    Fault("late-refusal", "receiver-failing", harms.add_proxy_without_receiver, "receiver siem", harms.start_receiver_behind_proxy, "closed", is_warning=True),
     Fault("dead-receiver", "receiver-failing", harms.add_dead_receiver, "receiver siem", harms.start_receiver, "(?i)refused", is_warning=True),
 ]

@@ -145,6 +145,16 @@ def start_receiver(scene: Scene, machine: Machine) -> None:
     scene.lab.client.run("socat -u openssl-listen:6514,fork,verify=0,cert=/media/siem.crt,key=siem.key /dev/null &")
 
 
+def add_proxy_without_receiver(scene: Scene, machine: Machine) -> None:
+    add_dead_receiver(scene, machine)
+    scene.lab.client.run("socat openssl-listen:6514,fork,verify=0,cert=/media/siem.crt,key=siem.key system:'test -e up && cat >siem.log || sleep 2' &")
+    machine.wait_until_succeeds(f"strongroom logs --hsm {machine.hsm} | grep 'after the TLS handshake'")
+
+
+def start_receiver_behind_proxy(scene: Scene, machine: Machine) -> None:
+    scene.lab.client.run("touch up")
+
+
 def put_old_disk_back(scene: Scene, machine: Machine) -> None:
     scene.lab.put_back(machine.name, scene.snapshots.old)
 
