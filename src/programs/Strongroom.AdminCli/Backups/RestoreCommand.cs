@@ -24,7 +24,7 @@ internal static class RestoreCommand
     };
     private static readonly Option<string?> Key = new("--key")
     {
-        Description = "with --from: the region key, if the lost HSM's root of trust was a file",
+        Description = "with --from: the region key. Needed if the lost HSM's root of trust was a file, or if the key was changed after the backup",
         HelpName = "FILE",
     };
     private static readonly Option<string?> Cluster = new("--cluster")

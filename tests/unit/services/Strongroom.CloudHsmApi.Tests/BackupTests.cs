@@ -67,9 +67,10 @@ public sealed class BackupTests
     {
         using var world = new ApiWorld();
         await world.ActiveClusterAsync();
-        foreach (var (store, backups) in new[] { ("", 1), ("/first", 2), ("/first", 2), ("s3://second", 3) })
+        (string, string?, int)[] changes = [("", null, 1), ("/first", "a", 2), ("/first", "a", 2), ("s3://second", "a", 3), ("s3://second", "b", 4), ("s3://second", null, 4)];
+        foreach (var (store, key, backups) in changes)
         {
-            world.Fleet.Target = store;
+            (world.Fleet.Target, world.Fleet.KeyId) = (store, key);
             await world.SettleAsync();
             Assert.Equal(backups, (await world.BackupsAsync()).Length);
         }

@@ -230,6 +230,10 @@ internal sealed class FakeFleet : IHsmFleet, IBackupFiles
 
     public string TargetOf(string region) => Target;
 
+    public string? KeyId { get; set; }
+
+    public string? KeyIdOf(string region) => KeyId;
+
     public bool IsWaiting(BackupEntry backup) => false;
 
     public string StoreVersion(string region) => "";

@@ -61,8 +61,11 @@ public sealed record BackupEntry(
     /// <summary>Identifies the roots of trust of these HSMs when the backup began. Null for found files, and in records of earlier releases.</summary>
     public string[]? RootVersions { get; init; }
 
-    /// <summary>The store that its settings name, or "" for none. Null for found files, and in records of earlier releases.</summary>
+    /// <summary>The store that its settings name, or "" for none. A found file gets the present store, if there is one. Null if unknown.</summary>
     public string? NamedStore { get; init; }
+
+    /// <summary>The id of the region key of <see cref="NamedStore"/>. Null if unknown.</summary>
+    public string? NamedKey { get; init; }
 
     /// <summary>The source of a copy; null if this backup is not a copy.</summary>
     public BackupOrigin? Origin { get; init; }

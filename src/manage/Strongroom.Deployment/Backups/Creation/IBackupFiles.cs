@@ -18,6 +18,9 @@ public interface IBackupFiles
     /// <summary>The folder or bucket that gets a region's new backups; empty if they stay in DIR.</summary>
     string TargetOf(string region);
 
+    /// <summary>The id of the region key of <see cref="TargetOf"/>. Null if there is none that can be read.</summary>
+    string? KeyIdOf(string region);
+
     /// <summary>Whether a backup's file is in DIR, although the deployment has a store.</summary>
     bool IsWaiting(BackupEntry backup);
 

@@ -66,6 +66,18 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
 
     public string TargetOf(string region) => _regions.ReadTarget(region)?.Store ?? "";
 
+    public string? KeyIdOf(string region)
+    {
+        try
+        {
+            return _regions.TargetOf(region) is { } target ? StoredBackupCard.IdOf(_regions.ReadKey(target)) : null;
+        }
+        catch (Exception unread) when (unread is IOException or UnauthorizedAccessException or FormatException)
+        {
+            return null; // The upload reports it.
+        }
+    }
+
     public IReadOnlyList<FoundBackup> FindBackups(IReadOnlySet<string> known)
     {
         var found = _regions.FindBackups(known);

@@ -83,43 +83,6 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
         }
     }
 
-    // This machine may have the folder or the credentials at another path than the lost one. Credentials that still work stay, because those of a recovery may
-    // allow more.
-    private async Task UseSourceIfNeededAsync(RegionFiles regions, RegionRecord source, string? key, CancellationToken cancel)
-    {
-        var region = regions.RegionOf(cluster);
-        try
-        {
-            if (regions.ReadTarget(region) is { } restored)
-            {
-                (region, key) = (regions.TargetOf(region)!, Convert.ToHexStringLower(regions.ReadKey(regions.TargetOf(region)!)));
-                source =
-                    source.Store == restored.Store && source.S3Encryption is null
-                        ? source with
-                        {
-                            S3Encryption = restored.S3Encryption,
-                            S3KmsKey = restored.S3KmsKey,
-                        }
-                        : source;
-                await RegionStores.TryAsync(restored, cancel);
-                return;
-            }
-        }
-        catch (RefusalException unusable)
-        {
-            progress.Warning(
-                $"The backup's own settings for the store don't work here, so those of this command replace them. {unusable.Message}\n"
-                    + $"Older logs are now read from {source.Store}. If that is a copy without the folder logs, copy that folder too.\n"
-                    + "If these credentials can delete, choose others with `strongroom backup region store`."
-            );
-        }
-
-        if (key is not null)
-        {
-            regions.Replace(region, source, key, hasLogs: true);
-        }
-    }
-
     // A restore chooses by epoch. So the restored cluster needs a higher epoch than any earlier history of it has reached, such as that of a trial.
     private async Task OutrankStoredBackupsAsync(ListedBackup[] listed, CancellationToken cancel)
     {
@@ -132,34 +95,6 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
         {
             await using var control = new ControlClient(clusters.ControlSocket(hsm));
             await control.SkipEpochsAsync(last!.Value, cancel);
-        }
-    }
-
-    // Neither --key nor a card proves which key is the present one, so the operator decides.
-    private void WarnOfReplacedKey(RegionFiles regions, ListedBackup[] listed, string? givenKey)
-    {
-        var region = regions.TargetOf(regions.RegionOf(cluster))!;
-        if (!new RegionKeyFile(regions.KeyFile(region)).Exists)
-        {
-            return;
-        }
-
-        var used = StoredBackupCard.IdOf(Convert.FromHexString(regions.ReadKeyText(region)));
-        var other = listed.Where(backup => backup.Entry?.Content == cluster.Cluster).MaxBy(backup => backup.Arrived)?.Card?.RegionKeyId ?? used;
-        var origin = "its last backup in the store";
-        if (other == used && givenKey is not null)
-        {
-            other = StoredBackupCard.IdOf(Convert.FromHexString(givenKey));
-            origin = "--key";
-        }
-
-        if (other != used)
-        {
-            progress.Warning(
-                $"The restored cluster uses the region key {used}, but {origin} has the key {other}. The cluster can't read logs stored with {other}.\n"
-                    + $"If {other} is the newer key, choose it again after the restore: "
-                    + $"{OwnCommand.In(layout, "backup region store", "--region", region)} --store STORE --key FILE"
-            );
         }
     }
 
@@ -185,6 +120,8 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
     /// <param name="source">See <see cref="RestoreOptions.Source"/>.</param>
     public async Task InstallStoresAsync(bool takesStores, CancellationToken cancel, (RegionRecord Store, string? Key)? source = null)
     {
+        var regions = new RegionFiles(layout);
+        var isChosenHere = regions.Stored.Contains(regions.RegionOf(cluster));
         if (takesStores)
         {
             if (new SettingsInBackups(layout, cluster).Install())
@@ -200,10 +137,10 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
             _stores.Discard();
         }
 
-        var regions = new RegionFiles(layout);
+        var repository = new RestoredRepository(layout, cluster, progress);
         if (takesStores && source is { } given)
         {
-            await UseSourceIfNeededAsync(regions, given.Store, given.Key, cancel);
+            await repository.ChoosePlaceAsync(given.Store, given.Key, isChosenHere, cancel);
         }
 
         if (regions.ReadTarget(regions.RegionOf(cluster)) is not { } store)
@@ -217,9 +154,9 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
         {
             var listed = await ListedBackup.ListAsync(store, cancel);
             await OutrankStoredBackupsAsync(listed, cancel);
-            if (takesStores)
-            {
-                WarnOfReplacedKey(regions, listed, source?.Key);
+            if (takesStores && await repository.ChooseKeyAsync(store, listed, source?.Key, cancel) is { } replaced)
+{
+Missing.Add(replaced);
             }
 
             ServiceFolders.Require(layout, store);

@@ -126,6 +126,7 @@ internal sealed class BackupSteps(
             Hsms = HsmsOf(cluster),
             RootVersions = files.RootVersions(HsmsOf(cluster)),
             NamedStore = files.TargetOf(cluster.Region),
+            NamedKey = files.KeyIdOf(cluster.Region),
         };
         Write(backup.Backup, isWriting: true);
         try
@@ -170,6 +171,7 @@ internal sealed class BackupSteps(
     private BackupEntry Entry(ApiRecord record, FoundBackup found)
     {
         var cluster = record.Find(found.File.Cluster);
+        var key = cluster is null ? null : files.KeyIdOf(cluster.Region);
         return new BackupEntry(
             found.Backup,
             cluster?.Account ?? account,
@@ -184,6 +186,8 @@ internal sealed class BackupSteps(
             Hsm = found.File.Hsm,
             Bytes = found.Bytes,
             IsFound = true,
+            NamedStore = key is null ? null : files.TargetOf(cluster!.Region),
+            NamedKey = key,
             Restored = Now,
             Position = found.Position,
             HasKms = found.File.HasKms,
@@ -232,9 +236,17 @@ internal sealed class BackupSteps(
     private bool HasNewRoot(ClusterEntry cluster) =>
         files.RootVersions(HsmsOf(cluster)).Except(records.Current.BackupsOf(cluster).LastOrDefault(backup => !backup.IsFound)?.RootVersions ?? []).Any();
 
-    // A restored cluster writes to the store that its backup names.
-    private bool HasNewStore(ClusterEntry cluster) =>
-        records.Current.BackupsOf(cluster).LastOrDefault(backup => !backup.IsFound)?.NamedStore is { } named && named != files.TargetOf(cluster.Region);
+    // A restored cluster uses the store and the key that its backup names. A found file can be older than those that were noted for it.
+    private bool HasNewStore(ClusterEntry cluster)
+    {
+        var known = records.Current.BackupsOf(cluster).Where(backup => backup.NamedStore is not null).ToArray();
+        if ((known.LastOrDefault(backup => !backup.IsFound) ?? known.FirstOrDefault()) is not { } last)
+        {
+            return false;
+        }
+
+        return last.NamedStore != files.TargetOf(cluster.Region) || (last.NamedKey is { } key && key != (files.KeyIdOf(cluster.Region) ?? key));
+    }
 
     // A failure is retried only once. Otherwise a damaged KMS would fill the store with incomplete backups.
     private bool NeedsKms(ClusterEntry cluster, BackupEntry last) =>

@@ -2,7 +2,9 @@ using Strongroom.Deployment;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.Restore;
 using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Servers.Trail.Archiving;
 
 namespace Strongroom.CloudHsmApi.Tests.Backups;
 
@@ -120,31 +122,68 @@ public sealed class RepositoryRestoreTests : IProgress<ProgressReport>
         Assert.Empty(Directory.GetFileSystemEntries(empty.Root));
     }
 
-    // The keys are those of the restored settings and of the command. The stored backup has region.key.
+    // Each digit is a key: those of the stored backups in their order, of the logs, of the restored settings, and of the command.
     [Theory]
-    [InlineData("region.key", null, false, false)]
-    [InlineData("region.key", "region.key", false, false)]
-    [InlineData("region.key", "other.key", false, true)]
-    [InlineData("other.key", null, false, true)]
-    [InlineData("other.key", "other.key", false, true)]
-    [InlineData("other.key", "region.key", true, false)]
-    public async Task Restore_warns_when_the_region_key_may_have_been_replaced(string restored, string? given, bool isTrial, bool warns)
+    [InlineData("1", '1', '1', null, '1', false)]
+    [InlineData("1", '1', '1', '1', '1', false)]
+    [InlineData("1", '1', '1', '2', '1', false)]
+    [InlineData("1", '2', '1', '2', '2', false)]
+    [InlineData("1", '2', '2', '1', '2', false)]
+    [InlineData("12", '2', '1', '2', '2', false)]
+    [InlineData("12", '1', '1', '2', '2', false)]
+    [InlineData("12", '1', '2', '1', '2', false)]
+    [InlineData("121", '1', '2', '1', '1', false)]
+    [InlineData("2", '2', '1', '2', '2', false)]
+    [InlineData("2", '2', '1', null, '1', true)]
+    [InlineData("12", '2', '1', '1', '1', true)]
+    [InlineData("123", '3', '1', '2', '1', true)]
+    [InlineData("12", '2', '1', '2', '1', false, true)]
+    public async Task Restore_uses_the_present_region_key_or_fails(string backups, char logs, char restored, char? given, char used, bool fails, bool isTrial = false)
     {
         using var world = new BackupWorld();
         var cancel = TestContext.Current.CancellationToken;
-        var store = new RegionRecord(RegionRecord.CurrentFormat, world.Folder("store"));
-        await world.SetStoreAsync(store);
-        world.Make();
+        var (store, regions) = (new RegionRecord(RegionRecord.CurrentFormat, world.Folder("store")), new RegionFiles(world.Layout));
+        foreach (var key in backups)
+        {
+            regions.Replace(BackupWorld.Region, store, new(key, 64), hasLogs: true);
+            world.Make();
+            await world.SettleAsync();
+        }
+
+        var stored = new LogStore(store, Convert.FromHexString(new string(logs, 64)), world.Cluster.Cluster);
+        await stored.AddFolderAsync(["hsm-a"], isListed: false, cancel);
+        await stored.PutAsync("hsm-a", new("00000001.log.gz", 0, 1, 1), [0], cancel);
+        regions.Replace(BackupWorld.Region, store, new(restored, 64), hasLogs: true);
+
+        for (var run = 0; run < 2; run++)
+        {
+            var parts = new RestoredParts(world.Layout, world.Cluster, this, world.Clock);
+            await parts.InstallStoresAsync(!isTrial, cancel, (store, given is { } digit ? new string(digit, 64) : null));
+
+            Assert.Equal(new string(used, 64), regions.ReadKeyText(BackupWorld.Region));
+            Assert.Equal(fails, parts.Missing is not []);
+            Assert.Equal(used != restored, regions.ListUncopied(BackupWorld.Region).Any());
+        }
+    }
+
+    [Theory]
+    [InlineData("given", false, "given")]
+    [InlineData("given", true, "restored")]
+    [InlineData("restored", false, "restored")]
+    [InlineData("forged", false, "restored")]
+    public async Task Restore_uses_the_given_repository_when_it_has_replaced_that_of_the_backup(string named, bool isChosenHere, string used)
+    {
+        using var world = new BackupWorld();
+        var regions = new RegionFiles(world.Layout);
+        await world.SetStoreAsync("given");
+        var given = regions.Read(BackupWorld.Region)!;
+        world.Make(change: backup => backup with { NamedStore = world.PathOf(named) });
         await world.SettleAsync();
-        await File.WriteAllTextAsync(world.PathOf("other.key"), new string('1', 64), cancel);
-        await world.SetStoreAsync(store, key: restored);
-        var key = given is null ? null : (await File.ReadAllTextAsync(world.PathOf(given), cancel)).Trim();
-        var parts = new RestoredParts(world.Layout, world.Cluster, this, world.Clock);
+        await world.SetStoreAsync("restored");
 
-        await parts.InstallStoresAsync(!isTrial, cancel, (store, key));
+        await new RestoredRepository(world.Layout, world.Cluster, this).ChoosePlaceAsync(given, null, isChosenHere, TestContext.Current.CancellationToken);
 
-        Assert.Empty(parts.Missing);
-        Assert.Equal(warns, _reported.Contains("is the newer key", StringComparison.Ordinal));
+        Assert.Equal(world.PathOf(used), regions.Read(BackupWorld.Region)!.Store);
     }
 
     void IProgress<ProgressReport>.Report(ProgressReport value) => _reported += value.Text;

@@ -1,0 +1,166 @@
+using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Backups.Uploads;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Servers.Trail.Archiving;
+
+namespace Strongroom.Deployment.Backups.Restore;
+
+/// <summary>
+/// Chooses the repository and the region key of a restored cluster. Those in the backup may have been replaced since. Those of the command may be a copy and
+/// an outdated key. So the repository's content decides between the two. A forged card can't bring in a third place or key.
+/// </summary>
+internal sealed class RestoredRepository(Layout layout, DeployedCluster cluster, IProgress<ProgressReport> progress)
+{
+    private const string CredentialsAdvice = "If these credentials can delete, choose others with `strongroom backup region store`.";
+
+    private readonly RegionFiles _regions = new(layout);
+
+    // How recently a key was in use, in ascending order.
+    private enum KeyUse
+    {
+        NotRecent,
+        NewestBackup,
+        AfterAllBackups,
+    }
+
+    private string Region => _regions.TargetOf(_regions.RegionOf(cluster)) ?? _regions.RegionOf(cluster);
+
+    /// <summary>
+    /// Uses the command's repository if the backup's does not work here, or was replaced by it. Otherwise the backup's credentials stay, because those of a
+    /// recovery may allow more.
+    /// </summary>
+    /// <param name="isChosenHere">Whether the deployment had its repository before the restore.</param>
+    public async Task ChoosePlaceAsync(RegionRecord source, string? key, bool isChosenHere, CancellationToken cancel)
+    {
+        RegionRecord? working = null;
+        try
+        {
+            if (_regions.Read(Region) is { } restored)
+            {
+                key = Convert.ToHexStringLower(_regions.ReadKey(Region));
+                if (source.Store == restored.Store && source.S3Encryption is null)
+                {
+                    source = source with { S3Encryption = restored.S3Encryption, S3KmsKey = restored.S3KmsKey };
+                }
+
+                await RegionStores.TryAsync(restored, cancel);
+                working = restored;
+            }
+        }
+        catch (RefusalException unusable)
+        {
+            progress.Warning(
+                $"The backup's own settings for the store don't work here, so those of this command replace them. {unusable.Message}\n"
+                    + $"Older logs are now read from {source.Store}. If that is a copy without the folder logs, copy that folder too.\n"
+                    + CredentialsAdvice
+            );
+        }
+
+        if (working is not null)
+        {
+            if (isChosenHere || IsPlaceOf(source, working.Store) || !await IsNamedByNewestBackupAsync(source, cancel))
+            {
+                return;
+            }
+
+            progress.Warning($"{source.Store} has replaced {working.Store} since the backup was made, so the restored cluster uses it.\n{CredentialsAdvice}");
+        }
+
+        if (key is not null)
+        {
+            _regions.Replace(Region, source, key, hasLogs: true);
+        }
+    }
+
+    /// <summary>Uses the command's key if it has replaced the backup's.</summary>
+    /// <param name="listed">The backups in <paramref name="store"/>.</param>
+    /// <returns>What the operator must do if neither is the present key. Otherwise null.</returns>
+    public async Task<RefusalException?> ChooseKeyAsync(RegionRecord store, ListedBackup[] listed, string? given, CancellationToken cancel)
+    {
+        if (!new RegionKeyFile(_regions.KeyFile(Region)).Exists)
+        {
+            return null;
+        }
+
+        var restored = _regions.ReadKeyText(Region);
+        var use = await FindUseAsync(store, listed, restored, cancel);
+        if (given is not null && IdOf(given) != IdOf(restored))
+        {
+            if (await FindUseAsync(store, listed, given, cancel) > use)
+            {
+                _regions.Replace(Region, store, given);
+                progress.Done($"it uses the region key {IdOf(given)} from --key, which has replaced the key {IdOf(restored)}");
+                return null;
+            }
+
+            progress.Warning($"The restored cluster keeps the region key {IdOf(restored)}. Nothing in {store.Store} shows that the key from --key is newer.");
+        }
+
+        if (use != KeyUse.NotRecent || NewestIn(listed)?.RegionKeyId is not { } present)
+        {
+            return null;
+        }
+
+        return new(
+            $"The restored cluster has the region key {IdOf(restored)}, but its newest backup in {store.Store} has the key {present}. "
+                + "It can't read the stored logs, and would use the replaced key for new logs and backups.",
+            $"Choose the key {present} again: {OwnCommand.In(layout, "backup region store", "--region", Region)} --store STORE --key FILE"
+        );
+    }
+
+    private static string IdOf(string key) => StoredBackupCard.IdOf(Convert.FromHexString(key));
+
+    private static bool IsPlaceOf(RegionRecord store, string? name) => store.Store.TrimEnd('/') == name?.TrimEnd('/');
+
+    private StoredBackupCard? NewestIn(IEnumerable<ListedBackup> listed) => listed.FirstOrDefault(backup => backup.Entry?.Content == cluster.Cluster)?.Card;
+
+    // The cards in a copy still name the original.
+    private async Task<bool> IsNamedByNewestBackupAsync(RegionRecord source, CancellationToken cancel)
+    {
+        var listed = await ListedBackup.ListAsync(source, cancel);
+        return IsPlaceOf(source, NewestIn(listed.Where(backup => backup.Entry?.NamedStore is not null))?.Backup.NamedStore);
+    }
+
+    private async Task<KeyUse> FindUseAsync(RegionRecord store, ListedBackup[] listed, string key, CancellationToken cancel)
+    {
+        var (id, newest) = (IdOf(key), NewestIn(listed));
+        var withKey = Array.FindAll(listed, backup => backup.Card?.RegionKeyId == id);
+        if (withKey is [])
+        {
+            return await OpensLogsAsync(new(store, Convert.FromHexString(key), cluster.Cluster), cancel) ? KeyUse.AfterAllBackups : KeyUse.NotRecent;
+        }
+
+        // A deployment can change its key after it has deleted this cluster.
+        var isUsedLater = withKey.Any(backup => backup.Entry!.Content != cluster.Cluster && backup.Entry.Created > newest?.Backup.Created);
+        return newest?.RegionKeyId == id || isUsedLater ? KeyUse.NewestBackup : KeyUse.NotRecent;
+    }
+
+    // Logs get a new key within seconds, so they show a change that no backup has followed. The new HSM's log shows nothing: it has the restored key.
+    private async Task<bool> OpensLogsAsync(LogStore logs, CancellationToken cancel)
+    {
+        try
+        {
+            foreach (var source in (await logs.ListSourcesAsync(cancel)).Except(new ClusterControl(layout).Hsms(cluster).Select(hsm => hsm.Hsm)))
+            {
+                var (pieces, growing) = await logs.ListFilesAsync(source, cancel);
+                if (growing.Max(StringComparer.Ordinal) is { } open)
+                {
+                    pieces.AddRange(await logs.ListPiecesAsync(source, open, cancel));
+                }
+
+                if (pieces.MaxBy(piece => piece.Written) is { } last && await logs.TryGetAsync(source, last, cancel) is not null)
+                {
+                    return true;
+                }
+            }
+        }
+        catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
+        {
+            progress.Warning($"The region key was not compared with the logs in {logs.Record.Store}: {failed.Message}");
+        }
+
+        return false;
+    }
+}
