@@ -177,6 +177,7 @@ internal static class RestoreCommand
                 AskAdmins = () => approvals.AskAdmins("to accept this"),
                 WaivesFipsProvider = parsed.GetValue(StoreCommand.WaiveFipsProvider),
                 ShowMissing = ShowMissing,
+                ConfirmOtherCas = ConfirmOtherCas,
             };
             var restore = new ClusterRestore(layout, input, new TerminalHsmCommands(), Screen.Progress, TimeProvider.System);
             var missing = await restore.RunAsync(cancel);
@@ -221,4 +222,7 @@ internal static class RestoreCommand
     }
 
     private static void ShowMissing(RefusalException part) => Screen.Error(part.Message, part.Remedy);
+
+    // Scripts may use other CAs, for example so that a drill does not need the offline ones.
+    private static bool ConfirmOtherCas() => Console.IsInputRedirected || Question.Confirm("Restore with these other identity CAs?", noTerminal: "");
 }

@@ -104,6 +104,11 @@ internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEn
         {
             CompareIdentityCas(input.Hsm.Ceremony, _options.IdentityCa, progress);
         }
+
+        if (existing is null && IdentityCaId.Differs(input.Hsm.Ceremony, _options.IdentityCa) && !input.ConfirmOtherCas())
+        {
+            throw new RefusalException("Nothing was restored.", "Name the folder of the cluster's identity CAs with --ceremony.");
+        }
     }
 
     /// <summary>Returns the root of trust of the new HSM.</summary>

@@ -13,6 +13,9 @@ public sealed record RestoreInput(string Path, BackupFile Backup, NewHsm Hsm, Re
 
     public string[] OptionsToContinue { get; init; } = [];
 
+    /// <summary>Asks whether to continue with other identity CAs than the backup's.</summary>
+    public Func<bool> ConfirmOtherCas { get; init; } = () => true;
+
     /// <summary>Called only if there is something to accept.</summary>
     public Func<WireAdminWord[]> AskAdmins { get; init; } = () => [];
 
