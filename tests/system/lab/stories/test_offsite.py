@@ -108,6 +108,7 @@ def test_newest_whole_backup_is_restored(lab: Lab) -> None:
     choose, writer, root = "strongroom backup region store --store", minio.options("vault", "writer"), minio.options("vault", "root")
     a.run(f"{choose} {minio.options('locked', 'root')} {KEY}")
     first = back_up(a)
+    assert " DEL " not in minio.run("ls --versions s3/locked/site/"), "a delete marker hides the locked probe"
 
     # A change of the repository copies the backups, and all machines use the new one.
     a.run(f"{choose} {writer} --s3-kms-key backups {KEY} --region eu-west-1")

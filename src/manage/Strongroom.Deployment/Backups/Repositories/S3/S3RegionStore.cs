@@ -84,9 +84,16 @@ internal sealed class S3RegionStore(RegionRecord store) : IRegionStore
         });
 
     // In a bucket with versions, deleting a name only hides its content behind a delete marker. A deleted backup must be gone, because it contains keys.
+    // A locked file must stay visible, or nothing would read or delete it later. So the versions are deleted instead of the name.
     public Task DeleteAsync(string name, CancellationToken cancel) =>
         AskAsync(async () =>
         {
+            if (await HasVersionsAsync(_prefix + name, cancel))
+            {
+                await DeleteVersionsAsync(_prefix + name, cancel);
+                return true;
+            }
+
             DeleteObjectResponse deleted;
             try
             {
@@ -185,13 +192,26 @@ internal sealed class S3RegionStore(RegionRecord store) : IRegionStore
         }
     }
 
+    // Returns false if the credentials may not list versions. In a bucket without versions, each id is "null".
+    private async Task<bool> HasVersionsAsync(string key, CancellationToken cancel)
+    {
+        try
+        {
+            return (await ListVersionsAsync(key, cancel)).Exists(version => version.Key == key && version.VersionId is not (null or "" or "null"));
+        }
+        catch (AmazonS3Exception refusal) when (IsRefusal(refusal))
+        {
+            return false;
+        }
+    }
+
     private async Task DeleteVersionsAsync(string key, CancellationToken cancel)
     {
         try
         {
-            // The markers go last. Otherwise an interruption would make an old version visible again.
+            // S3 lists the newest version first. That one and the markers go last, or a lock or an interruption would make an old version visible again.
             foreach (
-                var version in (await ListVersionsAsync(key, cancel)).Where(version => version.Key == key).OrderBy(version => version.IsDeleteMarker == true)
+                var version in (await ListVersionsAsync(key, cancel)).Where(version => version.Key == key).Reverse().OrderBy(version => version.IsDeleteMarker == true)
             )
             {
                 await Client.DeleteObjectAsync(_bucket, key, version.VersionId, cancel);
@@ -200,7 +220,7 @@ internal sealed class S3RegionStore(RegionRecord store) : IRegionStore
         catch (AmazonS3Exception refusal) when (IsRefusal(refusal))
         {
             throw new DeletionRefusedException(
-                $"s3://{_bucket}/{key} still has old versions: {CauseOf(refusal)}. Deleting them needs s3:ListBucketVersions and s3:DeleteObjectVersion, and the end of any object lock.",
+                $"s3://{_bucket}/{key} still has versions: {CauseOf(refusal)}. Deleting them needs s3:ListBucketVersions and s3:DeleteObjectVersion, and the end of any object lock.",
                 refusal
             );
         }

@@ -12,6 +12,7 @@ public sealed class S3StoreTests : IDisposable
     private readonly List<string> _tokens = [];
     private bool _hasVersions = true;
     private bool _mayDeleteVersions = true;
+    private string? _locked;
 
     [Theory]
     [InlineData(true)]
@@ -41,7 +42,22 @@ public sealed class S3StoreTests : IDisposable
         await DeleteAsync("aws_session_token = first");
         await DeleteAsync("aws_session_token = renewed");
         await DeleteAsync();
-        Assert.Equal(["first", "renewed", ""], _tokens);
+        Assert.Equal(["first", "renewed", ""], _tokens.Distinct());
+    }
+
+    // The version 1 is the newest.
+    [Theory]
+    [InlineData("1", "13")]
+    [InlineData("2", "123")]
+    public async Task Locked_file_stays_visible_until_it_can_be_deleted(string locked, string left)
+    {
+        _locked = locked;
+        Assert.True((await Assert.ThrowsAsync<DeletionRefusedException>(() => DeleteAsync())).IsLocked);
+        Assert.Equal(left, string.Concat(_versions.Select(version => version.Id)));
+
+        _locked = null;
+        await DeleteAsync();
+        Assert.Equal("p/a.json", Assert.Single(_versions).Key);
     }
 
     public void Dispose() => _folder.Dispose();
@@ -69,6 +85,11 @@ public sealed class S3StoreTests : IDisposable
         if (query.Count > 0 && !_mayDeleteVersions)
         {
             return WriteAsync(http, 403, "<Error><Code>AccessDenied</Code><Message>Access Denied</Message></Error>");
+        }
+
+        if (query["versionId"].ToString() == _locked)
+        {
+            return WriteAsync(http, 403, "<Error><Code>AccessDenied</Code><Message>Access Denied because object protected by object lock.</Message></Error>");
         }
 
         if (query.ContainsKey("versions"))
