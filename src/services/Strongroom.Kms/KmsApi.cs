@@ -147,6 +147,11 @@ catch (Exception failed) when (failed is IOException or UnauthorizedAccessExcept
 
     private AwsException Fail(Exception failed)
     {
+        if (_log.IsClosed)
+        {
+            return KmsErrors.Internal(failed.Message); // The health checks know this cause, and its end.
+        }
+
         _wasDiskFull = _log.IsDiskFull;
         _trouble = $"the log of calls can't be written: {failed.Message}";
         return KmsErrors.Internal(_trouble);

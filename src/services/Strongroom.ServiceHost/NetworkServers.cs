@@ -86,7 +86,7 @@ internal sealed class NetworkServers : IDisposable
         {
             Calls = _logged,
         };
-        _health = new ServersHealth(_endpoint, kms, xks, vault, kmip, calls, DescribeLoops, time);
+        _health = new ServersHealth(_endpoint, kms, xks, vault, kmip, calls, DescribeLoops, FindOutage, time);
         var metrics = new MetricsServer(() => AddressOf(xks), calls, _health, control, loggers, time);
         _servers =
         [
@@ -153,6 +153,9 @@ internal sealed class NetworkServers : IDisposable
             case SupervisorVerb.RestartKms:
                 _kms.Restart();
                 return [];
+            case SupervisorVerb.CloseTrail:
+                _trail.Close();
+                return [];
             case SupervisorVerb.Reload:
                 await _control.AskAsync(ControlRequests.Reload, cancel);
                 _endpoint.Reload();
@@ -189,7 +192,7 @@ internal sealed class NetworkServers : IDisposable
         }
     }
 
-    private Trouble? FindOutage(Calls calls) => DeploymentHealth.FindOutage(_control.Ask(ControlRequests.DescribeState).Outages, calls);
+    private Trouble? FindOutage(Calls calls) => _trail.IsClosed ? new("the machine is being removed") : DeploymentHealth.FindOutage(_control.Ask(ControlRequests.DescribeState).Outages, calls);
 
     // The change may affect the access key that DIR/env exports.
     private Dictionary<string, string> Run(IdentityOperation operation)

@@ -23,6 +23,9 @@ public sealed class TrailLog : IDisposable
     private long _room;
     private long _promised;
 
+    // Written under the lock.
+    private volatile bool _isClosed;
+
     /// <param name="folder">The folder of the log. It is created if it does not exist.</param>
     /// <param name="maxPart">The size in bytes after which the next part begins.</param>
     /// <param name="time">The wall clock.</param>
@@ -47,6 +50,12 @@ public sealed class TrailLog : IDisposable
     }
 
     public string Folder => _folder;
+
+    /// <summary>Whether the log refuses new events. See <see cref="TrailClosure"/>.</summary>
+    public bool IsClosed => _isClosed;
+
+    /// <summary>The name of the event with which a closed log ends, or null.</summary>
+    internal string? Boundary { get; private set; }
 
     internal EventLimits Limits { get; }
 
@@ -115,6 +124,7 @@ public sealed class TrailLog : IDisposable
     {
         lock (_lock)
         {
+            RequireOpen();
             BeginWhenDue();
             if (_promised > 0)
             {
@@ -132,6 +142,7 @@ public sealed class TrailLog : IDisposable
     {
         lock (_lock)
         {
+            RequireOpen();
             BeginWhenDue();
             var bytes = length + TrailChain.AddedLength;
             SetAside(bytes + _promised);
@@ -194,6 +205,44 @@ public sealed class TrailLog : IDisposable
                 DiskSync.File(_file.SafeFileHandle, _file.Name);
                 _file.Dispose();
             }
+        }
+    }
+
+    internal void Close()
+    {
+        lock (_lock)
+        {
+            _isClosed = true;
+        }
+    }
+
+    internal void Reopen()
+    {
+        lock (_lock)
+        {
+            (_isClosed, Boundary) = (false, null);
+        }
+    }
+
+    /// <summary>Appends an event to a closed log, unless calls that have begun must still append theirs.</summary>
+    internal void TryAppendBoundary(string name, ReadOnlySpan<byte> json)
+    {
+        lock (_lock)
+        {
+            if (_promised == 0)
+            {
+                BeginWhenDue();
+                Write(json, [json.Length]);
+                Boundary = name;
+            }
+        }
+    }
+
+    private void RequireOpen()
+    {
+        if (_isClosed)
+        {
+            throw new IOException("This machine is being removed from its cluster. Use another machine.");
         }
     }
 
@@ -303,6 +352,8 @@ public sealed class TrailLog : IDisposable
             _chain.Continue(value);
         }
 
+        Boundary = TrailClosure.BoundaryOf(TrailLines.Text(line));
+        _isClosed = Boundary is not null;
         _file = file;
         return true;
     }

@@ -22,6 +22,9 @@ public sealed class TrailMarker(TrailLog log, Func<TrailMark, CancellationToken,
 
     public required Func<(string Machine, string Server)> Writer { get; init; }
 
+    /// <summary>Whether no mark waits for its signature.</summary>
+    internal bool HasSignedAll => _isSigned;
+
     /// <summary>Called when somebody has deleted or shortened the newest part.</summary>
     public Action NoteCut { get; init; } = () => { };
 

@@ -17,4 +17,7 @@ public enum SupervisorVerb : byte
 
     /// <summary>Only for the servers: start the KMS again with its present settings.</summary>
     RestartKms = (byte)'s',
+
+    /// <summary>Only for the servers: refuse calls, and sign the end of the trail.</summary>
+    CloseTrail = (byte)'c',
 }

@@ -56,10 +56,9 @@ internal static class KmsStatements
         var since = history.Period.Since ?? DateTimeOffset.MinValue;
         var statements = Calls(kms, [.. (logs?.Logs ?? []).Select(log => (log, logs!.Verify(log, since, now)))], history, gaps, exports);
         LogGap[] uncovered = logs?.GapsIn(since, history.Period.Until) ?? [];
-        var ofRemovals = Array.FindAll(uncovered, gap => IsOfOrderlyRemoval(gap, logs!, history));
-        history.Uncovered.AddRange(uncovered.Except(ofRemovals));
-        gaps.AddRange(uncovered.Except(ofRemovals).Select(gap => gap.Text));
-        return statements.Concat(ofRemovals.Select(DescribeRemoval));
+        history.Uncovered.AddRange(uncovered);
+        gaps.AddRange(uncovered.Select(gap => gap.Text));
+        return statements;
     }
 
     /// <param name="logs">This machine's log is first.</param>
@@ -124,26 +123,6 @@ internal static class KmsStatements
         string[] arns = [.. (call["resources"] as JsonArray ?? []).Select(resource => $"{resource?["ARN"]}")];
         return Array.Find(arns, arn => arn.Contains(":kmip:", StringComparison.Ordinal)) ?? arns.FirstOrDefault();
     }
-
-    // The trail does not show whether a former machine was lost. An HSM that has logged its own erasure was removed in order.
-    private static bool IsOfOrderlyRemoval(LogGap gap, DeploymentLogs logs, LogHistory history) =>
-        gap.Cause == GapCause.UnknownEnd
-        && history
-            .Ever(Topic.Hsms)
-            .Where(entry => entry.Event is { Operation: AuditOperation.EraseHsm, Result: 0 })
-            .Any(entry => entry.Event.Detail.StartsWith(entry.Log.Hsm, StringComparison.Ordinal) && logs.EndsAtAnchorOf(gap.Log, entry.Log.Hsm));
-
-    // Changes are signed at once, so the evidence stays complete. But an erased HSM can't sign the last uses.
-    private static EvidenceStatement DescribeRemoval(LogGap gap) =>
-        new(
-            $"The machine of the log of calls {gap.Log} was removed, and all its signed calls have arrived. "
-                + $"If it still answered calls after {Period.Text(gap.Since)}, the last ones may be only in that machine's folder.",
-            EvidenceStatement.KmsLogged,
-            new JsonObject { ["gap"] = gap.ToJson() }
-        )
-        {
-            NeedsAttention = true,
-        };
 
     private static EvidenceStatement Describe(TrailSource log, TrailVerdict verdict, string? ownServer, List<string> gaps)
     {

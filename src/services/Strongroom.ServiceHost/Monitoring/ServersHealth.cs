@@ -20,6 +20,7 @@ internal sealed class ServersHealth(
     KmipServer kmip,
     CallCounters calls,
     Func<ControlState> describeLoops,
+    Func<Calls, Trouble?> findOutage,
     TimeProvider time
 )
 {
@@ -33,10 +34,10 @@ internal sealed class ServersHealth(
     public FrozenDictionary<string, CachedCheck<Trouble?>> Checks { get; } =
         new Dictionary<string, CachedCheck<Trouble?>>
         {
-            ["kms"] = Check(Calls.Aws, async cancel => await kms.FindTroubleAsync(cancel) ?? TroubleOf(endpoint.Report), describeLoops, time),
-            ["xks"] = Check(Calls.Xks, xks.FindTroubleAsync, describeLoops, time),
-            ["vault"] = Check(Calls.Vault, vault.FindTroubleAsync, describeLoops, time),
-            ["kmip"] = Check(Calls.Kmip, kmip.FindTroubleAsync, describeLoops, time),
+            ["kms"] = Check(Calls.Aws, async cancel => await kms.FindTroubleAsync(cancel) ?? TroubleOf(endpoint.Report), findOutage, time),
+            ["xks"] = Check(Calls.Xks, xks.FindTroubleAsync, findOutage, time),
+            ["vault"] = Check(Calls.Vault, vault.FindTroubleAsync, findOutage, time),
+            ["kmip"] = Check(Calls.Kmip, kmip.FindTroubleAsync, findOutage, time),
         }.ToFrozenDictionary();
 
     /// <summary>The number of custom key stores that can't be used. Null if it is not known now.</summary>
@@ -75,8 +76,8 @@ internal sealed class ServersHealth(
     public static ChildReport Report(string name, (bool IsServing, string Text) state) =>
         new(name, state.IsServing ? ChildState.Running : ChildState.Waiting, 0, 1, state.Text);
 
-    private static CachedCheck<Trouble?> Check(Calls calls, Func<CancellationToken, Task<Trouble?>> find, Func<ControlState> describe, TimeProvider time) =>
-        WatchedServer.Check(async cancel => await find(cancel) ?? DeploymentHealth.FindOutage(describe().Outages, calls), time);
+    private static CachedCheck<Trouble?> Check(Calls calls, Func<CancellationToken, Task<Trouble?>> find, Func<Calls, Trouble?> findOutage, TimeProvider time) =>
+        WatchedServer.Check(async cancel => await find(cancel) ?? findOutage(calls), time);
 
     private static Trouble? TroubleOf(ChildReport? endpoint) => endpoint is { State: ChildState.Running } ? null : new(FindingKind.EndpointFailing.Clause);
 

@@ -24,6 +24,7 @@ using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Servers.ControlPlane;
 using Strongroom.Metrics;
 using Strongroom.Store;
+using Strongroom.Trail;
 
 namespace Strongroom.Deployment.Machines.Port;
 
@@ -43,7 +44,8 @@ public sealed class MachineServer(
     TimeProvider time
 )
 {
-    private static readonly TimeSpan MemberWithin = TimeSpan.FromSeconds(0.5);
+    private static readonly TimeSpan MemberWithin = TimeSpan.FromSeconds(0.5),
+        TrailClosesWithin = TimeSpan.FromSeconds(15);
 
     private readonly ILogger _log = loggers.CreateLogger("machines");
 
@@ -189,7 +191,27 @@ public sealed class MachineServer(
             throw new RefusalException("Admins have not approved the removal of this machine.");
         }
 
+        if (!new ErasureReceiptFile(ErasureReceiptFile.PathOf(layout, hsm)).Exists)
+        {
+            await CloseTrailAsync(cancel);
+        }
+
         return (await new HsmMembership(layout, time).LeaveAsync(hsm, cancel)).ToArray();
+    }
+
+    // An erased HSM can't sign the last calls. If the trail does not close, the removal continues, and readers name the gap.
+    private async Task CloseTrailAsync(CancellationToken cancel)
+    {
+        if (await SupervisorSocket.AskAsync(layout.ServersSocket, SupervisorVerb.CloseTrail, cancel) is null)
+        {
+            return;
+        }
+
+        var poll = new PollTimer(TrailClosesWithin, time);
+        while (!poll.IsOver && !TrailClosure.IsClosed(new(new TrailFolders(layout).Own)))
+        {
+            await poll.PauseAsync(cancel);
+        }
     }
 
     private async Task<bool> IsRemovalApprovedAsync(MachineList list, Machine own, HsmRecord hsm, CancellationToken cancel)

@@ -20,6 +20,13 @@ public sealed class TrailService(Layout layout, CallLog calls, ControlPlaneClien
     // Until when a cut of the log is reported, by Environment.TickCount64.
     private long _cutUntil;
 
+    // Until when the log must stay closed, by the same clock.
+    private long _closedUntil;
+    private volatile bool _isClosed;
+
+    /// <summary>Whether calls are refused, because the machine leaves its cluster.</summary>
+    public bool IsClosed => _isClosed;
+
     /// <summary>The loops, for <see cref="Aws.Serving.WatchedLoops"/>.</summary>
     public (string Name, Func<CancellationToken, Task> Run)[] Loops => [("signing the log of calls", SignAsync), ("compressing the log of calls", KeepAsync)];
 
@@ -28,6 +35,9 @@ public sealed class TrailService(Layout layout, CallLog calls, ControlPlaneClien
         Environment.TickCount64 < Volatile.Read(ref _cutUntil)
             ? [.. _jobs.Failures, new(FindingKind.TrailCut.Code, "trail", FindingKind.TrailCut.Clause)]
             : _jobs.Failures;
+
+    /// <summary>Closes the log for the erasure of this machine's HSM. If an HSM still signs after a minute, the log opens again.</summary>
+    public void Close() => Volatile.Write(ref _closedUntil, Environment.TickCount64 + TimeSpan.MillisecondsPerMinute);
 
     private async Task SignAsync(CancellationToken stop)
     {
@@ -47,6 +57,14 @@ public sealed class TrailService(Layout layout, CallLog calls, ControlPlaneClien
                     NoteCut = () => Volatile.Write(ref _cutUntil, Environment.TickCount64 + TimeSpan.MillisecondsPerDay),
                     Writer = () => (control.Ask(ControlRequests.DescribeMachine).Name, new KmsFiles(layout).Read()?.Server ?? ""),
                 };
+                var closes = Environment.TickCount64 < Volatile.Read(ref _closedUntil);
+                _isClosed = closes || calls.Open().IsClosed;
+                if (_isClosed)
+                {
+                    await new TrailClosure(calls.Open(), marker, BoundaryEvent).RunAsync(closes, cancel);
+                    return;
+                }
+
                 var now = time.GetUtcNow();
                 commands.MoveTo(calls, looked ?? DeploymentLogs.FindSigned(_folders.Own)?.Signature!.Head.Time ?? DateTimeOffset.MinValue, now);
                 looked = now;
@@ -57,6 +75,9 @@ public sealed class TrailService(Layout layout, CallLog calls, ControlPlaneClien
 
     private async Task<MarkSignature?> SignMarkAsync(TrailMark mark, CancellationToken cancel) =>
         await control.AskAsync(ControlRequests.SignMark, mark, cancel) is { } signature ? MarkSignature.Parse(Encoding.UTF8.GetBytes(signature)) : null;
+
+    private byte[] BoundaryEvent(string name) =>
+        Encoding.UTF8.GetBytes(CallLog.EventOf("Strongroom", "AwsServiceEvent", name, [], time.GetUtcNow()).ToJsonString());
 
     private Task KeepAsync(CancellationToken stop)
     {

@@ -122,9 +122,6 @@ public sealed class DeploymentLogs
         return HasOtherMachines && gap.Overlaps(since, until) ? [gap] : [];
     }
 
-    /// <summary>Whether a log has all marks that the cluster knows, and this HSM has signed the last one.</summary>
-    public bool EndsAtAnchorOf(string log, string hsm) => _ends.AnchorOf(log) is { } anchor && anchor.Hsm == hsm && !_ends.IsBehind(anchor);
-
     /// <summary>Verifies one of the <see cref="Logs"/>.</summary>
     public TrailVerdict Verify(TrailSource log, DateTimeOffset since, DateTimeOffset now, TimeSpan? retention = null)
     {

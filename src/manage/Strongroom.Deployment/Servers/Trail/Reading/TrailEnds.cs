@@ -92,13 +92,13 @@ internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors
         var until = FindLatestCall(id, end);
 
         // A cluster that was restored has no anchor of a log that began after its backup.
-        if (anchors is null || anchor is { IsMember: true } || (until ?? end) < expiredBefore)
+        if (anchors is null || anchor is { IsMember: true } || (until ?? end) < expiredBefore || TrailClosure.IsClosed(listing.BranchesOf(id)[^1]))
         {
             return null;
         }
 
         var text =
-            $"The trail of the machine {Printable.Text(machine)} ends at {end:u}, and the machine has left the cluster. If it was lost, its last calls are missing.";
+            $"The trail of the machine {Printable.Text(machine)} ends at {end:u}, and the machine has left the cluster. It did not close its trail, so its last calls may be missing.";
         return new(id, GapCause.UnknownEnd, text) { Since = since, Until = until ?? DateTimeOffset.MaxValue };
     }
 

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Strongroom.Audit;
+using Strongroom.Aws.Logging;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Backups;
@@ -377,6 +378,63 @@ public sealed class TrailReaderTests : IDisposable
             Assert.Equal(new byte[wanted.Length], await ahead.GetAsync(wanted));
             Assert.Equal(read == 0 ? 1 : 1 + ReadAhead.MaxPieces, downloads);
         }
+    }
+
+    // After each step, a caller tries a call.
+    [Theory]
+    [InlineData("close close close close", false)]
+    [InlineData("close erase reopen restart", false)]
+    [InlineData("close restart erase reopen", false)]
+    [InlineData("close midnight erase reopen", false)]
+    [InlineData("close reopen close erase", false)]
+    [InlineData("begin close end close", false)]
+    [InlineData("begin close erase end", true)]
+    [InlineData("begin close reopen erase", true)]
+    [InlineData("close restart reopen erase", true)]
+    [InlineData("erase close", true)]
+    [InlineData("erase", true)]
+    public async Task Removed_machine_has_a_gap_unless_each_answered_call_is_found(string steps, bool hasGap)
+    {
+        await WriteAsync();
+        var (answered, isErased, begun) = (0, false, default(TrailPlace));
+        foreach (var run in steps.Split("restart"))
+        {
+            using var log = new TrailLog(Own, long.MaxValue, _time);
+            var marker = new TrailMarker(log, (mark, _) => Task.FromResult(isErased ? null : Sign(mark)), _time) { Writer = () => ("a", "kms-a") };
+            foreach (var step in run.Split(' '))
+            {
+                isErased |= step == "erase";
+                _time.Advance(TimeSpan.FromDays(step == "midnight" ? 1 : 0));
+                switch (step)
+                {
+                    case "close" or "reopen":
+                        await new TrailClosure(log, marker, EventOf).RunAsync(step == "close", CancellationToken.None);
+                        Assert.Equal(step == "close" || isErased, log.IsClosed);
+                        break;
+                    case "begin":
+                        begun = log.Promise(1000);
+                        break;
+                    case "end":
+                        begun!.Append(EventOf("Call"));
+                        answered++;
+                        break;
+                }
+
+                answered += Record.Exception(() => log.Append(EventOf("Call"))) is null ? 1 : 0;
+            }
+
+            begun?.Dispose();
+        }
+
+        await new LogShipper(_store, Id).RunAsync(LocalLogs.ListCallFiles(Own), _ => false, CancellationToken.None);
+        var listing = await ListAsync("b");
+        var anchor = new WireTrailAnchor(Id, "a", "hsm-a", false, _head!.Sequence, (ulong)_head.Time.ToUnixTimeSeconds(), _head.Chain.ToArray());
+        var found = TrailSearch.All.Read(listing.Logs[1]).Count(line => line.Contains("\"Call\"", StringComparison.Ordinal));
+
+        Assert.Equal(hasGap, new TrailEnds(listing, [anchor], []).FindGaps(default).Any());
+        Assert.True(hasGap || found == answered);
+
+        byte[] EventOf(string name) => Encoding.UTF8.GetBytes(CallLog.EventOf("Strongroom", "AwsServiceEvent", name, [], _time.Now).ToJsonString());
     }
 
     private static LogGap[] GapsOf(TrailSource log, DateTimeOffset expired = default) =>

@@ -1,0 +1,68 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
+namespace Strongroom.Trail;
+
+/// <summary>
+/// Closes the log of a machine that leaves its cluster. From the event <see cref="Closed"/> on, the log refuses events, so the servers refuse calls. That
+/// lasts, also over restarts, until an HSM has signed the event <see cref="Reopened"/>. So a log whose last signed event is the first one lacks no call.
+/// One loop uses this class.
+/// </summary>
+/// <param name="eventOf">Returns the management event of Strongroom with this name.</param>
+public sealed class TrailClosure(TrailLog log, TrailMarker marker, Func<string, byte[]> eventOf)
+{
+    internal const string Closed = "CloseTrail",
+        Reopened = "ReopenTrail";
+
+    /// <summary>Whether a log's last signed event has closed it.</summary>
+    public static bool IsClosed(TrailSource log)
+    {
+        if (log.Newest is not { Mark.Chain: { } chain })
+        {
+            return false;
+        }
+
+        // An erased HSM leaves the attempt to reopen the log unsigned.
+        var fromSigned = TrailSearch.All.ReadNewest(log, 2, CancellationToken.None).SkipWhile(line => !line.EndsWith(chain + "\"}", StringComparison.Ordinal));
+        return fromSigned.Select(BoundaryOf).ToArray() is [Closed] or [Closed, Reopened];
+    }
+
+    /// <summary>Takes the next step, and signs the log. Repeat it in place of the marker's while the log is closed.</summary>
+    /// <param name="closes">Whether to close the log, or to open it again.</param>
+    public async Task RunAsync(bool closes, CancellationToken cancel)
+    {
+        if (closes && !log.IsClosed)
+        {
+            await marker.RunAsync(isLast: true, cancel); // This also logs the refusals that were only counted.
+            log.Close();
+        }
+
+        var wanted = closes ? Closed : Reopened;
+        if (log.Boundary != wanted && (closes || log.Boundary is not null))
+        {
+            log.TryAppendBoundary(wanted, eventOf(wanted));
+        }
+
+        await marker.RunAsync(isLast: true, cancel);
+        if (!closes && (log.Boundary is null || marker.HasSignedAll))
+        {
+            log.Reopen();
+        }
+    }
+
+    /// <summary>Returns <see cref="Closed"/> or <see cref="Reopened"/> if a line is that event. Otherwise null.</summary>
+    internal static string? BoundaryOf(string line)
+    {
+        try
+        {
+            var logged = JsonNode.Parse(line) as JsonObject;
+            var name = $"{logged?["eventName"]}";
+            return name is Closed or Reopened && $"{logged!["eventSource"]} {logged["eventType"]}" == "strongroom AwsServiceEvent" ? name : null;
+        }
+        catch (Exception damaged) when (damaged is JsonException or ArgumentException)
+        {
+            return null;
+        }
+    }
+
+}
