@@ -7,6 +7,7 @@
 #include "cluster/pool.h"
 
 enum { RETURN_INTERVAL = 5000, HOME_INTERVAL = 15000 };  // milliseconds
+enum { MAX_QUESTIONS = 8 };
 
 void sr_cluster_renew_ticket(struct sr_cluster *cluster) {
   uint64_t due = atomic_load_explicit(&cluster->renew_at, memory_order_relaxed);
@@ -78,7 +79,8 @@ void sr_cluster_keep_up(struct sr_cluster *cluster) {
   uint64_t now = sr_now(), due = atomic_load_explicit(&cluster->return_at, memory_order_relaxed);
   sr_cluster_renew_ticket(cluster);
   if (sr_is_list_due(cluster, now)) ask_for_list(cluster);
-  if (sr_follow_is_due(cluster, now)) sr_follow(cluster, healthy_hsm(cluster));
+  // The question stays due if its idle link had ended. The application's next call may come too late to repeat it.
+  for (int i = 0; i < MAX_QUESTIONS && sr_follow_is_due(cluster, now); i++) sr_follow(cluster, healthy_hsm(cluster));
   if (now < due || !atomic_compare_exchange_strong(&cluster->return_at, &due, now + RETURN_INTERVAL)) return;
   keep_home_connected(cluster, now);
   return_to_best(cluster, now);

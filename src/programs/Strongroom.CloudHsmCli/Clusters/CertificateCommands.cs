@@ -33,6 +33,14 @@ internal static class CertificateCommands
             "request a certificate for a new key pair, which replaces the current pair when the certificate is installed; repeating the command returns the same request",
     };
 
+    private static readonly Option<bool> NoWait = new("--no-wait")
+    {
+        Description = "with --next-key, after a theft: don't wait 45 seconds for clients with a bundle to learn the key",
+    };
+
+    // Clients ask every 30 seconds, and repeat a failed request after ten.
+    private static readonly TimeSpan LearningTime = TimeSpan.FromSeconds(45);
+
     public static IEnumerable<Command> CreateAll(CommandShell shell)
     {
         yield return shell.Define(
@@ -40,7 +48,8 @@ internal static class CertificateCommands
             "Get a request for a new certificate of the cluster's key. Example: cluster certificate request --path cluster.csr",
             RequestAsync,
             RequestPath,
-            NextKey
+            NextKey,
+            NoWait
         );
         yield return shell.Define(
             "install",
@@ -58,19 +67,35 @@ internal static class CertificateCommands
         if (call.Parsed.GetValue(NextKey))
         {
             var next = await cluster.Client.CallAsync<RequestNextKeyRequest, RequestNextKeyReply>(new(), call.Cancel);
+            if (!call.Parsed.GetValue(NoWait))
+            {
+                await WaitForClientsAsync(call.Cancel);
+            }
+
             await File.WriteAllTextAsync(call.Need(RequestPath), next.Csr, call.Cancel);
             return new JsonObject
             {
                 ["path"] = call.Need(RequestPath),
                 ["next-cluster-key"] = next.KeySha256,
                 ["message"] =
-                    $"Before you install its certificate, let every client accept the key: configure-cli --next-cluster-key {next.KeySha256}. Do the same with configure-pkcs11. Clients with a bundle ask for the key only every 30 seconds while they make calls. Wait two minutes, and then until each has made another call. A client that misses the key fails when it next connects",
+                    $"Before you install its certificate, let every client accept the key: configure-cli --next-cluster-key {next.KeySha256}. Do the same with configure-pkcs11. Clients with a bundle learn the key while they make calls. Repeat `strongroom connect` on those that are idle or read-only. A client that misses the key fails when it next connects",
             };
         }
 
         var reply = await cluster.Client.CallAsync<RequestCertificateRequest, RequestCertificateReply>(new(), call.Cancel);
         await File.WriteAllTextAsync(call.Need(RequestPath), reply.Csr, call.Cancel);
         return new JsonObject { ["path"] = call.Need(RequestPath), ["message"] = "Certificate request written successfully" };
+    }
+
+    // The CA needs the request to issue a certificate. So this one wait covers every way to install the key.
+    private static async Task WaitForClientsAsync(CancellationToken cancel)
+    {
+        if (!Console.IsErrorRedirected)
+        {
+            await Console.Error.WriteLineAsync($"Waiting {LearningTime.TotalSeconds:0} seconds, so that clients with a bundle learn the next key.");
+        }
+
+        await new PollTimer(LearningTime) { Interval = LearningTime }.PauseAsync(cancel);
     }
 
     private static async Task<JsonNode> InstallAsync(Call call)

@@ -70,7 +70,7 @@ public sealed class CertificateTests : IDisposable
     {
         var told = Configuration("told.cfg", OldCa);
         var untold = Configuration("untold.cfg", OldCa);
-        var next = _cli.AsAdmin("cluster", "certificate", "request", "--next-key", "--path", _scratch["cluster.csr"])
+        var next = _cli.AsAdmin("cluster", "certificate", "request", "--next-key", "--no-wait", "--path", _scratch["cluster.csr"])
             .GetProperty("next-cluster-key")
             .GetString()!;
         Configure(told, "--next-cluster-key", next).MustSucceed();

@@ -5,7 +5,8 @@ from collections.abc import Callable
 from checks import harms
 from checks.harms import Harm, drop, nothing, on_each, send, shell, steps
 from checks.load import Load, assert_answers_in_time
-from machines.admins import ADMINS, ALICE, ROOTS, VAULT
+from machines.admins import ADMINS, ALICE, ROOTS, VAULT, key_of
+from machines.lab import Lab, find
 from machines.machine import ETCD, HSM, SERVERS, Machine
 from machines.network import ADDRESSES
 from machines.waiting import wait_for
@@ -71,6 +72,28 @@ def create_ca(_: Scene, machine: Machine) -> None:
     machine.run("openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -days 3000 -subj /CN=next -keyout next.key -out /media/next.crt")
 
 
+def announce_key(lab: Lab, options: str = "--no-wait") -> str:
+    admin = f"CLOUDHSM_ROLE=admin CLOUDHSM_PIN=alice:$(cat {VAULT}/alice.password)"
+    return find("([0-9a-f]{64})", lab["b"].run(f"{admin} cloudhsm-cli cluster certificate request --next-key {options} --path next.csr"))
+
+
+def install_key(scene: Scene) -> None:
+    """Also changes the customer's CA."""
+    b = scene.lab["b"]
+    create_ca(scene, b)
+    b.run("openssl x509 -req -in next.csr -CA /media/next.crt -CAkey next.key -days 999 -out cluster.crt")
+    b.run(f"strongroom certificate renew-cluster --signed-cert cluster.crt --trust-anchor /media/next.crt {ADMINS}")
+
+
+def replace_tls_key(scene: Scene, _: Machine) -> None:
+    """Like a script, this installs the key as soon as it has the request."""
+    key = announce_key(scene.lab, options="")
+    for name in scene.lab.members:
+        scene.lab[name].run(f"configure-cli --next-cluster-key {key} && configure-pkcs11 --next-cluster-key {key}")
+    scene.lab.client.run(f"strongroom approve {key_of('alice')}")
+    install_key(scene)
+
+
 EVENTS: dict[str, Event] = {
     "power-cut": in_turn(harms.cut_power, harms.restart),
     "stop": in_turn(shell("strongroom stop"), harms.restart),
@@ -96,5 +119,6 @@ EVENTS: dict[str, Event] = {
             on_each("abc", steps(approved(f"certificate renew-hsms {ROOTS}"), approved("endpoint certificate"))),
         )
     ),
+    "new-tls-key": planned(replace_tls_key),
     "new-customer-ca": planned(steps(create_ca, certify_cluster("/media/next.crt", "-CAkey next.key"))),
 }

@@ -3,9 +3,9 @@
 import json
 from contextlib import closing
 
-from checks.events import create_ca, replace_machine, unseal
+from checks.events import announce_key, install_key, replace_machine, unseal
 from checks.load import Load
-from machines.admins import ADMINS, VAULT, key_of
+from machines.admins import key_of
 from machines.lab import Lab, copy, find
 from machines.machine import HSM, ROOT
 from probe.promises import access_key_of
@@ -20,19 +20,6 @@ APPROVE = f"strongroom approve {key_of('alice')}"
 
 def page(name: str) -> str:
     return find(rf"^{name}\$ (.*)", (ROOT / "docs/operate/bundles.md").read_text())
-
-
-def announce_key(lab: Lab) -> str:
-    admin = f"CLOUDHSM_ROLE=admin CLOUDHSM_PIN=alice:$(cat {VAULT}/alice.password)"
-    return find("([0-9a-f]{64})", lab["b"].run(f"{admin} cloudhsm-cli cluster certificate request --next-key --path next.csr"))
-
-
-def install_key(scene: Scene) -> None:
-    """Also changes the customer's CA."""
-    b = scene.lab["b"]
-    create_ca(scene, b)
-    b.run("openssl x509 -req -in next.csr -CA /media/next.crt -CAkey next.key -days 999 -out cluster.crt")
-    b.run(f"strongroom certificate renew-cluster --signed-cert cluster.crt --trust-anchor /media/next.crt {ADMINS}")
 
 
 def start_program(scene: Scene, kind: str) -> None:
