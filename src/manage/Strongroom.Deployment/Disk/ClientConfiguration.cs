@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using Strongroom.Client;
+using Strongroom.Deployment.Disk.Clients;
 
 namespace Strongroom.Deployment.Disk;
 
@@ -49,7 +50,7 @@ public sealed record ClientConfiguration(ClientConfiguration.Cluster[] Clusters,
 
     /// <summary>Writes the file to the path that DIR/env names. Every user can read it.</summary>
     public void Write(Layout layout) =>
-        PrivateFile.Write(PathIn(layout), JsonSerializer.Serialize(this, DeploymentJson.Default.ClientConfiguration) + "\n", PrivateFile.Everyone);
+        ApplicationFile.Write(layout, PathIn(layout), JsonSerializer.Serialize(this, DeploymentJson.Default.ClientConfiguration) + "\n", PrivateFile.Everyone);
 
     /// <summary>Like <see cref="Write"/>, but keeps the options that a configure tool or a person has set for the same cluster.</summary>
     internal void WriteKeepingOptions(Layout layout)
@@ -59,6 +60,12 @@ public sealed record ClientConfiguration(ClientConfiguration.Cluster[] Clusters,
         {
             Keep(former, document["clusters"]![0]!, ["zone", "key_types", "options"]);
             Keep(former.Root, document, ["retry_seconds", "logging"]);
+
+            // In a folder that was moved or copied, the log's path is outdated.
+            if (former["ca_file"]?.ToString() == Clusters[0].CaFile)
+            {
+                Keep(former.Root, document, ["log"]);
+            }
         }
 
         // The configure tools replace "log" with "logging".
@@ -67,7 +74,7 @@ public sealed record ClientConfiguration(ClientConfiguration.Cluster[] Clusters,
             document.AsObject().Remove("log");
         }
 
-        PrivateFile.Write(PathIn(layout), document.ToJsonString(new JsonSerializerOptions { WriteIndented = true }) + "\n", PrivateFile.Everyone);
+        ApplicationFile.Write(layout, PathIn(layout), document.ToJsonString(new JsonSerializerOptions { WriteIndented = true }) + "\n", PrivateFile.Everyone);
 
         static void Keep(JsonNode from, JsonNode to, string[] names)
         {
@@ -139,7 +146,7 @@ public sealed record ClientConfiguration(ClientConfiguration.Cluster[] Clusters,
             }
         }
 
-        PrivateFile.Write(PathIn(layout), document.ToJsonString(new JsonSerializerOptions { WriteIndented = true }) + "\n", PrivateFile.Everyone);
+        ApplicationFile.Write(layout, PathIn(layout), document.ToJsonString(new JsonSerializerOptions { WriteIndented = true }) + "\n", PrivateFile.Everyone);
     }
 
     /// <summary>Replaces the addresses of a cluster's HSMs. Everything else stays, including what a configure tool wrote.</summary>
@@ -155,7 +162,7 @@ public sealed record ClientConfiguration(ClientConfiguration.Cluster[] Clusters,
             known["hsms"] = new JsonArray([.. hsms.Select(hsm => new JsonObject { ["address"] = hsm.Address, ["port"] = hsm.Port })]);
         }
 
-        PrivateFile.Write(PathIn(layout), document.ToJsonString(new JsonSerializerOptions { WriteIndented = true }) + "\n", PrivateFile.Everyone);
+        ApplicationFile.Write(layout, PathIn(layout), document.ToJsonString(new JsonSerializerOptions { WriteIndented = true }) + "\n", PrivateFile.Everyone);
     }
 
     /// <summary>Replaces individual addresses of a cluster's HSMs, even if a configure tool wrote them. HSMs on other machines keep their addresses.</summary>
@@ -173,7 +180,7 @@ public sealed record ClientConfiguration(ClientConfiguration.Cluster[] Clusters,
             hsm["address"] = moved.GetValueOrDefault(hsm["address"]!.GetValue<string>()) ?? hsm["address"]!.GetValue<string>();
         }
 
-        PrivateFile.Write(PathIn(layout), document.ToJsonString(new JsonSerializerOptions { WriteIndented = true }) + "\n", PrivateFile.Everyone);
+        ApplicationFile.Write(layout, PathIn(layout), document.ToJsonString(new JsonSerializerOptions { WriteIndented = true }) + "\n", PrivateFile.Everyone);
 
         static IEnumerable<JsonObject> HsmsOf(JsonObject known) =>
             (known["hsms"] as JsonArray ?? []).OfType<JsonObject>().Where(hsm => hsm["address"]?.GetValueKind() == JsonValueKind.String);

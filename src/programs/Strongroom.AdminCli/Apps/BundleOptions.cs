@@ -59,7 +59,7 @@ internal static class BundleOptions
         {
             if (!Bundle.Read(file).IsSame(present))
             {
-                present.Write(file);
+                present.Rewrite(file);
             }
         }
         catch (Exception denied) when (denied is IOException or UnauthorizedAccessException)

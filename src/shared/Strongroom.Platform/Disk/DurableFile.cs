@@ -10,27 +10,17 @@ public static class DurableFile
     /// <param name="draft">The name of the new file before it is renamed, in the same directory; null: a name that no other process
     /// uses.</param>
     /// <exception cref="IOException">A step failed. The old file still exists, unless only the fsync of the directory failed.</exception>
-    public static void Replace(string path, ReadOnlySpan<byte> content, UnixFileMode? mode, string? draft = null)
+    public static void Replace(string path, ReadOnlySpan<byte> content, UnixFileMode? mode, string? draft = null) =>
+        Write(path, content, mode, draft, keepsRights: false);
+
+    /// <summary>Like <see cref="Replace"/> for an existing file. On Linux, its owner, group, mode and ACL stay. An unchanged file is not written.</summary>
+    /// <exception cref="IOException">A step failed, or this user can't give a file that owner.</exception>
+    public static void Update(string path, ReadOnlySpan<byte> content)
     {
-        var beside = draft ?? $"{path}.{Environment.ProcessId}.new";
-        File.Delete(beside); // a killed process may have left it
-        try
+        if (!content.SequenceEqual(File.ReadAllBytes(path)))
         {
-            using (var file = Create(beside, mode))
-            {
-                file.Write(content);
-                DiskSync.File(file.SafeFileHandle, path);
-            }
-
-            File.Move(beside, path, overwrite: true);
+            Write(path, content, UnixFileMode.UserRead | UnixFileMode.UserWrite, draft: null, keepsRights: true);
         }
-        catch
-        {
-            File.Delete(beside);
-            throw;
-        }
-
-        DiskSync.DirectoryOf(path);
     }
 
     /// <summary>
@@ -87,5 +77,33 @@ public static class DurableFile
         }
 
         return file;
+    }
+
+    private static void Write(string path, ReadOnlySpan<byte> content, UnixFileMode? mode, string? draft, bool keepsRights)
+    {
+        var beside = draft ?? $"{path}.{Environment.ProcessId}.new";
+        File.Delete(beside); // a killed process may have left it
+        try
+        {
+            using (var file = Create(beside, mode))
+            {
+                file.Write(content);
+                if (keepsRights && OperatingSystem.IsLinux())
+                {
+                    FileRights.Copy(path, file.SafeFileHandle);
+                }
+
+                DiskSync.File(file.SafeFileHandle, path);
+            }
+
+            File.Move(beside, path, overwrite: true);
+        }
+        catch
+        {
+            File.Delete(beside);
+            throw;
+        }
+
+        DiskSync.DirectoryOf(path);
     }
 }

@@ -5,7 +5,7 @@ from contextlib import closing
 
 from checks.events import announce_key, install_key, replace_machine, unseal
 from checks.load import Load
-from machines.admins import key_of
+from machines.admins import ALICE, key_of
 from machines.lab import Lab, copy, find
 from machines.machine import HSM, ROOT
 from probe.promises import access_key_of
@@ -89,10 +89,38 @@ def test_stale_bundle_says_so_and_is_repaired(scene: Scene) -> None:
 
     a.run(f"strongroom iam key delete --access-key-id {access_key_of(client).split(':')[0]}")
     client.wait_until_refuses(CONNECT, "stale: .* refuses its access key")
+    assert "is stale" in client.run(page("client") + " 2>&1")
     client.run("""jq '.pin = "web:former-password"' web.bundle >old.bundle""")
     for _ in range(6):
         client.assert_refuses("strongroom connect old.bundle", "stale: .* refuses its password")
     start_program(scene, "C")
+
+
+def test_repeated_connect_keeps_the_access_to_every_file(scene: Scene) -> None:
+    a, client = scene.lab["a"], scene.lab.client
+    connect, files = f"{CONNECT} --dir daily", "find daily web.bundle -type f"
+    rights = f"{files} -printf '%p %U %G %m\\n' | sort"
+    client.run(connect)
+
+    # Unchanged files would not be written.
+    client.run(f"for file in $({files}); do echo >>$file; done; jq '.hsms |= .[:1]' web.bundle >short && mv short web.bundle")
+    client.run(f"chown 1234:2345 $({files}) && chmod 640 $({files})")
+    before = client.run(rights)
+    client.run(connect)
+    assert client.run(rights) == before
+
+    scene.lab.admins.run(a, f"strongroom app create other --out /media/other.bundle {ALICE}")
+    client.run("strongroom connect /media/other.bundle --dir daily")
+    assert client.run("stat -c %u:%a daily/env daily/endpoint/env").split() == ["0:600"] * 2
+
+
+def test_unchanged_bundle_outlives_its_only_machine(scene: Scene) -> None:
+    a, client = scene.lab["a"], scene.lab.client
+    connect = f"""jq '.hsms = ["{a.address}:2223"]' web.bundle >fixed.bundle && strongroom connect fixed.bundle --dir daily"""
+    client.run(connect)
+    replace_machine(scene, a)
+    for _ in range(3):
+        assert a.address not in find("Its HSMs: (.*)", client.run(connect))
 
 
 def test_bundles_work_with_mtls(lab: Lab) -> None:

@@ -31,6 +31,9 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
     /// <summary>Only in DIR/installed.json: the keys that this client has trusted before.</summary>
     public IReadOnlyList<string>? FormerClusterKeys { get; init; }
 
+    /// <summary>Only in DIR/installed.json: the earlier addresses from which this client has followed the cluster to <see cref="Hsms"/>.</summary>
+    public IReadOnlyList<string>? FormerHsms { get; init; }
+
     /// <summary>The URL for AWS's clients. Null if the deployment has no endpoint.</summary>
     public string? Endpoint { get; init; }
 
@@ -69,6 +72,9 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
     public static Bundle Read(string file) => BundleFiles.Read(file);
 
     public void Write(string file) => BundleFiles.Write(file, this);
+
+    /// <summary>Rewrites a file that has the same credentials. Its owner and permissions stay.</summary>
+    public void Rewrite(string file) => BundleFiles.Update(file, this);
 
     /// <summary>Returns the keys, CAs and addresses of <paramref name="newer"/> with the credentials of this bundle.</summary>
     public Bundle UpdateFrom(Bundle newer)

@@ -38,9 +38,19 @@ public static class BundleInstallation
 
         var known = newer is null ? WithLearned(given, installed, folder.ReadFacts(given.Cluster)) : given.UpdateFrom(newer);
         var bundle = await connection.UseAsync(known, client => LoginAsync(client, given, UserType.UnattendedUser, cancel), cancel);
-        var failure = bundle is { Endpoint: not null, AccessKeyId: not null } ? await EndpointTrial.RunAsync(bundle, TimeProvider.System, cancel) : null;
+        var failure = bundle is { Endpoint: not null, AccessKeyId: not null }
+            ? await EndpointTrial.RunAsync(bundle, isRepair: newer is not null, TimeProvider.System, cancel)
+            : null;
+
+        // Users who could read the former files must not get the credentials of another application.
+        folder.Create();
+        if (installed is null || UserOf(installed) != UserOf(bundle))
+        {
+            BundleFiles.DeleteInstalled(layout);
+        }
 
         Write(layout, bundle, connection);
+        var mayBeDrill = connection.Only is not null && !known.Hsms.Intersect(bundle.Hsms).Any();
         string[] former = installed is null ? [] : [.. installed.FormerClusterKeys ?? [], installed.ClusterKey];
         BundleFiles.WriteInstalled(
             layout,
@@ -50,6 +60,7 @@ public static class BundleInstallation
                 AccessKeyId = null,
                 SecretAccessKey = null,
                 FormerClusterKeys = [.. former.Append(given.ClusterKey).Except([bundle.ClusterKey])],
+                FormerHsms = mayBeDrill ? null : [.. given.Hsms.Union(FollowedHsms(given, installed)).Except(bundle.Hsms)],
             }
         );
         return (bundle, failure);
@@ -70,14 +81,20 @@ public static class BundleInstallation
         var isOfSameKey = given.ClusterKey.Equals(facts.Key, StringComparison.OrdinalIgnoreCase);
         var known = given with { ClusterKey = facts.Key, NextClusterKey = facts.NextKey ?? (isOfSameKey ? given.NextClusterKey : null) };
 
-        // Without a common HSM, this folder may be set up for a drill.
-        if (!installed.Hsms.Intersect(given.Hsms).Any())
+        if (FollowedHsms(given, installed) is [])
         {
             return known;
         }
 
         var learned = facts.Hsms.Select(hsm => IPAddress.TryParse(hsm.Host, out var address) ? new IPEndPoint(address, hsm.Port).ToString() : null);
         return known with { Hsms = [.. learned.OfType<string>().Union(given.Hsms)] };
+    }
+
+    // Returns the present and former addresses of this client. Empty if the bundle has none of them, because the folder may be set up for a drill.
+    private static string[] FollowedHsms(Bundle given, Bundle? installed)
+    {
+        string[] all = installed is null ? [] : [.. installed.Hsms, .. installed.FormerHsms ?? []];
+        return all.Intersect(given.Hsms).Any() ? all : [];
     }
 
     // The stale password of an unattended user counts only once, so a daily `connect` does not lock the application.
@@ -106,7 +123,6 @@ public static class BundleInstallation
     private static void Write(Layout layout, Bundle bundle, BundleConnection connection)
     {
         var folder = new ClientFolder(layout);
-        folder.Create();
         InstalledPrograms.LinkClients(layout);
         folder.WriteAuthority(bundle.ClusterCa);
         ClientConfiguration.Hsm[] hsms = [.. bundle.Hsms.Select(IPEndPoint.Parse).Select(hsm => new ClientConfiguration.Hsm(hsm.Address.ToString(), hsm.Port))];

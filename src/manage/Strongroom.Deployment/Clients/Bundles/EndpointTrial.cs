@@ -13,9 +13,10 @@ internal static class EndpointTrial
     // The server of another machine learns a new access key within a second.
     private static readonly TimeSpan Spreading = TimeSpan.FromSeconds(2);
 
+    /// <param name="isRepair">Whether to return a stale access key as a failure. It must not prevent the replacement of a stolen TLS key.</param>
     /// <returns>Null if the call has worked. Otherwise a failure that is not the bundle's fault: the load balancer may not exist yet.</returns>
     /// <exception cref="RefusalException">The bundle's CA or access key is stale.</exception>
-    public static async Task<string?> RunAsync(Bundle bundle, TimeProvider time, CancellationToken cancel)
+    public static async Task<string?> RunAsync(Bundle bundle, bool isRepair, TimeProvider time, CancellationToken cancel)
     {
         var errors = SslPolicyErrors.None;
         using var handler = new Outgoing().CreateHandler();
@@ -24,7 +25,7 @@ internal static class EndpointTrial
         using var http = new HttpClient(handler, disposeHandler: false) { Timeout = Within, MaxResponseContentBufferSize = 1 << 16 };
         try
         {
-            return await CallAsync(http, bundle, time, cancel);
+            return await CallAsync(http, bundle, isRepair, time, cancel);
         }
         catch (HttpRequestException failed) when (errors.HasFlag(SslPolicyErrors.RemoteCertificateChainErrors))
         {
@@ -44,7 +45,7 @@ internal static class EndpointTrial
         }
     }
 
-    private static async Task<string?> CallAsync(HttpClient http, Bundle bundle, TimeProvider time, CancellationToken cancel)
+    private static async Task<string?> CallAsync(HttpClient http, Bundle bundle, bool isRepair, TimeProvider time, CancellationToken cancel)
     {
         var signer = new RequestSigner(bundle.AccessKeyId!, bundle.SecretAccessKey!, bundle.Region!, "sts");
         var timer = new PollTimer(Spreading, time) { Interval = Spreading / 2 };
@@ -63,6 +64,11 @@ internal static class EndpointTrial
             if (Find(answer, "Code") != "InvalidClientTokenId")
             {
                 return Printable.Text(Find(answer, "Message") ?? $"HTTP status {(int)response.StatusCode}");
+            }
+
+            if (timer.IsOver && isRepair)
+            {
+                return $"the key {bundle.AccessKeyId} is stale. {BundleInstallation.NewCredentials}";
             }
 
             if (timer.IsOver)

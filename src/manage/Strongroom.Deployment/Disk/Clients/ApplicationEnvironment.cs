@@ -40,7 +40,7 @@ internal static class ApplicationEnvironment
         );
         if (!File.Exists(PathIn(layout)) || File.ReadAllText(PathIn(layout)) != text)
         {
-            PrivateFile.Write(PathIn(layout), text, PrivateFile.Everyone);
+            ApplicationFile.Write(layout, PathIn(layout), text, PrivateFile.Everyone);
         }
     }
 }

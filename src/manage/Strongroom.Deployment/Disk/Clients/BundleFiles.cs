@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using System.Text;
 using System.Text.Json;
 using Strongroom.Deployment.Clients.Bundles;
 
@@ -40,7 +41,9 @@ internal static class BundleFiles
         }
     }
 
-    public static void Write(string file, Bundle bundle) => PrivateFile.Write(file, JsonSerializer.Serialize(bundle, BundleJson.Default.Bundle) + "\n");
+    public static void Write(string file, Bundle bundle) => PrivateFile.Write(file, ToText(bundle));
+
+    public static void Update(string file, Bundle bundle) => DurableFile.Update(file, Encoding.UTF8.GetBytes(ToText(bundle)));
 
     public static Bundle? ReadDraft(string file) => File.Exists(DraftOf(file)) ? Read(DraftOf(file)) : null;
 
@@ -59,7 +62,13 @@ internal static class BundleFiles
     public static Bundle? ReadInstalled(Layout layout) =>
         File.Exists(layout.EnvironmentFile) && File.Exists(InstalledIn(layout)) ? Read(InstalledIn(layout)) : null;
 
-    public static void WriteInstalled(Layout layout, Bundle withoutSecrets) => Write(InstalledIn(layout), withoutSecrets);
+    public static bool IsInstalled(Layout layout) => File.Exists(InstalledIn(layout));
+
+    public static void WriteInstalled(Layout layout, Bundle withoutSecrets) => ApplicationFile.Write(layout, InstalledIn(layout), ToText(withoutSecrets));
+
+    public static void DeleteInstalled(Layout layout) => File.Delete(InstalledIn(layout));
+
+    private static string ToText(Bundle bundle) => JsonSerializer.Serialize(bundle, BundleJson.Default.Bundle) + "\n";
 
     private static string DraftOf(string file) => file + ".new";
 

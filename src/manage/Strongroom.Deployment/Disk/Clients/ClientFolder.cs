@@ -44,7 +44,7 @@ internal sealed class ClientFolder(Layout layout)
         return File.Exists(certificate) ? (certificate, entry!["client_key_path"]?.ToString()) : default;
     }
 
-    public void WriteAuthority(string pem) => PrivateFile.Write(Authority, pem, PrivateFile.Everyone);
+    public void WriteAuthority(string pem) => ApplicationFile.Write(layout, Authority, pem, PrivateFile.Everyone);
 
     public void CopyAuthority(string trustAnchorFile) => WriteAuthority(File.ReadAllText(trustAnchorFile));
 

@@ -76,7 +76,7 @@ public static class EndpointEnvironment
         string[] credentials = key is { } given
             ? [$"export AWS_ACCESS_KEY_ID={ShellWord.Quote(given.Id)}", $"export AWS_SECRET_ACCESS_KEY={ShellWord.Quote(given.Secret)}"]
             : ["unset AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY"];
-        WriteChanged(
+        WriteChanged(layout, 
             files.Environment,
             string.Join(
                 '\n',
@@ -90,7 +90,7 @@ public static class EndpointEnvironment
             ),
             PrivateFile.OwnerOnly
         );
-        WriteChanged(
+        WriteChanged(layout, 
             Path.Combine(layout.Programs, "aws"),
             only is null ? Wrapper : WrapperFor(only),
             PrivateFile.Everyone | UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute
@@ -182,11 +182,11 @@ public static class EndpointEnvironment
     private static AccessKey? AdministratorKey(EndpointFiles files) =>
         files.Records.Read().UserOfFirstAccount(EndpointFiles.Administrator)?.Keys.FirstOrDefault();
 
-    private static void WriteChanged(string file, string text, UnixFileMode mode)
+    private static void WriteChanged(Layout layout, string file, string text, UnixFileMode mode)
     {
         if (!File.Exists(file) || File.ReadAllText(file) != text)
         {
-            PrivateFile.Write(file, text, mode);
+            ApplicationFile.Write(layout, file, text, mode);
         }
     }
 }

@@ -1,6 +1,6 @@
 namespace Strongroom.Deployment.Disk.Clients;
 
-/// <summary>DIR/env. A shell sources this file to use the cluster. It may contain the password of a crypto user, so only its owner can read it.</summary>
+/// <summary>DIR/env. A shell sources this file to use the cluster. It may contain the password of a crypto user, so it is created for only its owner.</summary>
 public static class ShellEnvironment
 {
     private const string DirectoryLine = "export STRONGROOM_DIR=";
@@ -43,7 +43,7 @@ public static class ShellEnvironment
         string[] login = pin is null
             ? []
             : [$"export STRONGROOM_PIN={ShellWord.Quote(pin)}", "export CLOUDHSM_PIN=\"$STRONGROOM_PIN\"", "export CLOUDHSM_ROLE=crypto-user"];
-        PrivateFile.Write(
+        ApplicationFile.Write(layout, 
             layout.EnvironmentFile,
             string.Join('\n', [Title(layout), .. Begin(layout), .. Cluster(layout, tokenLabel), .. login, EndpointLine(layout), ""])
         );
@@ -59,7 +59,7 @@ public static class ShellEnvironment
         string[] lines = File.Exists(layout.EnvironmentFile) ? File.ReadAllLines(layout.EnvironmentFile) : [Title(layout), .. Begin(layout)];
         if (!lines.Contains(EndpointLine(layout)))
         {
-            PrivateFile.Write(layout.EnvironmentFile, string.Join('\n', [.. lines.Where(line => line != SharedEndpointLine), EndpointLine(layout), ""]));
+            ApplicationFile.Write(layout, layout.EnvironmentFile, string.Join('\n', [.. lines.Where(line => line != SharedEndpointLine), EndpointLine(layout), ""]));
         }
 
         ApplicationEnvironment.Write(layout);
@@ -71,7 +71,7 @@ public static class ShellEnvironment
         var lines = File.Exists(layout.EnvironmentFile) ? File.ReadAllLines(layout.EnvironmentFile) : [];
         if (lines.Contains(SharedEndpointLine))
         {
-            PrivateFile.Write(layout.EnvironmentFile, string.Join('\n', lines.Select(line => line == SharedEndpointLine ? OwnEndpointLine : line)) + "\n");
+            ApplicationFile.Write(layout, layout.EnvironmentFile, string.Join('\n', lines.Select(line => line == SharedEndpointLine ? OwnEndpointLine : line)) + "\n");
         }
     }
 
@@ -104,7 +104,7 @@ public static class ShellEnvironment
 
         if (!current.SequenceEqual(lines))
         {
-            PrivateFile.Write(layout.EnvironmentFile, string.Join('\n', current) + "\n");
+            ApplicationFile.Write(layout, layout.EnvironmentFile, string.Join('\n', current) + "\n");
         }
 
         ApplicationEnvironment.Write(layout);

@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
+using Strongroom.Deployment.Disk.Clients;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Deployment.Upgrades;
@@ -129,7 +130,7 @@ public sealed class EndpointFiles(Layout layout)
 
     internal string ReadCertificate() => File.ReadAllText(Certificate);
 
-    internal void WriteAuthority(string pem) => PrivateFile.Write(Authority, pem, PrivateFile.Everyone);
+    internal void WriteAuthority(string pem) => ApplicationFile.Write(layout, Authority, pem, PrivateFile.Everyone);
 
     internal void WriteRsaCertificate(string certificateAndKey) => PrivateFile.Write(RsaCertificate, certificateAndKey);
 

@@ -1,0 +1,19 @@
+using System.Text;
+
+namespace Strongroom.Deployment.Disk.Clients;
+
+/// <summary>Writes the files that applications read. On a client, operators give their applications access to them, and a repeated `connect` must keep it.</summary>
+internal static class ApplicationFile
+{
+    /// <param name="mode">The mode of a new file, and of every file in a deployment.</param>
+    public static void Write(Layout layout, string path, string text, UnixFileMode mode = PrivateFile.OwnerOnly)
+    {
+        if (File.Exists(path) && BundleFiles.IsInstalled(layout) && !new ClientFolder(layout).IsInDeployment)
+        {
+            DurableFile.Update(path, Encoding.UTF8.GetBytes(text));
+            return;
+        }
+
+        PrivateFile.Write(path, text, mode);
+    }
+}

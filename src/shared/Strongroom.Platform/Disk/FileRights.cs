@@ -1,0 +1,71 @@
+using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
+using Microsoft.Win32.SafeHandles;
+
+namespace Strongroom.Files;
+
+/// <summary>The owner, group, mode and ACL of a file.</summary>
+[SupportedOSPlatform("linux")]
+internal static partial class FileRights
+{
+    private const string Acl = "system.posix_acl_access";
+    private const int MaxAclBytes = 1 << 16;
+    private const UnixFileMode Special = UnixFileMode.SetUser | UnixFileMode.SetGroup | UnixFileMode.StickyBit;
+
+    // From statx(2). The layout is the same on every architecture.
+    private const int WorkingDirectory = -100;
+    private const uint UserAndGroup = 0x18;
+    private const int StatusBytes = 256;
+    private const int UserOffset = 20;
+    private const int GroupOffset = 24;
+
+    /// <summary>Gives a new file the rights of the file that it will replace.</summary>
+    /// <exception cref="IOException">Some users would lose their access.</exception>
+    public static void Copy(string path, SafeFileHandle draft)
+    {
+        var mode = File.GetUnixFileMode(path) & ~Special;
+        var descriptor = (int)draft.DangerousGetHandle();
+        Span<byte> status = stackalloc byte[StatusBytes];
+        Require(statx(WorkingDirectory, path, 0, UserAndGroup, status) == 0, path);
+        var hasOwner = fchown(descriptor, BitConverter.ToUInt32(status[UserOffset..]), BitConverter.ToUInt32(status[GroupOffset..])) == 0;
+        Require(hasOwner || mode.HasFlag(UnixFileMode.OtherRead), path);
+
+        var acl = new byte[MaxAclBytes];
+        var length = getxattr(path, Acl, acl, MaxAclBytes);
+        if (length > 0)
+        {
+            Require(fsetxattr(descriptor, Acl, acl, (nuint)length, 0) == 0, path);
+        }
+        else
+        {
+            // The draft may have inherited an ACL from its folder.
+            _ = fremovexattr(descriptor, Acl);
+        }
+
+        File.SetUnixFileMode(draft, mode);
+    }
+
+    private static void Require(bool isDone, string path)
+    {
+        if (!isDone)
+        {
+            var cause = Marshal.GetLastPInvokeErrorMessage();
+            throw new IOException($"Cannot keep the owner and permissions of {path}: {cause}. Repeat the command as root.");
+        }
+    }
+
+    [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int statx(int directory, string path, int flags, uint mask, Span<byte> status);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int fchown(int file, uint user, uint group);
+
+    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial nint getxattr(string path, string name, Span<byte> value, nuint size);
+
+    [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int fsetxattr(int file, string name, ReadOnlySpan<byte> value, nuint size, int flags);
+
+    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int fremovexattr(int file, string name);
+}
