@@ -261,7 +261,41 @@ bool sr_path_status(const char *path, struct sr_file_status *status) {
   return stat(path, &s) == 0 && describe(&s, status);
 }
 
+// Asking with prctl could itself kill the program.
+static bool may_have_seccomp_filter(void) {
+  char status[4096] = "";
+  int fd = sr_file_open("/proc/thread-self/status");
+  if (fd < 0) return true;
+  bool is_read = read(fd, status, sizeof status - 1) > 0;
+  close(fd);
+  return !is_read || strstr(status, "\nSeccomp:\t0") == NULL;
+}
+
+// Needs only the system calls of the log. One write covers the whole old text, so the file is never truncated.
+static bool overwrite(const char *path, const char *text, size_t size) {
+  enum { MIN_SIZE = 4096 };  // simultaneous writers then write the same length
+  int fd = open(path, O_WRONLY | O_CREAT | O_DSYNC | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK, 0644);
+  if (fd < 0) return false;
+  struct stat old;
+  size_t total = size > MIN_SIZE ? size : MIN_SIZE;
+  if (fstat(fd, &old) == 0 && (size_t)old.st_size > total) total = (size_t)old.st_size;
+  char *padded = malloc(total);
+  bool is_written = false;
+  if (padded != NULL) {
+    memset(padded, ' ', total);
+    memcpy(padded, text, size);
+    errno = ENOSPC;  // a short write does not set it
+    is_written = write(fd, padded, total) == (ssize_t)total;
+  }
+  int cause = errno;
+  free(padded);
+  close(fd);
+  errno = cause;
+  return is_written;
+}
+
 bool sr_file_publish(const char *path, const char *text, size_t size) {
+  if (may_have_seccomp_filter()) return overwrite(path, text, size);
   char draft[1100];
   snprintf(draft, sizeof draft, "%s.XXXXXX", path);
   int fd = mkostemp(draft, O_CLOEXEC);

@@ -1,4 +1,9 @@
 // Tests how a library with a learned file follows its cluster. Each `serves` is a new run of a program.
+#include <linux/filter.h>
+#include <linux/seccomp.h>
+#include <stddef.h>
+#include <sys/prctl.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #include "api/instance.h"
@@ -179,6 +184,27 @@ static void Expired_certificate_is_refused(void) {
   mock_stop(&expired);
 }
 
+// Fails under QEMU, which has no seccomp.
+static bool forbid(unsigned call) {
+  struct sock_filter rules[] = {
+      BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, nr)),
+      BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, call, 0, 1),
+      BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_KILL_PROCESS),
+      BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
+  };
+  struct sock_fprog filter = {sizeof rules / sizeof *rules, rules};
+  return prctl(PR_SET_NO_NEW_PRIVS, 1L, 0L, 0L, 0L) == 0 && prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &filter) == 0;
+}
+
+// The filter stays for the remaining tests.
+static void Program_under_a_seccomp_filter_stores_what_it_learns(void) {
+  if (!forbid(SYS_fchmod)) return;
+  CHECK(forbid(SYS_fsync));
+  Announced_key_replaces_the_first_under_any_CA();
+  Discarded_next_key_is_forgotten();
+  Damaged_file_is_replaced();
+}
+
 int main(void) {
   mock_start(&hsm, 0);
   mock_start(&later, 0);
@@ -196,6 +222,7 @@ int main(void) {
   RUN(Damaged_file_is_replaced);
   RUN(Failure_to_store_is_logged);
   RUN(Expired_certificate_is_refused);
+  RUN(Program_under_a_seccomp_filter_stores_what_it_learns);
   mock_stop(&hsm);
   mock_stop(&later);
   return CHECK_END();
