@@ -62,6 +62,9 @@ static void doubt_verdict(struct sr_session *s, const struct sr_operation *o, CK
 static CK_RV explain_loss(const struct sr_call *call, CK_RV rv) {
   if (rv == CKR_DEVICE_ERROR && call->outcome == SR_LOST)
     return sr_refuse(CKR_OPERATION_NOT_INITIALIZED, "the operation was lost with the connection to the HSM");
+  // The operation is open in the library, so the application has not forgotten its Init.
+  if (rv == CKR_OPERATION_NOT_INITIALIZED)
+    return sr_refuse(rv, "the operation was lost: its HSM has restarted, or was unreachable for too long");
   return rv;
 }
 
