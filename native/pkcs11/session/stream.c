@@ -131,6 +131,7 @@ static CK_RV in_parts(struct sr_session *s, uint64_t use, const CK_BYTE *in, CK_
   while (true) {
     CK_RV rv = try_in_parts(s, use, in, in_size, signature, result);
     if (rv != CKR_OPERATION_NOT_INITIALIZED || --attempts == 0) return rv;
+    sr_log(SR_LOG_INFO, "the call has not failed yet: the library begins the lost operation again");
     sr_result_free(result);
     o->total_in = 0;
   }
