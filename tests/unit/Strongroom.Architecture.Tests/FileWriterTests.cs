@@ -32,7 +32,7 @@ public sealed partial class FileWriterTests
         // Repairs and checks that this machine's KMS server has begun. Commands use its socket.
         "DamagedRecords KeyCheck OlderRecords SetAsideRecords",
         // The ways to write a file.
-        "DurableCopy PrivateFile",
+        "ApplicationFile DurableCopy PrivateFile",
     ];
 
     [Fact]
