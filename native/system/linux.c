@@ -17,7 +17,6 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "base/cbor.h"
 #include "base/system.h"
 
 const bool sr_system_forks = true;
@@ -224,15 +223,6 @@ int sr_local_accept(int listener, uint64_t user) {
     return fd;
   close(fd);
   return -1;
-}
-
-size_t sr_local_send(int fd, const struct sr_piece *pieces, unsigned count) {
-  enum { MAX_PIECES = 128 };
-  struct iovec parts[MAX_PIECES];
-  struct msghdr message = {.msg_iov = parts, .msg_iovlen = count < MAX_PIECES ? count : MAX_PIECES};
-  for (size_t i = 0; i < message.msg_iovlen; i++) parts[i] = (struct iovec){(void *)pieces[i].data, pieces[i].size};
-  ssize_t sent = sendmsg(fd, &message, MSG_NOSIGNAL | MSG_DONTWAIT);
-  return sent > 0 ? (size_t)sent : 0;
 }
 
 const char *sr_config_file(const char *name, char *room, size_t size) {

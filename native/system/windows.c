@@ -170,9 +170,6 @@ void sr_socket_close(int fd) { closesocket(fd); }
 bool sr_local_place(int fd, char *place, size_t size) { return (void)fd, (void)place, (void)size, false; }
 int sr_local_listen(const uint8_t name[16]) { return (void)name, -1; }
 int sr_local_accept(int listener, uint64_t user) { return (void)listener, (void)user, -1; }
-size_t sr_local_send(int fd, const struct sr_piece *pieces, unsigned count) {
-  return (void)fd, (void)pieces, (void)count, 0;
-}
 
 const char *sr_config_file(const char *name, char *room, size_t size) {
   const char *data = sr_environment("ProgramData", (char[MAX_PATH]){0}, MAX_PATH);

@@ -78,7 +78,7 @@ static void Pieces_arrive_in_order_when_the_socket_takes_only_some(void) {
     for (int batch = 0; batch < 2; batch++) {
       for (unsigned i = 0; i < cases[n].count; i++, total += cases[n].size)
         pieces[i] = (struct sr_piece){data + total, cases[n].size};
-      CHECK(sr_connection_send_or_add(&shared.connection, pieces, cases[n].count));
+      CHECK(sr_connection_add(&shared.connection, pieces, cases[n].count));
     }
     for (size_t have = 0; have < total; have += (size_t)read(peer, arrived + have, sizeof arrived - have))
       sr_connection_flush(&shared.connection);

@@ -88,11 +88,9 @@ void sr_socket_close(int socket);
 // Writes the `place` of ConnectLocalSocket. False: the TCP socket's peer is another machine, or the system can't tell.
 bool sr_local_place(int socket, char *place, size_t size);
 // These return a socket, or -1. Neither waits.
+// Send with sr_socket_send. The documented seccomp filter does not allow sendmsg.
 int sr_local_listen(const uint8_t name[16]);
 int sr_local_accept(int listener, uint64_t user);  // fails if another user has connected
-// Returns how many bytes the socket has taken without waiting. 0 after a failure.
-struct sr_piece;
-size_t sr_local_send(int socket, const struct sr_piece *pieces, unsigned count);
 
 // Files. Failures set errno. An open file can be renamed.
 

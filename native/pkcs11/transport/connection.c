@@ -74,28 +74,11 @@ static bool add_records(struct sr_connection *c, const struct sr_piece *pieces, 
   return good;
 }
 
-static bool add_unsent(struct sr_connection *c, const struct sr_piece *pieces, unsigned count, size_t sent) {
-  for (const struct sr_piece *piece = pieces; piece < pieces + count; piece++) {
-    if (sent < piece->size && !sr_buffer_append(&c->output, piece->data + sent, piece->size - sent)) return false;
-    sent -= sent < piece->size ? sent : piece->size;
-  }
-  return true;
-}
-
 bool sr_connection_add(struct sr_connection *c, const struct sr_piece *pieces, unsigned count) {
   if (c->tls != NULL) return add_records(c, pieces, count) && take_tls_output(c);
-  return add_unsent(c, pieces, count, 0);
-}
-
-// The kernel needs more time for several short pieces than a copy takes. The room is reserved first, so that a lack of
-// memory never follows a request that was sent.
-bool sr_connection_send_or_add(struct sr_connection *c, const struct sr_piece *pieces, unsigned count) {
-  enum { MIN_AVERAGE = 512 };
-  size_t size = 0;
-  for (unsigned i = 0; i < count; i++) size += pieces[i].size;
-  if (c->tls != NULL || c->output.end > c->output.start || size < count * MIN_AVERAGE)
-    return sr_connection_add(c, pieces, count);
-  return sr_buffer_reserve(&c->output, size) && add_unsent(c, pieces, count, sr_local_send(c->fd, pieces, count));
+  for (const struct sr_piece *piece = pieces; piece < pieces + count; piece++)
+    if (piece->size > 0 && !sr_buffer_append(&c->output, piece->data, piece->size)) return false;
+  return true;
 }
 
 void sr_connection_discard(struct sr_connection *c) { sr_buffer_free(&c->output); }

@@ -67,8 +67,6 @@ void sr_connection_abandon(struct sr_connection *c);
 
 // Copies the data to the output, in as few TLS records as possible. Returns false if there is not enough memory.
 bool sr_connection_add(struct sr_connection *c, const struct sr_piece *pieces, unsigned count);
-// The same, but long data on a Unix socket is sent at once, without a copy.
-bool sr_connection_send_or_add(struct sr_connection *c, const struct sr_piece *pieces, unsigned count);
 // Drops the output. Nothing more can be sent afterwards.
 void sr_connection_discard(struct sr_connection *c);
 // Sends as much of the output as the socket takes without waiting.

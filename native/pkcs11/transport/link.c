@@ -266,9 +266,8 @@ static void write_requests(struct sr_link *link) {
     count += sr_writer_pieces(&call->frame, pieces + count);
   }
   link->has_writer = true;
-  bool is_alone = !link->has_reader && link->sent.first == NULL;
   unlock(link);
-  bool is_added = (is_alone ? sr_connection_send_or_add : sr_connection_add)(&link->connection, pieces, count);
+  bool is_added = sr_connection_add(&link->connection, pieces, count);
   pthread_mutex_lock(&link->lock);
   if (!is_added) break_link(link, SR_IO_MEMORY);
   if (link->is_broken) fail_all(link, &batch, is_added ? SR_UNSENT : SR_NO_MEMORY, SR_IO_CLOSED);

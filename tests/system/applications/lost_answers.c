@@ -1,4 +1,4 @@
-// Loses the answers of real HSMs to calls that must not take effect twice. Its send, sendmsg and recv replace the system's.
+// Loses the answers of real HSMs to calls that must not take effect twice. Its send and recv replace the system's.
 // Arguments: the user's PIN, and a new one.
 #define _GNU_SOURCE
 #include <stdbool.h>
@@ -6,7 +6,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
 #include "pkcs11.h"
@@ -20,11 +19,6 @@ static bool loses, has_sent;
 ssize_t send(int fd, const void *data, size_t size, int flags) {
   has_sent = true;
   return sendto(fd, data, size, flags, NULL, 0);
-}
-
-ssize_t sendmsg(int fd, const struct msghdr *message, int flags) {
-  has_sent = true;
-  return syscall(SYS_sendmsg, fd, message, flags);
 }
 
 // The answer has arrived, so the HSM has executed the request.
