@@ -78,7 +78,7 @@ internal sealed class KmsApi
         catch (AwsException refused)
         {
             (answer, refusal) = (null, refused);
-NamedKeys.Note(call, State);
+            NamedKeys.Note(call, State);
         }
 
         try
@@ -108,13 +108,22 @@ NamedKeys.Note(call, State);
     }
 
     /// <summary>Logs a request that is not valid. The event has its keys, but none of the unchecked parameters.</summary>
-public async Task LogInvalidAsync(AwsCall call, AwsException refusal) { NamedKeys.Note(call, State);
-try { var written = TrailEvent.Write(call with { Input = [] }, _time.GetUtcNow(), null, refusal); await _trail.AppendAsync(written.Span, Aws.Serving.Stages.ShouldYield); refusal.IsLogged = true; }
-catch (Exception failed) when (failed is IOException or UnauthorizedAccessException) {
-// The call is refused anyway, and its own error says more.
-} }
+    public async Task LogInvalidAsync(AwsCall call, AwsException refusal)
+    {
+        NamedKeys.Note(call, State);
+        try
+        {
+            var written = TrailEvent.Write(call with { Input = [] }, _time.GetUtcNow(), null, refusal);
+            await _trail.AppendAsync(written.Span, Aws.Serving.Stages.ShouldYield);
+            refusal.IsLogged = true;
+        }
+        catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
+        {
+            // The call is refused anyway, and its own error says more.
+        }
+    }
 
-// If something is not found or not ready, another server may have created it or made it ready a moment ago. So this reads the newest
+    // If something is not found or not ready, another server may have created it or made it ready a moment ago. So this reads the newest
     // records and tries again.
     private async Task<JsonObject> DoTwiceAsync(AwsCall call, CancellationToken cancel)
     {

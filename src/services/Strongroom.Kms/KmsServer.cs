@@ -187,7 +187,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
 
     public Task LogInvalidAsync(AwsCall call, AwsException refusal) => Running?.Api.LogInvalidAsync(call, refusal) ?? Task.CompletedTask;
 
-public void Forecast(AwsCall call) =>
+    public void Forecast(AwsCall call) =>
         (Running is { Api: var api } ? api : throw KmsErrors.Unavailable($"the KMS does not serve: {_outage.Text}")).Forecast.Check(call);
 
     /// <summary>Returns the regions in which an account has keys. Empty while the KMS does not serve.</summary>

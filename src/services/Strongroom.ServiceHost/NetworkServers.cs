@@ -192,7 +192,8 @@ internal sealed class NetworkServers : IDisposable
         }
     }
 
-    private Trouble? FindOutage(Calls calls) => _trail.IsClosed ? new("the machine is being removed") : DeploymentHealth.FindOutage(_control.Ask(ControlRequests.DescribeState).Outages, calls);
+    private Trouble? FindOutage(Calls calls) =>
+        _trail.IsClosed ? new("the machine is being removed") : DeploymentHealth.FindOutage(_control.Ask(ControlRequests.DescribeState).Outages, calls);
 
     // The change may affect the access key that DIR/env exports.
     private Dictionary<string, string> Run(IdentityOperation operation)

@@ -7,40 +7,77 @@ namespace Strongroom.Trail;
 /// The refusals of one caller that wait to be logged. One event stands only for those with the same keys, operation and error, so that a search for any of
 /// them finds it. Not thread-safe.
 /// </summary>
-public sealed class CountedRefusals {
-/// <summary>Refusals of further kinds share one event, which every search reports.</summary>
-public const int MaxKinds = 100;
+public sealed class CountedRefusals
+{
+    /// <summary>Refusals of further kinds share one event, which every search reports.</summary>
+    public const int MaxKinds = 100;
 
-internal const string Mixed = "mixed-refusals";
+    internal const string Mixed = "mixed-refusals";
 
-private readonly OrderedDictionary<string, (JsonObject Newest, long Others, string? Since)> _kinds = [];
+    private readonly OrderedDictionary<string, (JsonObject Newest, long Others, string? Since)> _kinds = [];
 
-internal bool IsEmpty => _kinds.Count == 0;
+    internal bool IsEmpty => _kinds.Count == 0;
 
-/// <summary>Returns the period of the refusals that an event has only counted. Null if there are none that concern a search.</summary>
-/// <param name="matches">Whether the search has selected the event.</param>
-public static (DateTimeOffset Since, DateTimeOffset Until)? FindPeriod(string line, bool matches) {
-if (!line.Contains("\"refusalsSince\"", StringComparison.Ordinal)) { return null; }
+    /// <summary>Returns the period of the refusals that an event has only counted. Null if there are none that concern a search.</summary>
+    /// <param name="matches">Whether the search has selected the event.</param>
+    public static (DateTimeOffset Since, DateTimeOffset Until)? FindPeriod(string line, bool matches)
+    {
+        if (!line.Contains("\"refusalsSince\"", StringComparison.Ordinal))
+        {
+            return null;
+        }
 
-try { var logged = JsonNode.Parse(line)!; var notes = logged["additionalEventData"];
-if (notes?["refusalsSince"] is not { } since || logged["eventTime"] is not { } until) { return null; }
+        try
+        {
+            var logged = JsonNode.Parse(line)!;
+            var notes = logged["additionalEventData"];
+            if (notes?["refusalsSince"] is not { } since || logged["eventTime"] is not { } until)
+            {
+                return null;
+            }
 
-return matches || notes["standsFor"] is not null ? ((DateTimeOffset)since, (DateTimeOffset)until) : null; }
-catch (Exception damaged) when (damaged is JsonException or InvalidOperationException or FormatException or ArgumentException) { return null; // The verification reports it.
-} }
+            return matches || notes["standsFor"] is not null ? ((DateTimeOffset)since, (DateTimeOffset)until) : null;
+        }
+        catch (Exception damaged) when (damaged is JsonException or InvalidOperationException or FormatException or ArgumentException)
+        {
+            return null; // The verification reports it.
+        }
+    }
 
-internal void Add(JsonObject refused) { var kind = KindOf(refused);
-if (_kinds.Count >= MaxKinds && !_kinds.ContainsKey(kind)) { kind = Mixed; }
+    internal void Add(JsonObject refused)
+    {
+        var kind = KindOf(refused);
+        if (_kinds.Count >= MaxKinds && !_kinds.ContainsKey(kind))
+        {
+            kind = Mixed;
+        }
 
-_kinds[kind] = _kinds.TryGetValue(kind, out var known) ? (refused, known.Others + 1, known.Since) : (refused, 0, (string?)refused["eventTime"]); }
+        _kinds[kind] = _kinds.TryGetValue(kind, out var known) ? (refused, known.Others + 1, known.Since) : (refused, 0, (string?)refused["eventTime"]);
+    }
 
-/// <summary>Removes the kind that has waited longest, and returns its newest event with the count of the others.</summary>
-internal JsonObject Take() { var (kind, (newest, others, since)) = _kinds.GetAt(0); _kinds.RemoveAt(0);
-if (others > 0) { var notes = newest["additionalEventData"] ??= new JsonObject(); notes["refusalsNotLogged"] = others; notes["refusalsSince"] = since;
-if (kind == Mixed) { notes["standsFor"] = Mixed; } }
+    /// <summary>Removes the kind that has waited longest, and returns its newest event with the count of the others.</summary>
+    internal JsonObject Take()
+    {
+        var (kind, (newest, others, since)) = _kinds.GetAt(0);
+        _kinds.RemoveAt(0);
+        if (others > 0)
+        {
+            var notes = newest["additionalEventData"] ??= new JsonObject();
+            notes["refusalsNotLogged"] = others;
+            notes["refusalsSince"] = since;
+            if (kind == Mixed)
+            {
+                notes["standsFor"] = Mixed;
+            }
+        }
 
-return newest; }
+        return newest;
+    }
 
-private static string KindOf(JsonObject refused) { var keys = refused["resources"] ?? (refused["requestParameters"] as JsonObject)?["keyId"];
-var person = refused["userIdentity"]?["sessionContext"]?["sourceIdentity"];
-return $"{refused["eventName"]} {refused["errorCode"]} {person} {keys?.ToJsonString()}"; } }
+    private static string KindOf(JsonObject refused)
+    {
+        var keys = refused["resources"] ?? (refused["requestParameters"] as JsonObject)?["keyId"];
+        var person = refused["userIdentity"]?["sessionContext"]?["sourceIdentity"];
+        return $"{refused["eventName"]} {refused["errorCode"]} {person} {keys?.ToJsonString()}";
+    }
+}

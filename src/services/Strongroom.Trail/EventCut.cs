@@ -9,10 +9,10 @@ internal static class EventCut
     private const int MaxName = 400;
     private const int MaxParameters = 32;
 
-// The longest policy that an API's model accepts.
-private const int MaxRights = 128 << 10;
+    // The longest policy that an API's model accepts.
+    private const int MaxRights = 128 << 10;
 
-private static readonly string[] Rights = ["policy", "policyDocument", "assumeRolePolicyDocument", "rights"];
+    private static readonly string[] Rights = ["policy", "policyDocument", "assumeRolePolicyDocument", "rights"];
 
     private static readonly string[] Chosen = ["awsRegion", "userAgent", "errorMessage", "requestParameters", "responseElements"];
     private static readonly (int Text, int Items)[] Steps = [(1024, 64), (512, 32), (128, 32), (64, 8), (32, 0)];
@@ -35,15 +35,22 @@ private static readonly string[] Rights = ["policy", "policyDocument", "assumeRo
     }
 
     /// <summary>Like <see cref="Apply"/>, but a policy stays whole. Otherwise padding could hide a new right. Returns whether anything was cut.</summary>
-public static bool ApplyToChange(JsonObject logged, int maxBytes) { var parameters = logged["requestParameters"] as JsonObject ?? [];
-var rights = parameters.Where(one => Rights.Contains(one.Key) && $"{one.Value}".Length <= MaxRights).ToList();
-rights.ForEach(one => parameters.Remove(one.Key));
-var isLong = logged.ToJsonString().Length > maxBytes;
-if (isLong) { Apply(logged, maxBytes); }
+    public static bool ApplyToChange(JsonObject logged, int maxBytes)
+    {
+        var parameters = logged["requestParameters"] as JsonObject ?? [];
+        var rights = parameters.Where(one => Rights.Contains(one.Key) && $"{one.Value}".Length <= MaxRights).ToList();
+        rights.ForEach(one => parameters.Remove(one.Key));
+        var isLong = logged.ToJsonString().Length > maxBytes;
+        if (isLong)
+        {
+            Apply(logged, maxBytes);
+        }
 
-rights.ForEach(one => logged["requestParameters"]![one.Key] = one.Value); return isLong; }
+        rights.ForEach(one => logged["requestParameters"]![one.Key] = one.Value);
+        return isLong;
+    }
 
-private static JsonNode? Cut(JsonNode? value, (int Text, int Items) max, int depth)
+    private static JsonNode? Cut(JsonNode? value, (int Text, int Items) max, int depth)
     {
         switch (value)
         {

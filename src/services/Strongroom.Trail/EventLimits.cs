@@ -12,8 +12,8 @@ public sealed class EventLimits(TimeProvider time)
     /// <summary>Longer events are cut.</summary>
     public const int MaxBytes = 4096;
 
-/// <summary>The limit for a call that may have changed something. It does not include the text of a policy.</summary>
-public const int MaxChangeBytes = 32 << 10;
+    /// <summary>The limit for a call that may have changed something. It does not include the text of a policy.</summary>
+    public const int MaxChangeBytes = 32 << 10;
 
     /// <summary>After this many refusals of a user or role, one is logged each second. A refusal counts once for each whole KiB, and at least once.</summary>
     public const int MaxRefusals = 10_000;
@@ -42,9 +42,16 @@ public const int MaxChangeBytes = 32 << 10;
         }
 
         var logged = JsonNode.Parse(json)!.AsObject();
-        if (MayHaveChanged(logged)) { if (json.Length <= MaxChangeBytes || !EventCut.ApplyToChange(logged, MaxChangeBytes)) { return json; }
+        if (MayHaveChanged(logged))
+        {
+            if (json.Length <= MaxChangeBytes || !EventCut.ApplyToChange(logged, MaxChangeBytes))
+            {
+                return json;
+            }
 
-Note(logged, "cutFromBytes", json.Length); return BytesOf(logged); }
+            Note(logged, "cutFromBytes", json.Length);
+            return BytesOf(logged);
+        }
 
         if (json.Length > MaxBytes)
         {
@@ -68,8 +75,8 @@ Note(logged, "cutFromBytes", json.Length); return BytesOf(logged); }
                 {
                     events.Add(refusals.Take(now));
                 }
-                
-if (refusals.IsRested(now))
+
+                if (refusals.IsRested(now))
                 {
                     _callers.Remove(caller);
                 }
@@ -138,7 +145,7 @@ if (refusals.IsRested(now))
         private long _restedAt = long.MinValue;
         private readonly CountedRefusals _counted = new();
 
-public bool IsWaiting => !_counted.IsEmpty;
+        public bool IsWaiting => !_counted.IsEmpty;
 
         public bool HasRoom(long now) => _restedAt < now + max;
 

@@ -64,5 +64,4 @@ public sealed class TrailClosure(TrailLog log, TrailMarker marker, Func<string, 
             return null;
         }
     }
-
 }

@@ -22,14 +22,29 @@ public sealed class TrailSearch(Func<string, bool> matches)
     public static string? ReadOldest(TrailSource log) => log.Parts.Select(part => part.Read(OldestIn)).FirstOrDefault(line => line is not null);
 
     /// <summary>Returns the same search, which also collects the periods in which matching refusals may only have been counted.</summary>
-public TrailSearch NotingCounted(ICollection<(DateTimeOffset Since, DateTimeOffset Until)> periods) {
-return new(Matches) { Terms = [.. Terms.Select(group => group.Append(TrailTerms.Of(CountedRefusals.Mixed)).ToArray())], NeedsOnlyChanges = NeedsOnlyChanges, Since = Since, Until = Until };
+    public TrailSearch NotingCounted(ICollection<(DateTimeOffset Since, DateTimeOffset Until)> periods)
+    {
+        return new(Matches)
+        {
+            Terms = [.. Terms.Select(group => group.Append(TrailTerms.Of(CountedRefusals.Mixed)).ToArray())],
+            NeedsOnlyChanges = NeedsOnlyChanges,
+            Since = Since,
+            Until = Until,
+        };
 
-bool Matches(string line) { var isMatch = matches(line); if (CountedRefusals.FindPeriod(line, isMatch) is { } period) { periods.Add(period); }
+        bool Matches(string line)
+        {
+            var isMatch = matches(line);
+            if (CountedRefusals.FindPeriod(line, isMatch) is { } period)
+            {
+                periods.Add(period);
+            }
 
-return isMatch; } }
+            return isMatch;
+        }
+    }
 
-/// <summary>Returns the newest events that match, oldest first. Afterwards, <see cref="TrailSource.FindGaps"/> says what the answer lacks.</summary>
+    /// <summary>Returns the newest events that match, oldest first. Afterwards, <see cref="TrailSource.FindGaps"/> says what the answer lacks.</summary>
     public List<string> ReadNewest(TrailSource log, int count, CancellationToken cancel)
     {
         List<string> newest = [];

@@ -58,7 +58,7 @@ public static class TrailTerms
             'd' => name.EndsWith("\"keyId"u8) || name.EndsWith("\"accessKeyId"u8),
             'D' => name.EndsWith("\"requestID"u8) || name.EndsWith("\"eventID"u8),
             'r' => name.EndsWith("\"standsFor"u8),
-'e' => name.EndsWith("\"eventName"u8),
+            'e' => name.EndsWith("\"eventName"u8),
             'y' => name.EndsWith("\"invokedBy"u8) || name.EndsWith("\"sourceIdentity"u8),
             _ => false,
         };

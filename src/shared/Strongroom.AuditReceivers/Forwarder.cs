@@ -90,9 +90,12 @@ public sealed class Forwarder(string name, IReceiver receiver, IForwardedLog log
 
     private async Task SendNextAsync(CancellationToken cancel)
     {
-        if (receiver.MustRepeat) { await receiver.SendAsync([], cancel); }
+        if (receiver.MustRepeat)
+        {
+            await receiver.SendAsync([], cancel);
+        }
 
-if (_waiting.Count == 0)
+        if (_waiting.Count == 0)
         {
             _waiting.AddRange(await log.ReadAsync(MaxBatch, cancel));
         }
@@ -168,7 +171,8 @@ if (_waiting.Count == 0)
         if (_failure != cause)
         {
             report(
-                _waiting.Count > 0 || receiver.MustRepeat ? $"{name} does not accept events: {cause}; they stay in the log and are sent again"
+                _waiting.Count > 0 || receiver.MustRepeat
+                    ? $"{name} does not accept events: {cause}; they stay in the log and are sent again"
                     : $"the events for {name} can't be read: {cause}"
             );
         }

@@ -12,5 +12,5 @@ public interface IReceiver : IAsyncDisposable
     Task<Rejection?> SendAsync(IReadOnlyList<ForwardedMessage> items, CancellationToken cancel);
 
     /// <summary>Whether records that counted as sent may be lost. The next call sends them again, even if it has no items.</summary>
-bool MustRepeat => false;
+    bool MustRepeat => false;
 }

@@ -18,25 +18,25 @@ internal sealed class SyslogReceiver(DnsEndPoint to, string? caFile) : IReceiver
 {
     private const int Facility = 13;
 
-// More than the buffers of a TCP connection hold by default.
-private const int MaxRecentBytes = 16 << 20;
+    // More than the buffers of a TCP connection hold by default.
+    private const int MaxRecentBytes = 16 << 20;
 
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(10);
 
     private static readonly TimeSpan RefusesWithin = TimeSpan.FromSeconds(1);
 
     // A record counts as read if its connection stays open for this long.
-private static readonly TimeSpan ReadsWithin = TimeSpan.FromSeconds(8);
+    private static readonly TimeSpan ReadsWithin = TimeSpan.FromSeconds(8);
 
-// The batches that don't count as read yet, oldest first.
-private readonly Queue<(long Written, byte[] Bytes)> _recent = new();
+    // The batches that don't count as read yet, oldest first.
+    private readonly Queue<(long Written, byte[] Bytes)> _recent = new();
 
-private SslStream? _stream;
+    private SslStream? _stream;
 
-// The result is the timestamp at which the connection has ended.
-private Task<long>? _ended;
+    // The result is the timestamp at which the connection has ended.
+    private Task<long>? _ended;
 
-public bool MustRepeat => _recent.Count > 0 && _ended is null or { IsCompleted: true };
+    public bool MustRepeat => _recent.Count > 0 && _ended is null or { IsCompleted: true };
 
     public async Task<Rejection?> SendAsync(IReadOnlyList<ForwardedMessage> items, CancellationToken cancel)
     {
@@ -48,7 +48,10 @@ public bool MustRepeat => _recent.Count > 0 && _ended is null or { IsCompleted: 
             bytes.Write(message);
         }
 
-        try { await DeliverAsync(bytes.ToArray(), cancel); return null;
+        try
+        {
+            await DeliverAsync(bytes.ToArray(), cancel);
+            return null;
         }
         catch (Exception e)
             when (e is IOException or SocketException or AuthenticationException || (e is OperationCanceledException && !cancel.IsCancellationRequested))
@@ -78,36 +81,88 @@ public bool MustRepeat => _recent.Count > 0 && _ended is null or { IsCompleted: 
         );
 
     // Syslog receivers have nothing to say, so reading only shows when the connection ends.
-private static async Task<long> ReadToEndAsync(Stream stream) { await stream.CopyToAsync(Stream.Null).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); return TimeProvider.System.GetTimestamp(); }
+    private static async Task<long> ReadToEndAsync(Stream stream)
+    {
+        await stream.CopyToAsync(Stream.Null).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return TimeProvider.System.GetTimestamp();
+    }
 
-private async Task DeliverAsync(byte[] bytes, CancellationToken cancel) {
-if (_ended is { IsCompleted: true }) { ForgetRead(await _ended); await DisposeAsync();
-if (MustRepeat) { throw new IOException("it closed the connection, and may not have read the last records"); } }
+    private async Task DeliverAsync(byte[] bytes, CancellationToken cancel)
+    {
+        if (_ended is { IsCompleted: true })
+        {
+            ForgetRead(await _ended);
+            await DisposeAsync();
+            if (MustRepeat)
+            {
+                throw new IOException("it closed the connection, and may not have read the last records");
+            }
+        }
 
-if (MustRepeat) { await ConnectAsync(cancel);
-foreach (var (_, unread) in _recent) { await WriteAsync(unread, cancel); }
+        if (MustRepeat)
+        {
+            await ConnectAsync(cancel);
+            foreach (var (_, unread) in _recent)
+            {
+                await WriteAsync(unread, cancel);
+            }
 
-// No further record is risked until this connection has lasted.
-await RequireOpenAsync(ReadsWithin, cancel); _recent.Clear(); }
+            // No further record is risked until this connection has lasted.
+            await RequireOpenAsync(ReadsWithin, cancel);
+            _recent.Clear();
+        }
 
-if (bytes.Length == 0) { return; }
+        if (bytes.Length == 0)
+        {
+            return;
+        }
 
-if (_stream is null) { await ConnectAsync(cancel); }
+        if (_stream is null)
+        {
+            await ConnectAsync(cancel);
+        }
 
-await WriteAsync(bytes, cancel); var now = TimeProvider.System.GetTimestamp(); _recent.Enqueue((now, bytes)); ForgetRead(now); }
+        await WriteAsync(bytes, cancel);
+        var now = TimeProvider.System.GetTimestamp();
+        _recent.Enqueue((now, bytes));
+        ForgetRead(now);
+    }
 
-private void ForgetRead(long now) { var size = _recent.Sum(batch => batch.Bytes.Length);
-while (_recent.TryPeek(out var oldest) && (size > MaxRecentBytes || TimeProvider.System.GetElapsedTime(oldest.Written, now) > ReadsWithin)) { size -= _recent.Dequeue().Bytes.Length; } }
+    private void ForgetRead(long now)
+    {
+        var size = _recent.Sum(batch => batch.Bytes.Length);
+        while (_recent.TryPeek(out var oldest) && (size > MaxRecentBytes || TimeProvider.System.GetElapsedTime(oldest.Written, now) > ReadsWithin))
+        {
+            size -= _recent.Dequeue().Bytes.Length;
+        }
+    }
 
-private async Task WriteAsync(byte[] bytes, CancellationToken cancel) { using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel); deadline.CancelAfter(MaxWait);
-await _stream!.WriteAsync(bytes, deadline.Token); await _stream.FlushAsync(deadline.Token); }
+    private async Task WriteAsync(byte[] bytes, CancellationToken cancel)
+    {
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        deadline.CancelAfter(MaxWait);
+        await _stream!.WriteAsync(bytes, deadline.Token);
+        await _stream.FlushAsync(deadline.Token);
+    }
 
-private async Task ConnectAsync(CancellationToken cancel) { _stream = await new Outgoing { ReadTls = () => ReceiverTrust.Options(caFile) }.ConnectTlsAsync(to, cancel);
-_ended = ReadToEndAsync(_stream); await RequireOpenAsync(RefusesWithin, cancel); }
+    private async Task ConnectAsync(CancellationToken cancel)
+    {
+        _stream = await new Outgoing { ReadTls = () => ReceiverTrust.Options(caFile) }.ConnectTlsAsync(to, cancel);
+        _ended = ReadToEndAsync(_stream);
+        await RequireOpenAsync(RefusesWithin, cancel);
+    }
 
-// With TLS 1.3 or a proxy, a refusal arrives after the handshake. Until then, writes succeed and are lost.
-private async Task RequireOpenAsync(TimeSpan period, CancellationToken cancel) { Task ended = _ended!;
-await ended.WaitAsync(period, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); cancel.ThrowIfCancellationRequested();
-if (ended.IsCompleted) { throw new IOException("it closed the connection after the TLS handshake. Check that it does not require a client certificate, that any proxy reaches its backend, and that it keeps idle connections for 10 s"); } }
-
+    // With TLS 1.3 or a proxy, a refusal arrives after the handshake. Until then, writes succeed and are lost.
+    private async Task RequireOpenAsync(TimeSpan period, CancellationToken cancel)
+    {
+        Task ended = _ended!;
+        await ended.WaitAsync(period, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        cancel.ThrowIfCancellationRequested();
+        if (ended.IsCompleted)
+        {
+            throw new IOException(
+                "it closed the connection after the TLS handshake. Check that it does not require a client certificate, that any proxy reaches its backend, and that it keeps idle connections for 10 s"
+            );
+        }
+    }
 }

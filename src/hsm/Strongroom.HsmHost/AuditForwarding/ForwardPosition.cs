@@ -31,11 +31,23 @@ internal sealed record ForwardPosition(uint Segment, ulong Sequence, DateTimeOff
     public void Write(string path) => StateFile.Write(path, JsonSerializer.SerializeToUtf8Bytes(this, HsmJson.Default.ForwardPosition));
 
     /// <summary>Whether a log continues from here. False if it was put back to a time before this segment.</summary>
-public async ValueTask<bool> IsInAsync(IAuditFeed feed, CancellationToken cancel) { try { using var reader = await feed.OpenAsync(Segment, cancel);
-if (reader is null) { return await feed.NextAsync(0, cancel) > Segment; // The oldest segments were deleted.
-}
+    public async ValueTask<bool> IsInAsync(IAuditFeed feed, CancellationToken cancel)
+    {
+        try
+        {
+            using var reader = await feed.OpenAsync(Segment, cancel);
+            if (reader is null)
+            {
+                return await feed.NextAsync(0, cancel) > Segment; // The oldest segments were deleted.
+            }
 
-return reader.Next() == SegmentStep.Record && RecordReader.Read(reader.Record) is OpeningRecord opening && (Opened is null || Opened == opening.Time); }
-catch (AuditFormatException) { return true; // The follower reports the damage.
-} }
+            return reader.Next() == SegmentStep.Record
+                && RecordReader.Read(reader.Record) is OpeningRecord opening
+                && (Opened is null || Opened == opening.Time);
+        }
+        catch (AuditFormatException)
+        {
+            return true; // The follower reports the damage.
+        }
+    }
 }

@@ -10,8 +10,8 @@ internal sealed class ForwardedAuditLog : IForwardedLog
 {
     private readonly string _positionFile;
     private readonly IAuditFeed _feed;
-private AuditFollower? _follower;
-private AuditEntry? _newest;
+    private AuditFollower? _follower;
+    private AuditEntry? _newest;
     private ForwardPosition _saved;
     private ulong _read;
 
@@ -36,9 +36,13 @@ private AuditEntry? _newest;
 
     public async ValueTask<IReadOnlyList<ForwardedMessage>> ReadAsync(int most, CancellationToken cancel)
     {
-        if (_follower is null) { _reached = await _saved.IsInAsync(_feed, cancel) ? _saved : new(0, 0); _follower = new(_feed, _reached.Segment, _reached.Sequence); }
+        if (_follower is null)
+        {
+            _reached = await _saved.IsInAsync(_feed, cancel) ? _saved : new(0, 0);
+            _follower = new(_feed, _reached.Segment, _reached.Sequence);
+        }
 
-var last = _follower.Last;
+        var last = _follower.Last;
         var items = await _follower.NextAsync(most, cancel);
         IsAtEnd = items.Count < most;
         List<ForwardedMessage> messages = [];
@@ -54,7 +58,8 @@ var last = _follower.Last;
                     messages.Add(message with { Severity = Severity.Critical, Operation = "MissingEvents", Json = json });
                 }
 
-                last = number; _newest = item.Entry;
+                last = number;
+                _newest = item.Entry;
                 _read++;
             }
 
@@ -66,8 +71,10 @@ var last = _follower.Last;
 
     public void Acknowledge()
     {
-        if (_newest is { } entry) { _reached = new(entry.Log.Segment, entry.Event.Sequence, entry.Log.Time); }
-
+        if (_newest is { } entry)
+        {
+            _reached = new(entry.Log.Segment, entry.Event.Sequence, entry.Log.Time);
+        }
 
         Volatile.Write(ref _sent, _read);
     }

@@ -40,8 +40,15 @@ internal static class CheckedCall
     {
         try
         {
-            try { InputValidation.Check(input, operation.Input); } catch (AwsException invalid) when (api.LogsItself) { await api.LogInvalidAsync(Authorize(api, operation.Name, input, who, origin, requestId, now), invalid); throw; }
-
+            try
+            {
+                InputValidation.Check(input, operation.Input);
+            }
+            catch (AwsException invalid) when (api.LogsItself)
+            {
+                await api.LogInvalidAsync(Authorize(api, operation.Name, input, who, origin, requestId, now), invalid);
+                throw;
+            }
 
             var logged = api.LogsItself ? null : served;
             logged?.Parameters = TrailMembers.Of(input, operation.Input);

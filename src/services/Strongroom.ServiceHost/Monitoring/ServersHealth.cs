@@ -76,8 +76,12 @@ internal sealed class ServersHealth(
     public static ChildReport Report(string name, (bool IsServing, string Text) state) =>
         new(name, state.IsServing ? ChildState.Running : ChildState.Waiting, 0, 1, state.Text);
 
-    private static CachedCheck<Trouble?> Check(Calls calls, Func<CancellationToken, Task<Trouble?>> find, Func<Calls, Trouble?> findOutage, TimeProvider time) =>
-        WatchedServer.Check(async cancel => await find(cancel) ?? findOutage(calls), time);
+    private static CachedCheck<Trouble?> Check(
+        Calls calls,
+        Func<CancellationToken, Task<Trouble?>> find,
+        Func<Calls, Trouble?> findOutage,
+        TimeProvider time
+    ) => WatchedServer.Check(async cancel => await find(cancel) ?? findOutage(calls), time);
 
     private static Trouble? TroubleOf(ChildReport? endpoint) => endpoint is { State: ChildState.Running } ? null : new(FindingKind.EndpointFailing.Clause);
 

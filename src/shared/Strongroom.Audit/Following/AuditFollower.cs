@@ -85,9 +85,14 @@ public sealed class AuditFollower(IAuditFeed feed, uint segment, ulong after) : 
     private void Take(AuditRecord record, List<FollowedItem> items)
     {
         // After a power failure, a new segment can use the numbers of lost events again.
-if (_isNewSegment && record is OpeningRecord opening) { _isNewSegment = false; Last = Math.Min(Last, opening.FirstSequence - 1); _lastHead = Math.Min(_lastHead, Last); }
+        if (_isNewSegment && record is OpeningRecord opening)
+        {
+            _isNewSegment = false;
+            Last = Math.Min(Last, opening.FirstSequence - 1);
+            _lastHead = Math.Min(_lastHead, Last);
+        }
 
-if (_entries.Take(record) is { } entry && entry.Event.Sequence > Last)
+        if (_entries.Take(record) is { } entry && entry.Event.Sequence > Last)
         {
             Last = entry.Event.Sequence;
             items.Add(new FollowedItem(entry, null));
@@ -147,7 +152,7 @@ if (_entries.Take(record) is { } entry && entry.Event.Sequence > Last)
 
         _whole?.Dispose();
         _isNewSegment = true;
-(Segment, _whole, _tail, _entries, _offset) = (next, null, new SegmentTail(), new SegmentEntries(), 0);
+        (Segment, _whole, _tail, _entries, _offset) = (next, null, new SegmentTail(), new SegmentEntries(), 0);
         return true;
     }
 }

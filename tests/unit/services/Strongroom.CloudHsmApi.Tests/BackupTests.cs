@@ -67,7 +67,15 @@ public sealed class BackupTests
     {
         using var world = new ApiWorld();
         await world.ActiveClusterAsync();
-        (string, string?, int)[] changes = [("", null, 1), ("/first", "a", 2), ("/first", "a", 2), ("s3://second", "a", 3), ("s3://second", "b", 4), ("s3://second", null, 4)];
+        (string, string?, int)[] changes =
+        [
+            ("", null, 1),
+            ("/first", "a", 2),
+            ("/first", "a", 2),
+            ("s3://second", "a", 3),
+            ("s3://second", "b", 4),
+            ("s3://second", null, 4),
+        ];
         foreach (var (store, key, backups) in changes)
         {
             (world.Fleet.Target, world.Fleet.KeyId) = (store, key);

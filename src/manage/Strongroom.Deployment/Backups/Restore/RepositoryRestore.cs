@@ -302,7 +302,9 @@ public sealed class RepositoryRestore(
 
         if (!options.WithoutRegionStore && !options.WithoutKms)
         {
-            progress.Line("The restored cluster will write its backups to the store that it used at that time, unless this one has replaced it. For a trial, add --without-region-store.");
+            progress.Line(
+                "The restored cluster will write its backups to the store that it used at that time, unless this one has replaced it. For a trial, add --without-region-store."
+            );
         }
     }
 

@@ -155,8 +155,8 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
             var listed = await ListedBackup.ListAsync(store, cancel);
             await OutrankStoredBackupsAsync(listed, cancel);
             if (takesStores && await repository.ChooseKeyAsync(store, listed, source?.Key, cancel) is { } replaced)
-{
-Missing.Add(replaced);
+            {
+                Missing.Add(replaced);
             }
 
             ServiceFolders.Require(layout, store);

@@ -81,12 +81,19 @@ public sealed class SharedSettings(Layout layout, params SharedSetting[] more)
     public void CommitEdits() => Update(withKms: true, onlyCommits: true);
 
     /// <summary>Commits and follows only the settings of a cluster's HSMs, without waiting for the servers to do that.</summary>
-internal void UpdateHsms(string cluster) { try { new SettingMerge(layout, Records(cluster), _ => HsmSetting.All(layout, cluster)) { IsComplete = false }.Update([], []); }
-catch (Exception failed) when (SettingMerge.IsFailure(failed)) {
-// Check reports it. It must not prevent a restart.
-} }
+    internal void UpdateHsms(string cluster)
+    {
+        try
+        {
+            new SettingMerge(layout, Records(cluster), _ => HsmSetting.All(layout, cluster)) { IsComplete = false }.Update([], []);
+        }
+        catch (Exception failed) when (SettingMerge.IsFailure(failed))
+        {
+            // Check reports it. It must not prevent a restart.
+        }
+    }
 
-internal ClusterRecords? FindMainCluster() => ListClusters().FirstOrDefault();
+    internal ClusterRecords? FindMainCluster() => ListClusters().FirstOrDefault();
 
     /// <summary>Whether settings of a restored cluster or KMS are not in this machine's files yet.</summary>
     internal bool IsRestoring(string cluster) =>

@@ -76,7 +76,8 @@ public static class EndpointEnvironment
         string[] credentials = key is { } given
             ? [$"export AWS_ACCESS_KEY_ID={ShellWord.Quote(given.Id)}", $"export AWS_SECRET_ACCESS_KEY={ShellWord.Quote(given.Secret)}"]
             : ["unset AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY"];
-        WriteChanged(layout, 
+        WriteChanged(
+            layout,
             files.Environment,
             string.Join(
                 '\n',
@@ -90,7 +91,8 @@ public static class EndpointEnvironment
             ),
             PrivateFile.OwnerOnly
         );
-        WriteChanged(layout, 
+        WriteChanged(
+            layout,
             Path.Combine(layout.Programs, "aws"),
             only is null ? Wrapper : WrapperFor(only),
             PrivateFile.Everyone | UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute

@@ -43,7 +43,8 @@ public static class ShellEnvironment
         string[] login = pin is null
             ? []
             : [$"export STRONGROOM_PIN={ShellWord.Quote(pin)}", "export CLOUDHSM_PIN=\"$STRONGROOM_PIN\"", "export CLOUDHSM_ROLE=crypto-user"];
-        ApplicationFile.Write(layout, 
+        ApplicationFile.Write(
+            layout,
             layout.EnvironmentFile,
             string.Join('\n', [Title(layout), .. Begin(layout), .. Cluster(layout, tokenLabel), .. login, EndpointLine(layout), ""])
         );
@@ -59,7 +60,11 @@ public static class ShellEnvironment
         string[] lines = File.Exists(layout.EnvironmentFile) ? File.ReadAllLines(layout.EnvironmentFile) : [Title(layout), .. Begin(layout)];
         if (!lines.Contains(EndpointLine(layout)))
         {
-            ApplicationFile.Write(layout, layout.EnvironmentFile, string.Join('\n', [.. lines.Where(line => line != SharedEndpointLine), EndpointLine(layout), ""]));
+            ApplicationFile.Write(
+                layout,
+                layout.EnvironmentFile,
+                string.Join('\n', [.. lines.Where(line => line != SharedEndpointLine), EndpointLine(layout), ""])
+            );
         }
 
         ApplicationEnvironment.Write(layout);
@@ -71,7 +76,11 @@ public static class ShellEnvironment
         var lines = File.Exists(layout.EnvironmentFile) ? File.ReadAllLines(layout.EnvironmentFile) : [];
         if (lines.Contains(SharedEndpointLine))
         {
-            ApplicationFile.Write(layout, layout.EnvironmentFile, string.Join('\n', lines.Select(line => line == SharedEndpointLine ? OwnEndpointLine : line)) + "\n");
+            ApplicationFile.Write(
+                layout,
+                layout.EnvironmentFile,
+                string.Join('\n', lines.Select(line => line == SharedEndpointLine ? OwnEndpointLine : line)) + "\n"
+            );
         }
     }
 

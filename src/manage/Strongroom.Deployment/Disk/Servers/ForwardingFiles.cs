@@ -46,5 +46,6 @@ internal sealed class ForwardingFiles(string folder, string name)
         return words.Length >= 2 && long.TryParse(words[1], out var bytes) ? (words[0], bytes, words.ElementAtOrDefault(2) ?? "") : ("", 0, "");
     }
 
-    public void WritePosition(string part, long bytes, string ending) => PrivateFile.Write(_position, string.Create(CultureInfo.InvariantCulture, $"{part} {bytes} {ending}"));
+    public void WritePosition(string part, long bytes, string ending) =>
+        PrivateFile.Write(_position, string.Create(CultureInfo.InvariantCulture, $"{part} {bytes} {ending}"));
 }

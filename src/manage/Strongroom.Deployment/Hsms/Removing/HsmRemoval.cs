@@ -39,7 +39,7 @@ public sealed class HsmRemoval(Layout layout, IProgress<ProgressReport> progress
         if (removal != Removal.NeverJoined)
         {
             await ReportEpochAsync(cluster, epoch, cancel);
-ReceiverBacklog.Report(layout, cluster.Cluster, id, progress);
+            ReceiverBacklog.Report(layout, cluster.Cluster, id, progress);
             progress.Line($"The audit logs of removed HSMs are in {Path.GetDirectoryName(layout.LostAudit(HsmId.Parse(id)))}.");
         }
     }
@@ -70,7 +70,7 @@ ReceiverBacklog.Report(layout, cluster.Cluster, id, progress);
 
         progress.Done(receipt is null ? $"{id} is removed; it is on another machine, {NotErased}" : $"{id} has destroyed its keys and is removed");
         await ReportEpochAsync(cluster, epoch, cancel);
-ReceiverBacklog.Report(layout, cluster.Cluster, id, progress);
+        ReceiverBacklog.Report(layout, cluster.Cluster, id, progress);
         progress.Line(
             "On the HSM's machine, run `strongroom cluster delete` to delete its files. If that machine has other HSMs of the cluster, run `strongroom hsm remove` there instead. The removed HSM's audit log stays on that machine."
         );

@@ -98,9 +98,11 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
         var began = time.GetTimestamp();
         progress.Note($"Restarting {id}");
 
-// An HSM reads its settings only when it starts. People restart the next HSM sooner than the servers share an edit.
-if (!isSilent) { new SharedSettings(layout).UpdateHsms(cluster.Cluster); }
-
+        // An HSM reads its settings only when it starts. People restart the next HSM sooner than the servers share an edit.
+        if (!isSilent)
+        {
+            new SharedSettings(layout).UpdateHsms(cluster.Cluster);
+        }
 
         var status = await RestartAsync();
         if (StateOf(status) == HsmRunState.Sealed)
@@ -126,7 +128,7 @@ if (!isSilent) { new SharedSettings(layout).UpdateHsms(cluster.Cluster); }
         if (isBack)
         {
             new SharedSettings(layout).UpdateHsms(cluster.Cluster);
-progress.Step(status.IsServing ? "every HSM serves" : $"{id} is restarted", time.GetElapsedTime(began));
+            progress.Step(status.IsServing ? "every HSM serves" : $"{id} is restarted", time.GetElapsedTime(began));
         }
 
         showStatus(status);

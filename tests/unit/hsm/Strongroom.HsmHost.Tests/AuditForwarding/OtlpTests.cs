@@ -54,18 +54,30 @@ public sealed class OtlpTests(TestHsm hsm) : IClassFixture<TestHsm>, IAsyncDispo
         Assert.All(records, r => Assert.Matches("^[0-9]{19}$", r.GetProperty("timeUnixNano").GetString()));
     }
 
-    [Theory] [InlineData(0, false)] [InlineData(1, true)] [InlineData(2, false)] [InlineData(50, true)]
-public async Task New_events_arrive_when_the_position_is_ahead_of_the_log(uint segments, bool hasTime) {
-await StartAsync(); await File.WriteAllTextAsync(_folder.File("ca.pem"), _authority.Pem, TestContext.Current.CancellationToken);
-var last = SegmentEntries.Of(Path.Combine(hsm.State, "audit")).Last();
-new ForwardPosition(last.Log.Segment + segments, last.Event.Sequence + 1000, hasTime ? last.Log.Time : null).Write(Path.Combine(hsm.State, $"audit-forward-ahead{segments}.json"));
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(1, true)]
+    [InlineData(2, false)]
+    [InlineData(50, true)]
+    public async Task New_events_arrive_when_the_position_is_ahead_of_the_log(uint segments, bool hasTime)
+    {
+        await StartAsync();
+        await File.WriteAllTextAsync(_folder.File("ca.pem"), _authority.Pem, TestContext.Current.CancellationToken);
+        var last = SegmentEntries.Of(Path.Combine(hsm.State, "audit")).Last();
+        new ForwardPosition(last.Log.Segment + segments, last.Event.Sequence + 1000, hasTime ? last.Log.Time : null).Write(
+            Path.Combine(hsm.State, $"audit-forward-ahead{segments}.json")
+        );
 
-await new ForwardingHsm(hsm).ForwardAsync("otlp", $"https://{_address}:4318/v1/logs", _folder.File("ca.pem"), $"ahead{segments}");
+        await new ForwardingHsm(hsm).ForwardAsync("otlp", $"https://{_address}:4318/v1/logs", _folder.File("ca.pem"), $"ahead{segments}");
 
-var first = SegmentEntries.Of(Path.Combine(hsm.State, "audit")).Last().Log.FirstSequence;
-await Waiting.UntilAsync(() => Task.FromResult(Records().Any(record => !IsHead(record) && Attributes(record)["sequence"] == $"{first}")), "the first new event"); }
+        var first = SegmentEntries.Of(Path.Combine(hsm.State, "audit")).Last().Log.FirstSequence;
+        await Waiting.UntilAsync(
+            () => Task.FromResult(Records().Any(record => !IsHead(record) && Attributes(record)["sequence"] == $"{first}")),
+            "the first new event"
+        );
+    }
 
-private List<JsonElement> Records() =>
+    private List<JsonElement> Records() =>
         [.. _requests.SelectMany(r => r.GetProperty("resourceLogs")[0].GetProperty("scopeLogs")[0].GetProperty("logRecords").EnumerateArray())];
 
     private static bool IsHead(JsonElement record) => record.GetProperty("body").GetProperty("stringValue").GetString() == "Head";

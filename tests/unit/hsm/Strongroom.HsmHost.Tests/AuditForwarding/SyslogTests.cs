@@ -118,25 +118,39 @@ public sealed class SyslogTests(TestHsm hsm) : IClassFixture<TestHsm>, IDisposab
     }
 
     [Fact]
-public async Task Records_that_a_proxy_reads_and_drops_are_sent_again() { var cancel = TestContext.Current.CancellationToken;
-await File.WriteAllTextAsync(_folder.File("ca.pem"), _authority.Pem, cancel);
-var settings = new AuditReceivers.ForwardSettings { To = $"{_address}:6514", Ca = _folder.File("ca.pem") };
-await using var receiver = settings.Connect(("test", "1")); using var certificate = _authority.IssueServer(_address);
-using var proxy = new TcpListener(_address, 6514); proxy.Start();
+    public async Task Records_that_a_proxy_reads_and_drops_are_sent_again()
+    {
+        var cancel = TestContext.Current.CancellationToken;
+        await File.WriteAllTextAsync(_folder.File("ca.pem"), _authority.Pem, cancel);
+        var settings = new AuditReceivers.ForwardSettings { To = $"{_address}:6514", Ca = _folder.File("ca.pem") };
+        await using var receiver = settings.Connect(("test", "1"));
+        using var certificate = _authority.IssueServer(_address);
+        using var proxy = new TcpListener(_address, 6514);
+        proxy.Start();
 
-await Task.WhenAll(DropAsync(), receiver.SendAsync([new(DateTimeOffset.UnixEpoch, AuditReceivers.Severity.Warning, "a", 0, "Dropped", "{}")], cancel));
-await Waiting.UntilAsync(() => Task.FromResult(receiver.MustRepeat), "the end is noticed");
-await Assert.ThrowsAsync<IOException>(() => receiver.SendAsync([], cancel));
-await Assert.ThrowsAsync<IOException>(() => Task.WhenAll(DropAsync(), receiver.SendAsync([], cancel)));
+        await Task.WhenAll(DropAsync(), receiver.SendAsync([new(DateTimeOffset.UnixEpoch, AuditReceivers.Severity.Warning, "a", 0, "Dropped", "{}")], cancel));
+        await Waiting.UntilAsync(() => Task.FromResult(receiver.MustRepeat), "the end is noticed");
+        await Assert.ThrowsAsync<IOException>(() => receiver.SendAsync([], cancel));
+        await Assert.ThrowsAsync<IOException>(() => Task.WhenAll(DropAsync(), receiver.SendAsync([], cancel)));
 
-proxy.Stop(); Start();
-await Waiting.UntilAsync(async () => await Record.ExceptionAsync(() => receiver.SendAsync([], cancel)) is null && Received() is [{ Id: "Dropped" }], "the record");
-Assert.False(receiver.MustRepeat);
+        proxy.Stop();
+        Start();
+        await Waiting.UntilAsync(
+            async () => await Record.ExceptionAsync(() => receiver.SendAsync([], cancel)) is null && Received() is [{ Id: "Dropped" }],
+            "the record"
+        );
+        Assert.False(receiver.MustRepeat);
 
-async Task DropAsync() { using var client = await proxy.AcceptTcpClientAsync(cancel); await using var tls = new SslStream(client.GetStream());
-await tls.AuthenticateAsServerAsync(certificate); await tls.ReadExactlyAsync(new byte[1], cancel); } }
+        async Task DropAsync()
+        {
+            using var client = await proxy.AcceptTcpClientAsync(cancel);
+            await using var tls = new SslStream(client.GetStream());
+            await tls.AuthenticateAsServerAsync(certificate);
+            await tls.ReadExactlyAsync(new byte[1], cancel);
+        }
+    }
 
-private void Start(string authMode = "anon")
+    private void Start(string authMode = "anon")
     {
         using var certificate = _authority.IssueServer(_address);
         File.WriteAllText(_folder.File("cert.pem"), certificate.ExportCertificatePem());

@@ -138,7 +138,15 @@ public sealed class RepositoryRestoreTests : IProgress<ProgressReport>
     [InlineData("12", '2', '1', '1', '1', true)]
     [InlineData("123", '3', '1', '2', '1', true)]
     [InlineData("12", '2', '1', '2', '1', false, true)]
-    public async Task Restore_uses_the_present_region_key_or_fails(string backups, char logs, char restored, char? given, char used, bool fails, bool isTrial = false)
+    public async Task Restore_uses_the_present_region_key_or_fails(
+        string backups,
+        char logs,
+        char restored,
+        char? given,
+        char used,
+        bool fails,
+        bool isTrial = false
+    )
     {
         using var world = new BackupWorld();
         var cancel = TestContext.Current.CancellationToken;

@@ -64,7 +64,13 @@ public sealed class EventLimitsTests : IDisposable
     [InlineData("AwsConsoleAction", false, "LoginRefused", true, true)]
     [InlineData("AwsConsoleAction", false, "OutcomeUnknown", false, false)]
     [InlineData("Command", false, "CommandFailed", false, false)]
-    public void Only_calls_without_a_change_are_cut_to_4_KiB_and_only_refusals_are_counted(string type, bool isReadOnly, string? error, bool isCut, bool isCounted)
+    public void Only_calls_without_a_change_are_cut_to_4_KiB_and_only_refusals_are_counted(
+        string type,
+        bool isReadOnly,
+        string? error,
+        bool isCut,
+        bool isCounted
+    )
     {
         const int Calls = EventLimits.MaxStrangers + 1;
         var call = Call([], error);
@@ -109,32 +115,55 @@ public sealed class EventLimitsTests : IDisposable
             };
     }
 
-    [Theory] [InlineData(1)] [InlineData(CountedRefusals.MaxKinds + 5)]
-public async Task Search_for_a_key_learns_of_its_refusals_during_a_flood_on_other_keys(int others) {
-var flood = Enumerable.Range(0, 3 * EventLimits.MaxStrangers).Select(at => $"other{at % others}").ToArray();
-foreach (var key in flood.Concat(["wanted", "wanted"]).Concat(flood)) { var call = Call([], "AccessDeniedException");
-(call["eventTime"], call["requestParameters"]!["keyId"]) = ("2030-01-01T00:00:00Z", key); _log.Append(BytesOf(call)); }
+    [Theory]
+    [InlineData(1)]
+    [InlineData(CountedRefusals.MaxKinds + 5)]
+    public async Task Search_for_a_key_learns_of_its_refusals_during_a_flood_on_other_keys(int others)
+    {
+        var flood = Enumerable.Range(0, 3 * EventLimits.MaxStrangers).Select(at => $"other{at % others}").ToArray();
+        foreach (var key in flood.Concat(["wanted", "wanted"]).Concat(flood))
+        {
+            var call = Call([], "AccessDeniedException");
+            (call["eventTime"], call["requestParameters"]!["keyId"]) = ("2030-01-01T00:00:00Z", key);
+            _log.Append(BytesOf(call));
+        }
 
-await new TrailMarker(_log, (_, _) => Task.FromResult<MarkSignature?>(null), _time) { Writer = () => ("a", "") }.RunAsync(true, CancellationToken.None);
-List<(DateTimeOffset, DateTimeOffset)> periods = [];
-var search = new TrailSearch(line => line.Contains("wanted", StringComparison.Ordinal)) { Terms = [[TrailTerms.Of("wanted")]] };
+        await new TrailMarker(_log, (_, _) => Task.FromResult<MarkSignature?>(null), _time) { Writer = () => ("a", "") }.RunAsync(true, CancellationToken.None);
+        List<(DateTimeOffset, DateTimeOffset)> periods = [];
+        var search = new TrailSearch(line => line.Contains("wanted", StringComparison.Ordinal))
+        {
+            Terms =
+            [
+                [TrailTerms.Of("wanted")],
+            ],
+        };
 
-Assert.Equal(others == 1 ? 1 : 0, search.NotingCounted(periods).Read(_folder.Path).Count()); Assert.Single(periods);
-Assert.InRange(Logged.Length, 1, EventLimits.MaxStrangers + CountedRefusals.MaxKinds + 1); }
+        Assert.Equal(others == 1 ? 1 : 0, search.NotingCounted(periods).Read(_folder.Path).Count());
+        Assert.Single(periods);
+        Assert.InRange(Logged.Length, 1, EventLimits.MaxStrangers + CountedRefusals.MaxKinds + 1);
+    }
 
-[Theory] [InlineData(3000, 128)] [InlineData(1, 200_000)] [InlineData(100, 2000)]
-public void Large_change_is_cut_and_keeps_its_key_and_policy(int entries, int length) {
-var (call, policy) = (Call(User("app"), null), new string('p', 32_768));
-var texts = Enumerable.Range(0, entries).Select(at => at + new string('x', length)).ToArray();
-call["readOnly"] = false; call["requestParameters"]!["tagKeys"] = new JsonArray([.. texts.Select(text => (JsonNode)text)]);
-call["requestParameters"]!["constraints"] = new JsonObject(texts.Select(text => KeyValuePair.Create(text, (JsonNode?)"v")));
-call["requestParameters"]!["policy"] = policy; _log.Append(BytesOf(call));
+    [Theory]
+    [InlineData(3000, 128)]
+    [InlineData(1, 200_000)]
+    [InlineData(100, 2000)]
+    public void Large_change_is_cut_and_keeps_its_key_and_policy(int entries, int length)
+    {
+        var (call, policy) = (Call(User("app"), null), new string('p', 32_768));
+        var texts = Enumerable.Range(0, entries).Select(at => at + new string('x', length)).ToArray();
+        call["readOnly"] = false;
+        call["requestParameters"]!["tagKeys"] = new JsonArray([.. texts.Select(text => (JsonNode)text)]);
+        call["requestParameters"]!["constraints"] = new JsonObject(texts.Select(text => KeyValuePair.Create(text, (JsonNode?)"v")));
+        call["requestParameters"]!["policy"] = policy;
+        _log.Append(BytesOf(call));
 
-var logged = Assert.Single(Logged); Assert.InRange(logged.ToJsonString().Length - policy.Length, 1, EventLimits.MaxChangeBytes);
-Assert.Equal((Alias, policy), ($"{logged["requestParameters"]!["keyId"]}", $"{logged["requestParameters"]!["policy"]}"));
-Assert.NotNull(logged["additionalEventData"]!["cutFromBytes"]); }
+        var logged = Assert.Single(Logged);
+        Assert.InRange(logged.ToJsonString().Length - policy.Length, 1, EventLimits.MaxChangeBytes);
+        Assert.Equal((Alias, policy), ($"{logged["requestParameters"]!["keyId"]}", $"{logged["requestParameters"]!["policy"]}"));
+        Assert.NotNull(logged["additionalEventData"]!["cutFromBytes"]);
+    }
 
-private static JsonObject User(string arn) => new() { ["arn"] = arn };
+    private static JsonObject User(string arn) => new() { ["arn"] = arn };
 
     private static byte[] BytesOf(JsonObject call) => Encoding.UTF8.GetBytes(call.ToJsonString());
 

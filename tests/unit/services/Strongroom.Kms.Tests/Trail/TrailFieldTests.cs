@@ -64,19 +64,32 @@ public sealed class TrailFieldTests(KmsWorld world)
         Assert.Equal(("ON_DEMAND", (string?)rotation["KeyMaterialId"]), ((string?)details["rotationType"], (string?)details["currentKeyMaterialId"]));
     }
 
-    [Theory] [InlineData("Encrypt", "Plaintext")] [InlineData("Encrypt", "EncryptionContext")] [InlineData("Decrypt", "EncryptionContext")] [InlineData("Decrypt", "EncryptionAlgorithm")] [InlineData("Decrypt", "KeyId")]
-public async Task Refused_call_has_the_key_of_its_alias_or_ciphertext(string operation, string wrong) { var key = await world.KeyAsync();
-Assert.Equal("OK", (await world.CallAsync("CreateAlias", new JsonObject { ["AliasName"] = $"alias/{key}", ["TargetKeyId"] = key })).Result);
-var blob = (string?)(await world.CallAsync("Encrypt", Encrypt(key))).Ok["CiphertextBlob"];
-var input = operation == "Encrypt" ? Encrypt($"alias/{key}") : new JsonObject { ["CiphertextBlob"] = blob };
-input[wrong] = wrong switch { "EncryptionContext" => new JsonObject { ["large"] = new string('x', 100_000) }, "KeyId" => (JsonNode)await world.KeyAsync(), _ => new string('x', 8000) };
+    [Theory]
+    [InlineData("Encrypt", "Plaintext")]
+    [InlineData("Encrypt", "EncryptionContext")]
+    [InlineData("Decrypt", "EncryptionContext")]
+    [InlineData("Decrypt", "EncryptionAlgorithm")]
+    [InlineData("Decrypt", "KeyId")]
+    public async Task Refused_call_has_the_key_of_its_alias_or_ciphertext(string operation, string wrong)
+    {
+        var key = await world.KeyAsync();
+        Assert.Equal("OK", (await world.CallAsync("CreateAlias", new JsonObject { ["AliasName"] = $"alias/{key}", ["TargetKeyId"] = key })).Result);
+        var blob = (string?)(await world.CallAsync("Encrypt", Encrypt(key))).Ok["CiphertextBlob"];
+        var input = operation == "Encrypt" ? Encrypt($"alias/{key}") : new JsonObject { ["CiphertextBlob"] = blob };
+        input[wrong] = wrong switch
+        {
+            "EncryptionContext" => new JsonObject { ["large"] = new string('x', 100_000) },
+            "KeyId" => (JsonNode)await world.KeyAsync(),
+            _ => new string('x', 8000),
+        };
 
-await world.CallAsync(operation, input);
+        await world.CallAsync(operation, input);
 
-var logged = Assert.Single(world.EventsOf(key), one => one["errorCode"] is not null);
-Assert.Contains(logged["resources"]!.AsArray(), one => (string?)one!["ARN"] == world.Arn(key)); }
+        var logged = Assert.Single(world.EventsOf(key), one => one["errorCode"] is not null);
+        Assert.Contains(logged["resources"]!.AsArray(), one => (string?)one!["ARN"] == world.Arn(key));
+    }
 
-private static JsonObject Encrypt(string key) => new() { ["KeyId"] = key, ["Plaintext"] = "aGk=" };
+    private static JsonObject Encrypt(string key) => new() { ["KeyId"] = key, ["Plaintext"] = "aGk=" };
 
     private JsonNode EventOf(string name, string key) => Assert.Single(world.EventsOf(key), logged => (string?)logged["eventName"] == name);
 }

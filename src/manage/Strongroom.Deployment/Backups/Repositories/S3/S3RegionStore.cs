@@ -211,7 +211,10 @@ internal sealed class S3RegionStore(RegionRecord store) : IRegionStore
         {
             // S3 lists the newest version first. That one and the markers go last, or a lock or an interruption would make an old version visible again.
             foreach (
-                var version in (await ListVersionsAsync(key, cancel)).Where(version => version.Key == key).Reverse().OrderBy(version => version.IsDeleteMarker == true)
+                var version in (await ListVersionsAsync(key, cancel))
+                    .Where(version => version.Key == key)
+                    .Reverse()
+                    .OrderBy(version => version.IsDeleteMarker == true)
             )
             {
                 await Client.DeleteObjectAsync(_bucket, key, version.VersionId, cancel);

@@ -55,11 +55,14 @@ internal sealed class LogArchive(LogStore store, string log, TimeProvider time)
         }
 
         // A log can be put back while this process runs. Only a new shipper compares it with the repository.
-var end = files.LastOrDefault(file => file.Final > 0);
-if (string.CompareOrdinal(end.Path, _end.Path) < 0 || (end.Path == _end.Path && end.Final < _end.Final)) { _shipper = null; }
+        var end = files.LastOrDefault(file => file.Final > 0);
+        if (string.CompareOrdinal(end.Path, _end.Path) < 0 || (end.Path == _end.Path && end.Final < _end.Final))
+        {
+            _shipper = null;
+        }
 
-_end = end;
-var shipper = TakeShipper();
+        _end = end;
+        var shipper = TakeShipper();
         IsFailing = true;
         try
         {

@@ -12,8 +12,8 @@ internal sealed class ForwardedTrail(string folder, string machine, string recei
 {
     private const int MaxBatchBytes = 1 << 20;
 
-// A line ends with its value of the hash chain, so this many bytes identify it.
-private const int EndingBytes = 16;
+    // A line ends with its value of the hash chain, so this many bytes identify it.
+    private const int EndingBytes = 16;
 
     private readonly ForwardingFiles _files = new(folder, receiver);
     private readonly List<ForwardedMessage> _batch = [];
@@ -71,9 +71,10 @@ private const int EndingBytes = 16;
         _read ??= _saved = ReadSavedPosition();
 
         var parts = TrailPart.In(folder);
-        if (_read is { } read && parts is [.., { Form: PartForm.Plain } newest] && !IsIn(read, parts)) {
-// The log was cut or put back. Its new calls can be in any part of that day.
-_read = new(Array.Find(parts, part => part.Day >= read.Part.Day && part.Form <= PartForm.Compressed) ?? newest, 0);
+        if (_read is { } read && parts is [.., { Form: PartForm.Plain } newest] && !IsIn(read, parts))
+        {
+            // The log was cut or put back. Its new calls can be in any part of that day.
+            _read = new(Array.Find(parts, part => part.Day >= read.Part.Day && part.Form <= PartForm.Compressed) ?? newest, 0);
         }
 
         foreach (var message in parts.Where(IsAhead).SelectMany(ReadPart))
@@ -97,17 +98,32 @@ _read = new(Array.Find(parts, part => part.Day >= read.Part.Day && part.Form <= 
     private static int Compare(TrailPart one, TrailPart other) => (one.Day, one.Number).CompareTo((other.Day, other.Number));
 
     // Whether the log still has the last line that was read.
-private static bool IsIn(Position read, TrailPart[] parts) {
-if (Array.Find(parts, part => part.Name == read.Part.Name) is not { } listed) { return Compare(read.Part, parts[0]) < 0; }
+    private static bool IsIn(Position read, TrailPart[] parts)
+    {
+        if (Array.Find(parts, part => part.Name == read.Part.Name) is not { } listed)
+        {
+            return Compare(read.Part, parts[0]) < 0;
+        }
 
-try { return read.Bytes == 0 || read.IsFinished || listed.Use(part => part.Form > PartForm.Compressed || HasEnding(part, read)); }
-catch (Exception cut) when (cut is InvalidDataException or EndOfStreamException) { return false; } }
+        try
+        {
+            return read.Bytes == 0 || read.IsFinished || listed.Use(part => part.Form > PartForm.Compressed || HasEnding(part, read));
+        }
+        catch (Exception cut) when (cut is InvalidDataException or EndOfStreamException)
+        {
+            return false;
+        }
+    }
 
-private static bool HasEnding(TrailPart part, Position read) { var found = new byte[(read.Ending.Length / 2) + 1];
-using var content = part.Open(Math.Max(0, read.Bytes - found.Length)); content.ReadExactly(found);
-return found[^1] == '\n' && EndingOf(found.AsSpan(..^1)) == read.Ending; }
+    private static bool HasEnding(TrailPart part, Position read)
+    {
+        var found = new byte[(read.Ending.Length / 2) + 1];
+        using var content = part.Open(Math.Max(0, read.Bytes - found.Length));
+        content.ReadExactly(found);
+        return found[^1] == '\n' && EndingOf(found.AsSpan(..^1)) == read.Ending;
+    }
 
-private static string EndingOf(ReadOnlySpan<byte> line) => Convert.ToHexString(line[Math.Max(0, line.Length - EndingBytes)..]);
+    private static string EndingOf(ReadOnlySpan<byte> line) => Convert.ToHexString(line[Math.Max(0, line.Length - EndingBytes)..]);
 
     private bool IsAhead(TrailPart part)
     {

@@ -199,10 +199,16 @@ public sealed class DeploymentLogs
         return isDue ? (anchor.Sequence, AuditDigest.From(anchor.Chain.Span)) : null;
     }
 
-    private LogGap[] FindCounted() { const string Reason = "a caller had so many that they were only counted. `refusalsNotLogged` in `strongroom trail list --failures --json` has their number";
-return _counted is [] ? [] : [LogGap.Of("", GapCause.Lost, "Some refused calls", _counted.Min(one => one.Since), _counted.Max(one => one.Until), Reason)]; }
+    private LogGap[] FindCounted()
+    {
+        const string Reason =
+            "a caller had so many that they were only counted. `refusalsNotLogged` in `strongroom trail list --failures --json` has their number";
+        return _counted is []
+            ? []
+            : [LogGap.Of("", GapCause.Lost, "Some refused calls", _counted.Min(one => one.Since), _counted.Max(one => one.Until), Reason)];
+    }
 
-private IEnumerable<LogGap> FindUnknownLogs()
+    private IEnumerable<LogGap> FindUnknownLogs()
     {
         foreach (var hsm in _anchoring.FindSilent(_anchors))
         {

@@ -58,12 +58,19 @@ public sealed class LogArchiveTests : IDisposable, IProgress<ProgressReport>
     }
 
     [Fact]
-public async Task Log_that_is_put_back_between_two_runs_gets_a_new_branch() { var (file, archive) = (_folder["segment-00000001.log"], new LogArchive(_store, "hsm-a", _clock));
-foreach (var content in new[] { "lost events", "new" }) { await File.WriteAllTextAsync(file, content, None); await archive.SendAsync([(file, content.Length)], new(Age, long.MaxValue), None); }
+    public async Task Log_that_is_put_back_between_two_runs_gets_a_new_branch()
+    {
+        var (file, archive) = (_folder["segment-00000001.log"], new LogArchive(_store, "hsm-a", _clock));
+        foreach (var content in new[] { "lost events", "new" })
+        {
+            await File.WriteAllTextAsync(file, content, None);
+            await archive.SendAsync([(file, content.Length)], new(Age, long.MaxValue), None);
+        }
 
-Assert.Contains("hsm-a.2", await _store.ListSourcesAsync(None)); }
+        Assert.Contains("hsm-a.2", await _store.ListSourcesAsync(None));
+    }
 
-[Fact]
+    [Fact]
     public async Task Stored_part_is_freed_before_an_older_one()
     {
         await LiveAsync(days: 3);

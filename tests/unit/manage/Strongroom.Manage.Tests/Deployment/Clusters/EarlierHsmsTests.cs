@@ -5,7 +5,12 @@ namespace Strongroom.Manage.Tests.Deployment.Clusters;
 
 public sealed class EarlierHsmsTests
 {
-    private static readonly ApprovedOperation[] Enrolments = [ApprovedOperation.EnrolKmsServer, ApprovedOperation.EnrolKeyPartner, ApprovedOperation.RotateKmsKey];
+    private static readonly ApprovedOperation[] Enrolments =
+    [
+        ApprovedOperation.EnrolKmsServer,
+        ApprovedOperation.EnrolKeyPartner,
+        ApprovedOperation.RotateKmsKey,
+    ];
 
     [Theory]
     [InlineData("0.9.0", true)]
@@ -13,8 +18,7 @@ public sealed class EarlierHsmsTests
     [InlineData("1.0.0", false)]
     [InlineData("", false)]
     [InlineData(null, false)]
-    public void Request_shows_any_key_only_when_an_hsm_reports_an_earlier_release(string? version, bool isEarlier) =>
-        Assert.All(Enrolments, operation =>
+    public void Request_shows_any_key_only_when_an_hsm_reports_an_earlier_release(string? version, bool isEarlier) => Assert.All(Enrolments, operation =>
         {
             var change = new ApprovedChange(operation, "west") { Key = new byte[32] };
 

@@ -74,14 +74,26 @@ public sealed class ForwarderTests : IDisposable
         Assert.Equal("A B C", Received);
     }
 
-    [Theory] [InlineData("0001.jsonl", 1)] [InlineData("0002.jsonl", 1)] [InlineData("0002.jsonl", 2)] [InlineData("0002.jsonl", 3)] [InlineData("0002.jsonl.gz", 2)]
-public async Task New_calls_arrive_when_an_older_log_has_grown_past_the_position(string part, int count) {
-Write("0002.jsonl", "A", "B"); await ForwardAsync(); File.Delete(Path.Combine(Folder, "2030-01-01.0002.jsonl"));
-string[] calls = [.. Enumerable.Repeat("C", count)]; Write(part, calls); Write("0003.jsonl", "D"); await ForwardAsync();
+    [Theory]
+    [InlineData("0001.jsonl", 1)]
+    [InlineData("0002.jsonl", 1)]
+    [InlineData("0002.jsonl", 2)]
+    [InlineData("0002.jsonl", 3)]
+    [InlineData("0002.jsonl.gz", 2)]
+    public async Task New_calls_arrive_when_an_older_log_has_grown_past_the_position(string part, int count)
+    {
+        Write("0002.jsonl", "A", "B");
+        await ForwardAsync();
+        File.Delete(Path.Combine(Folder, "2030-01-01.0002.jsonl"));
+        string[] calls = [.. Enumerable.Repeat("C", count)];
+        Write(part, calls);
+        Write("0003.jsonl", "D");
+        await ForwardAsync();
 
-Assert.Equal($"A B {string.Join(' ', calls)} D", Received); }
+        Assert.Equal($"A B {string.Join(' ', calls)} D", Received);
+    }
 
-[Fact]
+    [Fact]
     public async Task Partial_success_is_reported_for_a_day_and_not_repeated()
     {
         _answer = _ => new(2, "too old");
