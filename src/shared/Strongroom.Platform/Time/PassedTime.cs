@@ -46,7 +46,8 @@ public sealed class PassedTime
     {
         lock (_looking)
         {
-            _record = _record.Look(_boot.BootId, _boot.Now, _wall.GetUtcNow());
+            var (uptime, wall) = ReadClocks();
+            _record = _record.Look(_boot.BootId, uptime, wall);
             if (
                 _path is not null
                 && (_written is null || _written.Boot != _record.Boot || _record.Uptime - _written.Uptime >= WriteEvery || _written.Jumps != _record.Jumps)
@@ -75,6 +76,19 @@ public sealed class PassedTime
         catch (Exception broken) when (broken is JsonException or IOException or UnauthorizedAccessException)
         {
             return null;
+        }
+    }
+
+    // A pause of the machine between the two readings would look like a jump of the wall clock.
+    private (TimeSpan Uptime, DateTimeOffset Wall) ReadClocks()
+    {
+        while (true)
+        {
+            var (uptime, wall) = (_boot.Now, _wall.GetUtcNow());
+            if (_boot.Now - uptime < TimeSpan.FromSeconds(1))
+            {
+                return (uptime, wall);
+            }
         }
     }
 
