@@ -55,7 +55,7 @@ def test_restore_keeps_the_present_repository_and_key(scene: Scene, place: str) 
     lab.cut_power("abc")
     x.boot()
     roots = f"--ceremony {VAULT}/roots --ceremony-passphrase-file {VAULT}/roots.password"
-    x.run(f"strongroom restore --from {present} --backup {old} --store etcd --address {x.address} {roots} {PASSWORDS}", lab.shares)
+    x.run(f"strongroom restore --from {present} --backup {old} --store etcd --address {x.address} {roots} --as alice --as bob {PASSWORDS}", lab.shares)
 
     assert f"/media/{place}/" in x.run(BACK_UP)
     x.run(f"cmp {VAULT}/new.key strongroom/regions/{REGION}/region.key")
