@@ -15,6 +15,7 @@ INPUTS = {
     "long": 0,
     "DateTimeOffset": "2020-01-01T00:00:00Z",
     "ForwardedCall": {"Operation": "DescribeClusters", "Input": {}, "Caller": caller, "Origin": origin, "RequestId": ""},
+    "AuditCopyRange": {},
     "LimitUse": {},
     "TrailMark": {},
 }
