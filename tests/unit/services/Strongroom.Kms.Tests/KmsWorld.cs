@@ -382,6 +382,10 @@ public sealed class KmsWorld : IAsyncLifetime
     // The HTTP server keeps running while the KMS behind it is replaced.
     private sealed class Current(KmsWorld world) : IAwsApi
     {
+        public bool LogsItself => true;
+
+        public Task LogInvalidAsync(AwsCall call, AwsException refusal) => world.Kms.LogInvalidAsync(call, refusal);
+
         public Aws.ApiModels.ServiceModel Model => Aws.ApiModels.ServiceModel.Kms;
 
         public IReadOnlyList<string> ResourcesOf(AwsCall call) => [];
