@@ -62,7 +62,13 @@ restore() {
         "$strongroom" store accept --dir "$dir" --as admin --as-password-file "$password"
 }
 
-check "the quickstart" "$strongroom" quickstart --dir "$dir"
+# The HSM and the KMS must each raise their own limit. Root could lock memory without doing so.
+with_little_locked_memory() {
+    [ "$(id -u)" -ne 0 ] || set -- setpriv --bounding-set -ipc_lock --inh-caps -ipc_lock "$@"
+    prlimit --memlock=65536: "$@"
+}
+
+check "the quickstart" with_little_locked_memory "$strongroom" quickstart --dir "$dir"
 [ "$failed" -eq 0 ] || finish || exit
 # shellcheck source=/dev/null
 . "$dir/env"
@@ -71,6 +77,7 @@ password=$dir/customer/admin.password
 # These tests count themselves.
 STRONGROOM_ADMIN_PIN="admin:$(<"$password")" make -s -C "$root/native" live || check "the library's tests against the HSM" false
 check "the HSM, the servers and the library have the version in VERSION" has_the_version
+check "the KMS serves" "$strongroom" ready --dir "$dir"
 check "a key pair is generated" make_key
 check "it signs" signs
 check "it decrypts" decrypts

@@ -12,7 +12,6 @@ public static partial class ClosedStart
 {
     private const int SetDumpable = 4; // PR_SET_DUMPABLE, prctl(2).
     private const int Core = 4; // RLIMIT_CORE, getrlimit(2).
-    private const int LockedMemory = 8; // RLIMIT_MEMLOCK.
 
     // The variables that the launcher can set. If a value is given here, the variable must have it. All other variables are refused,
     // because a list of dangerous variables would never be complete.
@@ -96,12 +95,6 @@ public static partial class ClosedStart
         {
             throw new StartRefusedException($"setrlimit(RLIMIT_CORE, 0): {Marshal.GetLastPInvokeErrorMessage()}");
         }
-
-        // Secrets are kept in locked memory. If the limit stays too low, SecretArena reports it.
-        if (getrlimit(LockedMemory, out var locked) == 0)
-        {
-            _ = setrlimit(LockedMemory, locked with { Soft = locked.Hard });
-        }
     }
 
     // Reads the environment that execve passed, because a preloaded library may have removed its own variable from the C library's copy.
@@ -114,9 +107,6 @@ public static partial class ClosedStart
 
     [LibraryImport("libc", SetLastError = true)]
     private static partial int prctl(int option, nuint a, nuint b, nuint c, nuint d);
-
-    [LibraryImport("libc", SetLastError = true)]
-    private static partial int getrlimit(int resource, out ResourceLimit limit);
 
     [LibraryImport("libc", SetLastError = true)]
     private static partial int setrlimit(int resource, in ResourceLimit limit);

@@ -13,6 +13,7 @@ public static unsafe partial class SecretArena
     /// <summary>4 MiB, half of the 8 MiB that a process without privileges may lock.</summary>
     public const int Size = 4 << 20;
 
+    private const int Memlock = 8; // RLIMIT_MEMLOCK, getrlimit(2).
     private const int MinSize = 32;
     private const int Orders = 18; // 32 bytes … 4 MiB
     private const byte Interior = 0xFF;
@@ -48,6 +49,7 @@ public static unsafe partial class SecretArena
 
     internal static byte* Take(int length)
     {
+        Initialize();
         var order = OrderOf(length);
         lock (Gate)
         {
@@ -178,6 +180,7 @@ public static unsafe partial class SecretArena
             throw new CryptoException($"The secret arena could not be protected: {Marshal.GetLastPInvokeErrorMessage()}");
         }
 
+        RaiseLockLimit();
         if (mlock(arena, Size) != 0 && !MemoryLock.IsOptional)
         {
             throw new CryptoException(
@@ -188,9 +191,19 @@ public static unsafe partial class SecretArena
         return arena;
     }
 
+    // Every process may raise its soft limit to the hard one.
+    private static void RaiseLockLimit()
+    {
+        var limit = stackalloc ulong[2];
+        if (getrlimit(Memlock, limit) == 0)
+        {
+            limit[0] = limit[1];
+            _ = setrlimit(Memlock, limit);
+        }
+    }
+
     private static string LockLimit()
     {
-        const int Memlock = 8;
         var limit = stackalloc ulong[2];
         if (getrlimit(Memlock, limit) != 0)
         {
@@ -215,4 +228,7 @@ public static unsafe partial class SecretArena
 
     [LibraryImport("libc", SetLastError = true)]
     private static partial int getrlimit(int resource, ulong* limit);
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int setrlimit(int resource, ulong* limit);
 }
