@@ -4,6 +4,7 @@
 #include <stddef.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "api/instance.h"
@@ -170,6 +171,29 @@ static void Failure_to_store_is_logged(void) {
   CHECK(is_logged("Repeat `strongroom connect`", ""));
 }
 
+static bool child_serves(void) {
+  pid_t child = fork();
+  if (child == 0) _exit(serves() ? 0 : 1);
+  int status;
+  return waitpid(child, &status, 0) == child && status == 0;
+}
+
+static void Unstored_facts_outlast_fork_and_finalize_until_a_new_bundle(void) {
+  begin();
+  snprintf(learned, sizeof learned, "%s/absent/learned.json", hsm.directory);
+  hsm.control->places[0].port = hsm.port;
+  hsm.control->places[1].port = later.port;
+  announce(&later, "", "");
+  CHECK(serves_at(&hsm));
+  hsm.control->refuse = 1;
+  CHECK_EQUAL(C_Initialize(NULL), CKR_OK);
+  CHECK(child_serves());
+  CHECK_EQUAL(C_Finalize(NULL), CKR_OK);
+  CHECK(serves());
+  CHECK(!serves_at(&later));
+  CHECK(!serves_at(&hsm));
+}
+
 static void Expired_certificate_is_refused(void) {
   struct mock_hsm expired;
   char key[65];
@@ -221,6 +245,7 @@ int main(void) {
   RUN(Addresses_outlast_the_program);
   RUN(Damaged_file_is_replaced);
   RUN(Failure_to_store_is_logged);
+  RUN(Unstored_facts_outlast_fork_and_finalize_until_a_new_bundle);
   RUN(Expired_certificate_is_refused);
   RUN(Program_under_a_seccomp_filter_stores_what_it_learns);
   mock_stop(&hsm);

@@ -17,6 +17,8 @@ bool sr_cluster_init(struct sr_cluster *cluster, struct sr_client *client, unsig
   cluster->only_tls = cluster->config->only_tls;
   sr_hsms_init(&cluster->hsms, cluster->config, sr_any_number());
   sr_trust_init(&cluster->trust, client->config, index);
+  // This process may know newer addresses than its files.
+  sr_hsms_configure(&cluster->hsms, cluster->trust.facts.hsms, cluster->trust.facts.hsm_count);
   pthread_mutex_init(&cluster->lock, NULL);
   pthread_cond_init(&cluster->connected, NULL);
   // Prefer writers. By default, threads that keep opening sessions could block a close forever.

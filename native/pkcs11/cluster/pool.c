@@ -6,6 +6,7 @@
 #include "base/log.h"
 #include "cluster/connect.h"
 #include "cluster/failover.h"
+#include "cluster/unstored.h"
 #include "transport/local.h"
 
 enum {
@@ -229,8 +230,10 @@ static bool reread_addresses(struct sr_cluster *cluster) {
   struct sr_config *config = sr_config_read(cluster->client->config->path, error, sizeof error);
   const struct sr_cluster_config *own =
       config != NULL ? sr_config_cluster(config, cluster->index, cluster->config->cluster_id) : NULL;
+  struct sr_cluster_facts facts;
+  if (own != NULL) sr_unstored_read(cluster->index, own, &facts);
   pthread_mutex_lock(&cluster->lock);
-  bool has_changed = own != NULL && sr_hsms_configure(&cluster->hsms, own->facts.hsms, own->facts.hsm_count);
+  bool has_changed = own != NULL && sr_hsms_configure(&cluster->hsms, facts.hsms, facts.hsm_count);
   pthread_mutex_unlock(&cluster->lock);
   sr_config_free(config);
   if (has_changed) sr_log(SR_LOG_INFO, "the HSMs in the configuration have changed");

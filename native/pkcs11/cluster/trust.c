@@ -6,6 +6,7 @@
 
 #include "base/learned.h"
 #include "base/log.h"
+#include "cluster/unstored.h"
 
 // The first keys that were seen. They outlive the instance, and a forked child inherits them.
 static struct {
@@ -20,10 +21,16 @@ static struct {
 
 void sr_trust_after_fork(void) { pthread_mutex_init(&pins.lock, NULL); }
 
+static void use_config(struct sr_trust *trust, const struct sr_cluster_config *config) {
+  trust->config = config;
+  trust->follows = config->learned_file[0] != '\0';
+  sr_unstored_drop_outdated(trust->index, config);
+  sr_unstored_read(trust->index, config, &trust->facts);
+}
+
 void sr_trust_init(struct sr_trust *trust, const struct sr_config *config, unsigned index) {
-  *trust = (struct sr_trust){.path = config->path, .index = index, .config = &config->clusters[index]};
-  trust->facts = trust->config->facts;
-  trust->follows = trust->config->learned_file[0] != '\0';
+  *trust = (struct sr_trust){.path = config->path, .index = index};
+  use_config(trust, &config->clusters[index]);
   pthread_mutex_init(&trust->lock, NULL);
 }
 
@@ -68,14 +75,11 @@ static void read_again(struct sr_trust *trust) {
     return;
   }
   sr_log(SR_LOG_INFO, "the certificates or addresses of %s have changed", trust->path);
-  // Facts that could not be stored must outlast the renewal of a certificate.
-  trust->follows = next->learned_file[0] != '\0';
-  if (!trust->follows || !sr_facts_equal(&trust->config->facts, &next->facts)) trust->facts = next->facts;
   sr_tls_context_free(trust->context);
   sr_config_free(trust->newer);
   trust->context = context;
   trust->newer = newer;
-  trust->config = next;
+  use_config(trust, next);
 }
 
 struct sr_tls *sr_trust_new_tls(struct sr_trust *trust, char *error, size_t error_size) {
@@ -158,6 +162,7 @@ void sr_trust_learn(struct sr_trust *trust, struct sr_cluster_facts *facts) {
   read_again(trust);  // a new bundle may have been installed since the handshake
   if (trust->follows && has_key(trust, facts->key.bytes) && !knows(trust, facts)) {
     trust->facts = *facts;
+    sr_unstored_keep(trust->index, trust->config, facts);
     if (sr_learned_write(trust->config, facts)) read_again(trust);
     else
       sr_log(SR_LOG_WARN,

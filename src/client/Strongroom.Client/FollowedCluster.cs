@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.ComponentModel;
 using System.Text;
 using System.Text.Json.Nodes;
@@ -14,6 +15,9 @@ public sealed class FollowedCluster
 {
     private const int Format = 1;
     private const UnixFileMode Everyone = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
+
+    // All clients of a process share one object, so that a new client also has the facts that could not be written.
+    private static readonly ConcurrentDictionary<(string Configuration, string Cluster), FollowedCluster> Known = new();
 
     private readonly string _configuration;
     private readonly string _cluster;
@@ -35,7 +39,7 @@ public sealed class FollowedCluster
     /// <exception cref="InvalidDataException">The file is not valid, or lacks the cluster.</exception>
     public static FollowedCluster? Find(string configuration, string cluster) =>
         ClusterConfigurationFile.Read(configuration, cluster, ReadStored) is { LearnedFile: not null } stored
-            ? new(Path.GetFullPath(configuration), cluster, stored)
+            ? Known.GetOrAdd((Path.GetFullPath(configuration), cluster), key => new(key.Configuration, key.Cluster, stored))
             : null;
 
     /// <summary>Returns the configured facts with the learned changes. It reads the files again, because other programs change them.</summary>
@@ -46,7 +50,7 @@ public sealed class FollowedCluster
             try
             {
                 var stored = ClusterConfigurationFile.Read(_configuration, _cluster, ReadStored) ?? _stored;
-                _facts = stored.Facts.IsSame(_stored.Facts) ? _facts : stored.Facts;
+                _facts = stored.IsSame(_stored) ? _facts : stored.Facts;
                 _stored = stored;
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)
@@ -141,5 +145,8 @@ public sealed class FollowedCluster
             (int?)root["format"] == Format ? configured.With(ClusterFacts.Read(root["configured"]!), ClusterFacts.Read(root["learned"]!)) : configured;
     }
 
-    private sealed record Stored(string? LearnedFile, ClusterFacts Configured, ClusterFacts Facts);
+    private sealed record Stored(string? LearnedFile, ClusterFacts Configured, ClusterFacts Facts)
+    {
+        public bool IsSame(Stored other) => LearnedFile == other.LearnedFile && Configured.IsSame(other.Configured) && Facts.IsSame(other.Facts);
+    }
 }

@@ -101,6 +101,14 @@ public sealed class FollowingTests(TestHsm hsm) : IClassFixture<TestHsm>, IDispo
         await hsm.ExchangeKeyAsync();
 
         await UseAsync(running);
+        await UseAsync();
+
+        // A copy has only what is stored, like another process.
+        var copy = _folder.File("copy.json");
+        File.Copy(Configuration, copy);
+        await Assert.ThrowsAsync<HsmNotTrustedException>(() => UseAsync(HsmClientOptions.FromFile(copy)));
+
+        Configure(new string('0', 64), _folder.File("missing/learned.json"));
         await Assert.ThrowsAsync<HsmNotTrustedException>(() => UseAsync());
     }
 
