@@ -20,6 +20,7 @@ public static class Jwk
         var text = SavedText.ToUtf8(file);
         try
         {
+            JsonComments.Blank(text);
             ReadMembers(path, text, members);
             byte[] Need(string name) =>
                 members.TryGetValue(name, out var text)
@@ -63,7 +64,6 @@ public static class Jwk
             {
                 MaxDepth = 8,
                 AllowTrailingCommas = true,
-                CommentHandling = JsonCommentHandling.Skip,
             }
         );
         string? name = null;

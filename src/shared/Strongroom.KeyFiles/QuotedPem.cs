@@ -7,8 +7,8 @@ internal static class QuotedPem
         End = "-----END ",
         Dashes = "-----";
 
-    // Besides line ends, some writers of JSON escape the three signs of Base64.
-    private static readonly (string Escape, char Meaning)[] Escapes = [(@"\n", '\n'), (@"\r", '\r'), (@"\/", '/'), (@"\u002B", '+'), (@"\u003D", '=')];
+    // Besides line ends, some writers of JSON escape the three signs of Base64. Java properties escape "=" and ":".
+    private static readonly (string Escape, char Meaning)[] Escapes = [(@"\n", '\n'), (@"\r", '\r'), (@"\/", '/'), (@"\u002B", '+'), (@"\u003D", '='), (@"\=", '='), (@"\:", ':')];
 
     /// <summary>Changes the text in place, so that no copy of a secret remains.</summary>
     public static void Unquote(Span<char> text)
@@ -16,7 +16,7 @@ internal static class QuotedPem
         while (TryFindBlock(text, out var start, out var end))
         {
             var block = text[start..end];
-            if (block.Contains('\\') || text[..start] is [.., '"' or '\''])
+            if (block.Contains('\\') || text[..start] is [.., '"' or '\'' or '`' or '=' or ':'])
             {
                 Unescape(block);
                 Separate(text, start - 1);
@@ -58,6 +58,13 @@ internal static class QuotedPem
         var written = 0;
         for (var read = 0; read < block.Length; )
         {
+            // Java properties continue a line after a backslash, and ignore the next line's indentation.
+            if (block[read..] is ['\\', '\r' or '\n', ..])
+            {
+                read = block.Length - block[(read + 1)..].TrimStart().Length;
+                continue;
+            }
+
             var (letter, length) = ReadLetter(block[read..]);
             block[written++] = letter;
             read += length;

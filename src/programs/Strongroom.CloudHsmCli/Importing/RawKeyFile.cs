@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Security.Cryptography;
-using System.Text;
 using System.Text.Unicode;
 using Strongroom.Files;
 
@@ -39,9 +38,7 @@ internal static class RawKeyFile
                 RequireLength(path, file.Length, kind, lengths);
             }
 
-            // Nearly all bytes are valid UTF-16, so that encoding counts only for ASCII.
-            var isText = IsPrintable(file) || (Ascii.IsValid(saved) && IsPrintable(saved));
-            if (!isText)
+            if (!IsText(file.TrimEnd((byte)0), saved.AsSpan().TrimEnd((byte)0)))
             {
                 return [];
             }
@@ -61,22 +58,23 @@ internal static class RawKeyFile
     // A random key practically never consists only of these characters.
     private static void RefuseEncodedKey(string path, int size, ReadOnlySpan<byte> saved, int[] lengths)
     {
-        var text = saved.Trim(" \t\r\n\"'"u8);
+        var text = saved.TrimEnd((byte)0).Trim(" \t\r\n\"'"u8);
         if (text.Length >= MinKeySize && !text.ContainsAnyExcept(Hexadecimal))
         {
-            throw Refusal("hexadecimal digits", "xxd -r -p");
+            // xxd can't read UTF-16 or a byte-order mark.
+            throw Refusal("hexadecimal digits", saved.Length == size ? $"xxd -r -p {path}" : $"tr -cd 0-9a-fA-F < {path} | xxd -r -p");
         }
 
         var digits = text.TrimEnd((byte)'=');
         if (digits.Length * 3 / 4 >= MinKeySize && !digits.ContainsAnyExcept(Base64Digits))
         {
-            throw Refusal("Base64", digits.ContainsAny("-_"u8) ? "basenc --base64url -di" : "base64 -di");
+            throw Refusal("Base64", digits.ContainsAny("-_"u8) ? $"basenc --base64url -di {path}" : $"base64 -di {path}");
         }
 
         CommandRefusedException Refusal(string form, string decoder)
         {
             var otherwise = lengths.Contains(size) ? $" (or add {KeepText} if your program uses the text as its key)" : "";
-            return new($"{path} has {size} bytes, which are {form} and not the key itself. Convert it with: {decoder} {path} > KEY.bin{otherwise}");
+            return new($"{path} has {size} bytes, which are {form} and not the key itself. Convert it with: {decoder} > KEY.bin{otherwise}");
         }
     }
 
@@ -89,7 +87,39 @@ internal static class RawKeyFile
         }
     }
 
+    // Random bytes are often valid Latin-1 and nearly always valid UTF-16, so these encodings need more evidence than UTF-8.
+    private static bool IsText(ReadOnlySpan<byte> file, ReadOnlySpan<byte> saved)
+    {
+        var hasUtf16Mark = file is [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..];
+        if (!hasUtf16Mark && IsPrintable(file) && (Utf8.IsValid(file) || IsLatin1(file)))
+        {
+            return true;
+        }
+
+        // In UTF-8, the letters of the alphabets from Latin to Arabic have only bytes below 0xE0.
+        var isAlphabetic = hasUtf16Mark && CountFrom(0xE0, saved) == 0;
+        return IsPrintable(saved) && Utf8.IsValid(saved) && (isAlphabetic || CountFrom(0x80, saved) <= saved.Length / 2);
+    }
+
+    // ASCII with a few other characters. About one in 14,000 random keys of 16 bytes also passes, which only causes a note.
+    private static bool IsLatin1(ReadOnlySpan<byte> text)
+    {
+        var unusual = CountFrom(0x80, text);
+        return unusual < text.Length && unusual <= Math.Max(2, text.Length / 6);
+    }
+
+    private static int CountFrom(byte lowest, ReadOnlySpan<byte> text)
+    {
+        var count = 0;
+        foreach (var value in text)
+        {
+            count += value >= lowest ? 1 : 0;
+        }
+
+        return count;
+    }
+
     // The control characters between these ranges are white space.
     private static bool IsPrintable(ReadOnlySpan<byte> text) =>
-        Utf8.IsValid(text) && !text.ContainsAnyInRange((byte)0, (byte)8) && !text.ContainsAnyInRange((byte)14, (byte)31);
+        !text.IsEmpty && !text.ContainsAnyInRange((byte)0, (byte)8) && !text.ContainsAnyInRange((byte)14, (byte)31);
 }

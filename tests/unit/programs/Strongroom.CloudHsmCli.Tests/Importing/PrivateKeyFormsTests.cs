@@ -183,6 +183,9 @@ public sealed class PrivateKeyFormsTests : IDisposable
             pem.ReplaceLineEndings(@"\\n"),
             $"KEY={pem.ReplaceLineEndings(@"\r\n")}",
             $"KEY='{pem.Trim()}'",
+            $"KEY={pem}",
+            "key=" + pem.ReplaceLineEndings("\\n\\\n"),
+            "key = " + pem.Replace("=", @"\=", StringComparison.Ordinal).Replace(":", @"\:", StringComparison.Ordinal).ReplaceLineEndings("\\n\\\r\n  "),
             $"\"{pem.ReplaceLineEndings(@"\n").Replace("/", @"\/", StringComparison.Ordinal).Replace("=", @"\u003d", StringComparison.Ordinal)}\"",
             new JsonObject { ["private_key"] = $"{key.ExportSubjectPublicKeyInfoPem()}\n{pem}" }.ToJsonString(),
         ];
@@ -197,6 +200,8 @@ public sealed class PrivateKeyFormsTests : IDisposable
     [Theory]
     [InlineData("// old: \"k\":\"AAAA\"\n{\"kty\":\"oct\",\"k\":/* new */\"a2V5\"}")]
     [InlineData("""{"keys":[{"kty":"oct","k":"a2V5",},],}""")]
+    [InlineData("{\"kty\" // type\n:\"oct\",\"k\" /* \" */ :\"a2V5\"}//")]
+    [InlineData("""{"kid":"\"//a/*\\","kty":"oct","k"/**/:"a2V5"}""")]
     public void JWK_can_have_comments_and_trailing_commas(string text)
     {
         using var key = Jwk.Read("", Encoding.UTF8.GetBytes(text), 0);
@@ -208,6 +213,7 @@ public sealed class PrivateKeyFormsTests : IDisposable
     [InlineData("""{"kty":"RSA","n":"AQAB","e":"AQAB","d":"AQAB"}""", "with its primes")]
     [InlineData("""{"kty":"EC","crv":"P-256","d":"AQAB"}""", "incomplete")]
     [InlineData("{\n\"k\":topsecret}", "on line 2")]
+    [InlineData("{/*\n*/\"k\":/*/", "on line 2")]
     public void Refusal_of_a_JWK_names_the_cause(string text, string cause) =>
         Assert.Contains(cause, Assert.Throws<KeyFileException>(() => Jwk.Read("", Encoding.UTF8.GetBytes(text), 0)).Message, StringComparison.Ordinal);
 
