@@ -52,46 +52,57 @@ public sealed record ClientConfiguration(ClientConfiguration.Cluster[] Clusters,
     public void Write(Layout layout) =>
         ApplicationFile.Write(layout, PathIn(layout), JsonSerializer.Serialize(this, DeploymentJson.Default.ClientConfiguration) + "\n", PrivateFile.Everyone);
 
-    /// <summary>Like <see cref="Write"/>, but keeps the options that a configure tool or a person has set for the same cluster.</summary>
-    internal void WriteKeepingOptions(Layout layout)
+    /// <summary>Like <see cref="Write"/>. But if the file has this cluster, changes only its keys, IP addresses and client certificate.</summary>
+    internal void MergeInto(Layout layout, bool keepsHostNames)
     {
-        var document = JsonSerializer.SerializeToNode(this, DeploymentJson.Default.ClientConfiguration)!;
-        if (FindEntry(layout, Clusters[0].ClusterId) is { } former)
+        var cluster = Clusters[0];
+        var caInRoot = "/" + Path.GetRelativePath(layout.Root, cluster.CaFile);
+        if (FindEntry(layout, cluster.ClusterId)?["ca_file"]?.ToString() is { } ca && ca != cluster.CaFile && ca.EndsWith(caInRoot, StringComparison.Ordinal))
         {
-            Keep(former, document["clusters"]![0]!, ["zone", "key_types", "options"]);
-            Keep(former.Root, document, ["retry_seconds", "logging"]);
+            FollowMove(layout, ca[..^caInRoot.Length]);
+        }
 
-            // In a folder that was moved or copied, the log's path is outdated.
-            if (former["ca_file"]?.ToString() == Clusters[0].CaFile)
+        if (FindEntry(layout, cluster.ClusterId) is not JsonObject entry)
+        {
+            Write(layout);
+            return;
+        }
+
+        // The folder's CA and learned file can belong to only one cluster.
+        if (entry["learned_file"] is null && FindEntry(layout, "learned_file", cluster.LearnedFile!) is { } replaced)
+        {
+            entry.Parent!.AsArray().RemoveAt(replaced.GetElementIndex());
+        }
+
+        var present = JsonSerializer.SerializeToNode(this, DeploymentJson.Default.ClientConfiguration)!["clusters"]![0]!;
+        entry["hsms"] = MergeHsms(keepsHostNames ? entry["hsms"] as JsonArray : null, present["hsms"]!.AsArray());
+        entry["ca_file"] = File.Exists(entry["ca_file"]?.ToString()) ? entry["ca_file"]!.ToString() : cluster.CaFile;
+        string[] updated = ["cluster_key_sha256", "next_cluster_key_sha256", "learned_file", "client_cert_path", "client_key_path"];
+        foreach (var name in updated)
+        {
+            if (present[name] is { } value)
             {
-                Keep(former.Root, document, ["log"]);
+                entry[name] = value.DeepClone();
+            }
+            else
+            {
+                entry.Remove(name);
             }
         }
 
-        // The configure tools replace "log" with "logging".
-        if (document["logging"] is not null)
-        {
-            document.AsObject().Remove("log");
-        }
-
-        ApplicationFile.Write(layout, PathIn(layout), document.ToJsonString(new JsonSerializerOptions { WriteIndented = true }) + "\n", PrivateFile.Everyone);
-
-        static void Keep(JsonNode from, JsonNode to, string[] names)
-        {
-            foreach (var name in names.Where(name => from[name] is not null))
-            {
-                to[name] = from[name]!.DeepClone();
-            }
-        }
+        ApplicationFile.Write(layout, PathIn(layout), entry.Root.ToJsonString(new JsonSerializerOptions { WriteIndented = true }) + "\n", PrivateFile.Everyone);
     }
 
     /// <summary>Returns a cluster's entry in the file. Null if there is none, or if the file is damaged.</summary>
-    internal static JsonNode? FindEntry(Layout layout, string cluster)
+    internal static JsonNode? FindEntry(Layout layout, string cluster) => FindEntry(layout, "cluster_id", cluster);
+
+    /// <summary>The same for the first entry in which a member has this value.</summary>
+    internal static JsonNode? FindEntry(Layout layout, string member, string value)
     {
         try
         {
             var clusters = File.Exists(PathIn(layout)) ? SavedJson.ReadNode(PathIn(layout))?["clusters"]?.AsArray() : null;
-            return clusters?.FirstOrDefault(entry => (string?)entry?["cluster_id"] == cluster);
+            return clusters?.FirstOrDefault(entry => (string?)entry?[member] == value);
         }
         catch (Exception damaged) when (damaged is JsonException or InvalidOperationException)
         {
@@ -194,4 +205,12 @@ public sealed record ClientConfiguration(ClientConfiguration.Cluster[] Clusters,
             JsonValue value => [value],
             _ => [],
         };
+
+    // The cluster reports only IP addresses, so every host name is an operator's. A list that has only names gets no addresses.
+    private static JsonArray MergeHsms(JsonArray? local, JsonArray reported)
+    {
+        JsonNode?[] named = [.. (local ?? []).OfType<JsonObject>().Where(hsm => Uri.CheckHostName(hsm["address"]?.ToString()) == UriHostNameType.Dns)];
+        var all = named.Length > 0 && named.Length == local!.Count ? named : named.Concat(reported);
+        return new([.. all.Select(hsm => hsm!.DeepClone())]);
+    }
 }

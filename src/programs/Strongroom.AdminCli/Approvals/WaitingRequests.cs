@@ -50,7 +50,7 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
                     async client => isDone = await AskAsync(client, bundle.Cluster, cancel),
                     cancel
                 );
-            BundleOptions.Update(parsed, file, _approved.Aggregate(present, RequestApproval.WithMachineOf));
+            BundleOptions.Update(parsed, file, bundle, _approved.Aggregate(present, RequestApproval.WithMachineOf));
             return isDone ? 0 : 1;
         }
 

@@ -42,12 +42,12 @@ internal static class BundleOptions
     }
 
     /// <summary>Stores the cluster's changes in a bundle's file, so that it outlives the key and the machines that it named first.</summary>
-    public static void Update(ParseResult parsed, string file, Bundle present)
+    public static void Update(ParseResult parsed, string file, Bundle given, Bundle present)
     {
         // The address may be that of a drill, which a client can't distinguish from a restored site.
         if (parsed.GetValue(Address) is not null)
         {
-            if (!Bundle.Read(file).Hsms.Intersect(present.Hsms).Any())
+            if (!given.Hsms.Intersect(present.Hsms).Any())
             {
                 Screen.Note($"{file} is unchanged. If the cluster has moved for good, use {UpdateFrom.Name} instead of {Address.Name}.");
             }
@@ -57,9 +57,9 @@ internal static class BundleOptions
 
         try
         {
-            if (!Bundle.Read(file).IsSame(present))
+            if (!given.IsSame(present))
             {
-                present.Rewrite(file);
+                present.Rewrite(file, given);
             }
         }
         catch (Exception denied) when (denied is IOException or UnauthorizedAccessException)

@@ -30,14 +30,20 @@ internal static class ConnectCommand
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         var (layout, file) = (new Layout(parsed.GetValue(Folder) ?? CommandLineOptions.FindDirectory(mayBeInstalled: false)), parsed.GetValue(File)!);
+        var given = Bundle.Read(file);
         var (bundle, failure) = await BundleInstallation.RunAsync(
             layout,
-            Bundle.Read(file),
+            given,
             BundleOptions.ReadNewer(parsed),
             BundleOptions.ReadConnection(parsed),
             cancel
         );
-        BundleOptions.Update(parsed, file, bundle);
+        BundleOptions.Update(parsed, file, given, bundle);
+        if (BundleInstallation.DescribeAddedCas(layout, bundle) is { } added)
+        {
+            Screen.Note(added);
+        }
+
         Screen.Done(
             $"{bundle.Cluster} answers{(bundle.Pin is null ? "" : $", and accepts {bundle.Pin.Split(':')[0]}")}. Its HSMs: {string.Join(", ", bundle.Hsms)}"
         );

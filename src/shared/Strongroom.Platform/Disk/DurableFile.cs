@@ -3,6 +3,8 @@ namespace Strongroom.Files;
 /// <summary>Writes files completely or not at all, even if the power fails. When a method returns, the file is durable.</summary>
 public static class DurableFile
 {
+    private enum Rights { OfMode, OfFormerFile, OfDirectory }
+
     /// <summary>Replaces a file: writes a new file in the same directory, fsyncs it, renames it, and fsyncs the directory.</summary>
     /// <param name="path">The file to replace.</param>
     /// <param name="content">The whole new content.</param>
@@ -11,7 +13,7 @@ public static class DurableFile
     /// uses.</param>
     /// <exception cref="IOException">A step failed. The old file still exists, unless only the fsync of the directory failed.</exception>
     public static void Replace(string path, ReadOnlySpan<byte> content, UnixFileMode? mode, string? draft = null) =>
-        Write(path, content, mode, draft, keepsRights: false);
+        Write(path, content, mode, draft, Rights.OfMode);
 
     /// <summary>Like <see cref="Replace"/> for an existing file. On Linux, its owner, group, mode and ACL stay. An unchanged file is not written.</summary>
     /// <exception cref="IOException">A step failed, or this user can't give a file that owner.</exception>
@@ -19,9 +21,14 @@ public static class DurableFile
     {
         if (!content.SequenceEqual(File.ReadAllBytes(path)))
         {
-            Write(path, content, UnixFileMode.UserRead | UnixFileMode.UserWrite, draft: null, keepsRights: true);
+            Write(path, content, UnixFileMode.UserRead | UnixFileMode.UserWrite, draft: null, Rights.OfFormerFile);
         }
     }
+
+    /// <summary>Like <see cref="Replace"/>. Every user can read the file. On Linux, the users who can write its directory can also write it.</summary>
+    /// <exception cref="IOException">A step failed.</exception>
+    public static void Publish(string path, ReadOnlySpan<byte> content) =>
+        Write(path, content, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead, draft: null, Rights.OfDirectory);
 
     /// <summary>
     /// Renames a file, and replaces an existing file with the new name. The file must be in the same directory, and must have been fsynced.
@@ -79,7 +86,7 @@ public static class DurableFile
         return file;
     }
 
-    private static void Write(string path, ReadOnlySpan<byte> content, UnixFileMode? mode, string? draft, bool keepsRights)
+    private static void Write(string path, ReadOnlySpan<byte> content, UnixFileMode? mode, string? draft, Rights rights)
     {
         var beside = draft ?? $"{path}.{Environment.ProcessId}.new";
         File.Delete(beside); // a killed process may have left it
@@ -88,7 +95,12 @@ public static class DurableFile
             using (var file = Create(beside, mode))
             {
                 file.Write(content);
-                if (keepsRights && OperatingSystem.IsLinux())
+                if (rights == Rights.OfDirectory && OperatingSystem.IsLinux())
+                {
+                    FileRights.AddWriters(Path.GetDirectoryName(Path.GetFullPath(path))!, file.SafeFileHandle);
+                }
+
+                if (rights == Rights.OfFormerFile && OperatingSystem.IsLinux())
                 {
                     FileRights.Copy(path, file.SafeFileHandle);
                 }

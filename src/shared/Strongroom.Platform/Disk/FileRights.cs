@@ -10,6 +10,7 @@ internal static partial class FileRights
 {
     private const string Acl = "system.posix_acl_access";
     private const int MaxAclBytes = 1 << 16;
+    private const uint SameUser = uint.MaxValue;
     private const UnixFileMode Special = UnixFileMode.SetUser | UnixFileMode.SetGroup | UnixFileMode.StickyBit;
 
     // From statx(2). The layout is the same on every architecture.
@@ -21,14 +22,27 @@ internal static partial class FileRights
 
     /// <summary>Gives a new file the rights of the file that it will replace.</summary>
     /// <exception cref="IOException">Some users would lose their access.</exception>
-    public static void Copy(string path, SafeFileHandle draft)
+    public static void Copy(string path, SafeFileHandle draft) => Copy(path, draft, File.GetUnixFileMode(path) & ~Special);
+
+    /// <summary>Lets the users who could replace a new file in this directory also write it in place.</summary>
+    public static void AddWriters(string directory, SafeFileHandle draft)
     {
-        var mode = File.GetUnixFileMode(path) & ~Special;
+        var mode = File.GetUnixFileMode(directory);
+        var writers = mode.HasFlag(UnixFileMode.StickyBit) ? UnixFileMode.None : mode & (UnixFileMode.GroupWrite | UnixFileMode.OtherWrite);
+        Copy(directory, draft, File.GetUnixFileMode(draft) | writers);
+    }
+
+    private static void Copy(string path, SafeFileHandle draft, UnixFileMode mode)
+    {
         var descriptor = (int)draft.DangerousGetHandle();
         Span<byte> status = stackalloc byte[StatusBytes];
         Require(statx(WorkingDirectory, path, 0, UserAndGroup, status) == 0, path);
         var hasOwner = fchown(descriptor, BitConverter.ToUInt32(status[UserOffset..]), BitConverter.ToUInt32(status[GroupOffset..])) == 0;
         Require(hasOwner || mode.HasFlag(UnixFileMode.OtherRead), path);
+        if (!hasOwner && fchown(descriptor, SameUser, BitConverter.ToUInt32(status[GroupOffset..])) != 0)
+        {
+            mode &= ~UnixFileMode.GroupWrite; // The draft has another group.
+        }
 
         var acl = new byte[MaxAclBytes];
         var length = getxattr(path, Acl, acl, MaxAclBytes);

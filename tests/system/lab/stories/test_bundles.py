@@ -3,7 +3,7 @@
 import json
 from contextlib import closing
 
-from checks.events import announce_key, install_key, replace_machine, unseal
+from checks.events import announce_key, create_ca, install_key, replace_machine, unseal
 from checks.load import Load
 from machines.admins import ALICE, key_of
 from machines.lab import Lab, copy, find
@@ -16,6 +16,24 @@ from stories.site import ADMIN, Site
 LEARNED = "strongroom/client/learned.json"
 CONNECT = "strongroom connect web.bundle"
 APPROVE = f"strongroom approve {key_of('alice')}"
+
+# A filter that allows every call stands for that of Docker or systemd.
+SECCOMP = """import ctypes, os, sys
+word, prctl = ctypes.c_ulong, ctypes.CDLL(None).prctl
+NO_NEW_PRIVS, SET_SECCOMP, FILTER, ALLOW = 38, 22, word(2), word(0x7FFF000000000006)
+assert prctl(NO_NEW_PRIVS, word(1), word(0), word(0), word(0)) == 0
+assert prctl(SET_SECCOMP, FILTER, (word * 2)(1, ctypes.addressof(ALLOW))) == 0
+os.execvp(sys.argv[1], sys.argv[1:])
+"""
+
+# An operator's edits of the configuration, as paths and values of jq.
+EDITS = {
+    ".clusters[0].label": '"mine"',
+    ".clusters[0].hsms": '[{address: "hsm.example.com", port: 2223}]',
+    ".clusters[0].ca_file": '"/media/next.crt"',
+    ".clusters[1]": '(.clusters[0] | .cluster_id = "cluster-aaaaaaaaaaa" | .label = "other" | del(.learned_file))',
+    ".log.level": '"warn"',
+}
 
 
 def page(name: str) -> str:
@@ -98,7 +116,7 @@ def test_stale_bundle_says_so_and_is_repaired(scene: Scene) -> None:
 
 def test_repeated_connect_keeps_the_access_to_every_file(scene: Scene) -> None:
     a, client = scene.lab["a"], scene.lab.client
-    connect, files = f"{CONNECT} --dir daily", "find daily web.bundle -type f"
+    connect, files = f"{CONNECT} --dir daily", "find daily web.bundle -type f ! -name learned.json"
     rights = f"{files} -printf '%p %U %G %m\\n' | sort"
     client.run(connect)
 
@@ -112,6 +130,62 @@ def test_repeated_connect_keeps_the_access_to_every_file(scene: Scene) -> None:
     scene.lab.admins.run(a, f"strongroom app create other --out /media/other.bundle {ALICE}")
     client.run("strongroom connect /media/other.bundle --dir daily")
     assert client.run("stat -c %u:%a daily/env daily/endpoint/env").split() == ["0:600"] * 2
+
+
+def test_repeated_connect_keeps_edits_and_never_goes_back(scene: Scene) -> None:
+    lab, a, client = scene.lab, scene.lab["a"], scene.lab.client
+    configuration, cas = "daily/client/strongroom-pkcs11.json", "daily/client/endpoint-ca.crt"
+    state = f"jq -S . {configuration}; cat daily/client/*.crt; grep AWS_ daily/env"
+
+    # A pipe stays as old as a read-only file does.
+    client.run(f"""jq '.endpoint = "https://{a.address}:2226"' web.bundle >fixed.bundle""")
+    connect = "strongroom connect <(cat fixed.bundle) --dir daily"
+    client.run("cat fixed.bundle | strongroom connect /dev/stdin --dir daily")
+    stolen = client.run(f"cat {cas}").strip()
+    create_ca(scene, a)
+    edits = [f"jq '{path} = {value}' {configuration} >edited && cp edited {configuration}" for path, value in EDITS.items()]
+    edits += [f"(echo; cat /media/next.crt) >>{file}" for file in (cas, "daily/client/customerCA.crt")]
+    client.run(" && ".join(edits))
+    before = client.run(state)
+    assert "CN=next" in client.run(f"{connect} 2>&1")
+    assert client.run(state) == before
+    for file in ("env", "client/env"):
+        client.run(f". daily/{file}; test $STRONGROOM_TOKEN_LABEL = mine")
+
+    a.run("strongroom endpoint certificate --new-ca")
+    for name in "bc":
+        lab[name].run("strongroom endpoint certificate")
+    a.run("strongroom app bundle --out /media/new.bundle")
+    client.wait_until_succeeds(f"{connect} --update-from /media/new.bundle")
+    trusted, repaired = client.run(f"cat {cas}"), client.run(state)
+    assert stolen not in trusted and (lab.media / "next.crt").read_text().strip() in trusted
+    assert f"https://{a.address}" not in repaired
+    for _ in range(2):
+        client.wait_until_succeeds(f"{connect} | grep 'accepts the access key'")
+        assert client.run(state) == repaired
+
+    # This client gets the new CA only from its operator.
+    client.run("(echo; jq -r .endpoint_ca /media/new.bundle) >>strongroom/client/endpoint-ca.crt")
+    assert "accepts the access key" in client.run(CONNECT)
+
+
+def test_linked_bundle_serves_programs_of_other_users(scene: Scene) -> None:
+    client, connect = scene.lab.client, "strongroom connect link.bundle --dir daily"
+    (client.disk / "seccomp.py").write_text(SECCOMP)
+    login = f'. daily/env; echo "login $STRONGROOM_PKCS11_CONFIG $STRONGROOM_PIN" | /usr/bin/python3 seccomp.py {" ".join(COMMANDS["C"])} | grep ^ok'
+
+    def run_as(user: int, line: str) -> None:
+        client.run(f"umask 077; setpriv --reuid {user} --regid 2000 --clear-groups env -i bash -c '{line}'")
+
+    client.run(f"ln -s web.bundle link.bundle && {connect} && {CONNECT} --dir idle")
+    client.run(f"chgrp 2000 daily/env daily/client && chmod 640 daily/env && chmod 775 daily/client && {connect}")
+    run_as(1001, '. daily/env; test -n "$AWS_SECRET_ACCESS_KEY" -a -n "$AWS_ENDPOINT_URL" -a -r "$AWS_CA_BUNDLE"')
+    key = announce_key(scene.lab)
+    run_as(1001, login)
+    client.run(f"strongroom connect link.bundle --dir idle && grep {key} idle/client/learned.json")
+    client.run(f"test -L link.bundle && grep {key} web.bundle")
+    install_key(scene)
+    run_as(1002, login)
 
 
 def test_unchanged_bundle_outlives_its_only_machine(scene: Scene) -> None:

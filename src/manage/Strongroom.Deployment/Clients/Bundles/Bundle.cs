@@ -34,6 +34,12 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
     /// <summary>Only in DIR/installed.json: the earlier addresses from which this client has followed the cluster to <see cref="Hsms"/>.</summary>
     public IReadOnlyList<string>? FormerHsms { get; init; }
 
+    /// <summary>Only in DIR/installed.json: the earlier values of <see cref="Endpoint"/>.</summary>
+    public IReadOnlyList<string>? FormerEndpoints { get; init; }
+
+    /// <summary>Only in DIR/installed.json: the earlier values of <see cref="EndpointCa"/>.</summary>
+    public IReadOnlyList<string>? FormerEndpointCas { get; init; }
+
     /// <summary>The URL for AWS's clients. Null if the deployment has no endpoint.</summary>
     public string? Endpoint { get; init; }
 
@@ -73,8 +79,8 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
 
     public void Write(string file) => BundleFiles.Write(file, this);
 
-    /// <summary>Rewrites a file that has the same credentials. Its owner and permissions stay.</summary>
-    public void Rewrite(string file) => BundleFiles.Update(file, this);
+    /// <summary>Rewrites a file, or a link's target, if it still contains <paramref name="given"/>. Its owner and permissions stay.</summary>
+    public void Rewrite(string file, Bundle given) => BundleFiles.Update(file, given, this);
 
     /// <summary>Returns the keys, CAs and addresses of <paramref name="newer"/> with the credentials of this bundle.</summary>
     public Bundle UpdateFrom(Bundle newer)

@@ -3,12 +3,13 @@ using System.Text;
 using Strongroom.Client;
 using Strongroom.Deployment.Disk.Clients;
 using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Clients.Bundles;
 
-/// <summary>On a client: writes DIR/client and DIR/env from a <see cref="Bundle"/>. Repeating it brings the keys, the CA and the addresses up to date.</summary>
+/// <summary>On a client: writes DIR/client and DIR/env from a <see cref="Bundle"/>. Repeating it changes only what is new in the bundle or the cluster.</summary>
 public static class BundleInstallation
 {
     internal const string NewCredentials = "Use the application's newest bundle, or create one with `strongroom app rotate`.";
@@ -36,10 +37,15 @@ public static class BundleInstallation
             connection = connection with { CertificateFile = certificate, KeyFile = key };
         }
 
-        var known = newer is null ? WithLearned(given, installed, folder.ReadFacts(given.Cluster)) : given.UpdateFrom(newer);
+        var known = newer is null ? ClientHistory.Apply(given, installed, folder.ReadFacts(given.Cluster)) : given.UpdateFrom(newer);
         var bundle = await connection.UseAsync(known, client => LoginAsync(client, given, UserType.UnattendedUser, cancel), cancel);
+        var trusted = bundle with
+        {
+            ClusterCa = TrustedCas.Merge(folder.FindAuthority(), installed?.ClusterCa, bundle.ClusterCa, isRepair: true),
+            EndpointCa = TrustedCas.Merge(folder.FindEndpointAuthority(), installed?.EndpointCa, bundle.EndpointCa ?? "", isRepair: newer is not null),
+        };
         var failure = bundle is { Endpoint: not null, AccessKeyId: not null }
-            ? await EndpointTrial.RunAsync(bundle, isRepair: newer is not null, TimeProvider.System, cancel)
+            ? await EndpointTrial.RunAsync(trusted, isRepair: newer is not null, TimeProvider.System, cancel)
             : null;
 
         // Users who could read the former files must not get the credentials of another application.
@@ -49,52 +55,26 @@ public static class BundleInstallation
             BundleFiles.DeleteInstalled(layout);
         }
 
-        Write(layout, bundle, connection);
+        Write(layout, trusted, connection);
         var mayBeDrill = connection.Only is not null && !known.Hsms.Intersect(bundle.Hsms).Any();
-        string[] former = installed is null ? [] : [.. installed.FormerClusterKeys ?? [], installed.ClusterKey];
-        BundleFiles.WriteInstalled(
-            layout,
-            bundle with
-            {
-                Pin = bundle.Pin is null ? null : UserOf(bundle) + ":",
-                AccessKeyId = null,
-                SecretAccessKey = null,
-                FormerClusterKeys = [.. former.Append(given.ClusterKey).Except([bundle.ClusterKey])],
-                FormerHsms = mayBeDrill ? null : [.. given.Hsms.Union(FollowedHsms(given, installed)).Except(bundle.Hsms)],
-            }
-        );
+        
+        // The endpoint of a drill must not replace that of its original for good.
+        var record = bundle with
+        {
+            Endpoint = known.Endpoint,
+            Pin = bundle.Pin is null ? null : UserOf(bundle) + ":",
+            AccessKeyId = null,
+            SecretAccessKey = null,
+        };
+        BundleFiles.WriteInstalled(layout, ClientHistory.Record(record, given, installed, mayBeDrill));
         return (bundle, failure);
     }
 
-    // A copy of an earlier bundle must keep working, and must not bring back a key that may be stolen. A bundle with an unknown key is used as it is.
-    private static Bundle WithLearned(Bundle given, Bundle? installed, ClusterFacts? facts)
+    /// <summary>Names the endpoint's CAs that an operator has added, because no bundle removes them after a theft. Null if there are none.</summary>
+    public static string? DescribeAddedCas(Layout layout, Bundle bundle)
     {
-        if (
-            installed is null
-            || facts is null
-            || !(installed.FormerClusterKeys ?? []).Append(installed.ClusterKey).Contains(given.ClusterKey, StringComparer.OrdinalIgnoreCase)
-        )
-        {
-            return given;
-        }
-
-        var isOfSameKey = given.ClusterKey.Equals(facts.Key, StringComparison.OrdinalIgnoreCase);
-        var known = given with { ClusterKey = facts.Key, NextClusterKey = facts.NextKey ?? (isOfSameKey ? given.NextClusterKey : null) };
-
-        if (FollowedHsms(given, installed) is [])
-        {
-            return known;
-        }
-
-        var learned = facts.Hsms.Select(hsm => IPAddress.TryParse(hsm.Host, out var address) ? new IPEndPoint(address, hsm.Port).ToString() : null);
-        return known with { Hsms = [.. learned.OfType<string>().Union(given.Hsms)] };
-    }
-
-    // Returns the present and former addresses of this client. Empty if the bundle has none of them, because the folder may be set up for a drill.
-    private static string[] FollowedHsms(Bundle given, Bundle? installed)
-    {
-        string[] all = installed is null ? [] : [.. installed.Hsms, .. installed.FormerHsms ?? []];
-        return all.Intersect(given.Hsms).Any() ? all : [];
+        var added = TrustedCas.FindAdded(new ClientFolder(layout).FindEndpointAuthority(), bundle.EndpointCa);
+        return added is [] ? null : $"{new EndpointFiles(layout).Authority} keeps CAs that the bundle lacks: {Printable.Text(string.Join("; ", added))}. Remove those that you no longer trust.";
     }
 
     // The stale password of an unattended user counts only once, so a daily `connect` does not lock the application.
@@ -124,7 +104,11 @@ public static class BundleInstallation
     {
         var folder = new ClientFolder(layout);
         InstalledPrograms.LinkClients(layout);
-        folder.WriteAuthority(bundle.ClusterCa);
+        if (bundle.ClusterCa != folder.FindAuthority())
+{
+folder.WriteAuthority(bundle.ClusterCa);
+}
+
         ClientConfiguration.Hsm[] hsms = [.. bundle.Hsms.Select(IPEndPoint.Parse).Select(hsm => new ClientConfiguration.Hsm(hsm.Address.ToString(), hsm.Port))];
         new ClientConfiguration(
             [
@@ -137,17 +121,24 @@ public static class BundleInstallation
                 },
             ],
             new(Path.Combine(layout.Client, "pkcs11.log"), "info")
-        ).WriteKeepingOptions(layout);
-        folder.DeleteLearned();
+        ).MergeInto(layout, keepsHostNames: connection.Only is null);
+        folder.ResetLearned(bundle.Cluster);
+        string[] variables = [];
         if (bundle is { Endpoint: { } url, Region: { } region })
         {
             var endpoint = new EndpointFiles(layout);
-            endpoint.WriteAuthority(bundle.EndpointCa ?? "");
+            if (bundle.EndpointCa != folder.FindEndpointAuthority())
+{
+endpoint.WriteAuthority(bundle.EndpointCa ?? "");
+}
+
             endpoint.CreateFolder();
-            EndpointEnvironment.Write(layout, url, region, bundle.AccessKeyId is { } id ? (id, bundle.SecretAccessKey!) : null);
+            (string, string)? key = bundle.AccessKeyId is { } id ? (id, bundle.SecretAccessKey!) : null;
+            EndpointEnvironment.Write(layout, url, region, key);
+            variables = [.. EndpointEnvironment.Credentials(key), .. EndpointEnvironment.Address(url, region)];
         }
 
-        ShellEnvironment.Write(layout, ClientFiles.TokenLabel, bundle.Pin);
+        ShellEnvironment.Write(layout, folder.FindLabel() ?? ClientFiles.TokenLabel, bundle.Pin, variables);
     }
 
     private static string? UserOf(Bundle bundle) => bundle.Pin?.Split(':')[0];

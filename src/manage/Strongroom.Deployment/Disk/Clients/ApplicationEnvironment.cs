@@ -33,7 +33,7 @@ internal static class ApplicationEnvironment
             [
                 "# Written by strongroom for applications. It has no secret: each application sets its own STRONGROOM_PIN (user:password) or access key.",
                 .. ShellEnvironment.Begin(layout),
-                .. hasCluster ? ShellEnvironment.Cluster(layout, ClientFiles.TokenLabel) : [],
+                .. hasCluster ? ShellEnvironment.Cluster(layout, new ClientFolder(layout).FindLabel() ?? ClientFiles.TokenLabel) : [],
                 .. endpoint is null ? [] : EndpointEnvironment.Address(endpoint.Url, endpoint.Region),
                 "",
             ]

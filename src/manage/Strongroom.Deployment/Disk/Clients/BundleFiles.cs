@@ -43,7 +43,17 @@ internal static class BundleFiles
 
     public static void Write(string file, Bundle bundle) => PrivateFile.Write(file, ToText(bundle));
 
-    public static void Update(string file, Bundle bundle) => DurableFile.Update(file, Encoding.UTF8.GetBytes(ToText(bundle)));
+    public static void Update(string file, Bundle given, Bundle present)
+    {
+        var named = new FileInfo(Path.GetFullPath(file));
+        var target = named.ResolveLinkTarget(returnFinalTarget: true) ?? named;
+
+        // A pipe has no length, and can be read only once.
+        if (target is FileInfo { Exists: true, Length: > 0 } && Read(target.FullName).IsSame(given))
+        {
+            DurableFile.Update(target.FullName, Encoding.UTF8.GetBytes(ToText(present)));
+        }
+    }
 
     public static Bundle? ReadDraft(string file) => File.Exists(DraftOf(file)) ? Read(DraftOf(file)) : null;
 

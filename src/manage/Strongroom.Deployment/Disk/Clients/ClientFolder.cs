@@ -1,10 +1,15 @@
+using System.Text;
+using System.Text.Json.Nodes;
 using Strongroom.Client;
+using Strongroom.Deployment.Disk.Servers;
 
 namespace Strongroom.Deployment.Disk.Clients;
 
 /// <summary>DIR/client, from which the applications of this machine learn how to reach a cluster.</summary>
 internal sealed class ClientFolder(Layout layout)
 {
+    private const int LearnedFormat = 1;
+
     /// <summary>The customer's CA.</summary>
     public string Authority => Path.Combine(layout.Client, "customerCA.crt");
 
@@ -21,7 +26,22 @@ internal sealed class ClientFolder(Layout layout)
 
     public void Create() => Directory.CreateDirectory(layout.Client);
 
-    public void DeleteLearned() => File.Delete(Learned);
+    public string? FindAuthority() => File.Exists(Authority) ? File.ReadAllText(Authority) : null;
+
+    public string? FindEndpointAuthority() => new EndpointFiles(layout) is { HasAuthority: true } files ? files.ReadAuthority() : null;
+
+    /// <summary>The token label of the cluster that `connect` has set up. Null in a deployment.</summary>
+    public string? FindLabel() => IsInDeployment ? null : ClientConfiguration.FindEntry(layout, "learned_file", Learned)?["label"]?.ToString();
+
+    /// <summary>Stores the configured facts as the learned ones. A program under seccomp would create the file with its own umask.</summary>
+    public void ResetLearned(string cluster)
+    {
+        var entry = ClientConfiguration.FindEntry(layout, cluster)!.AsObject();
+        var members = entry.Where(member => member.Key is "cluster_key_sha256" or "next_cluster_key_sha256" or "hsms");
+        var facts = new JsonObject(members.Select(member => KeyValuePair.Create(member.Key, member.Value?.DeepClone())));
+        var content = new JsonObject { ["format"] = LearnedFormat, ["configured"] = facts, ["learned"] = facts.DeepClone() };
+        DurableFile.Publish(Learned, Encoding.UTF8.GetBytes(content.ToJsonString() + "\n"));
+    }
 
     /// <summary>A cluster's keys and addresses, as local programs know them. Null if the configuration does not follow it, or is damaged.</summary>
     public ClusterFacts? ReadFacts(string cluster)

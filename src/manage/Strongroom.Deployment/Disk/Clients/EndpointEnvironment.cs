@@ -73,9 +73,6 @@ public static class EndpointEnvironment
     internal static void Write(Layout layout, string url, string region, (string Id, string Secret)? key, string[]? only = null)
     {
         var files = new EndpointFiles(layout);
-        string[] credentials = key is { } given
-            ? [$"export AWS_ACCESS_KEY_ID={ShellWord.Quote(given.Id)}", $"export AWS_SECRET_ACCESS_KEY={ShellWord.Quote(given.Secret)}"]
-            : ["unset AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY"];
         WriteChanged(
             layout,
             files.Environment,
@@ -83,8 +80,7 @@ public static class EndpointEnvironment
                 '\n',
                 [
                     "# Written by strongroom. DIR/env sources it. AWS's clients use this deployment, whatever the shell had set before.",
-                    "unset AWS_SESSION_TOKEN AWS_SECURITY_TOKEN AWS_PROFILE AWS_DEFAULT_PROFILE",
-                    .. credentials,
+                    .. Credentials(key),
                     .. only is null ? Address(url, region) : OwnAddresses(url, region, only),
                     "",
                 ]
@@ -98,6 +94,15 @@ public static class EndpointEnvironment
             PrivateFile.Everyone | UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute
         );
         ShellEnvironment.IncludeEndpoint(layout);
+    }
+
+    /// <summary>The lines that replace a shell's credentials for AWS.</summary>
+    internal static string[] Credentials((string Id, string Secret)? key)
+    {
+        string[] lines = key is { } given
+            ? [$"export AWS_ACCESS_KEY_ID={ShellWord.Quote(given.Id)}", $"export AWS_SECRET_ACCESS_KEY={ShellWord.Quote(given.Secret)}"]
+            : ["unset AWS_ACCESS_KEY_ID AWS_SECRET_ACCESS_KEY"];
+        return ["unset AWS_SESSION_TOKEN AWS_SECURITY_TOKEN AWS_PROFILE AWS_DEFAULT_PROFILE", .. lines];
     }
 
     /// <summary>The lines with which AWS clients find the endpoint. STRONGROOM_DIR must be set before them.</summary>

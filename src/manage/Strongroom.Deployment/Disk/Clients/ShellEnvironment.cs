@@ -38,7 +38,8 @@ public static class ShellEnvironment
     /// <summary>Writes DIR/env.</summary>
     /// <param name="tokenLabel">The label of the cluster's PKCS#11 token.</param>
     /// <param name="pin"><c>user:password</c> of the crypto user as which applications log in. If null, the user of the file must set it.</param>
-    public static void Write(Layout layout, string tokenLabel, string? pin)
+    /// <param name="endpoint">On a client: the lines for AWS's clients, so that access to this file is enough for an application.</param>
+    public static void Write(Layout layout, string tokenLabel, string? pin, string[]? endpoint = null)
     {
         string[] login = pin is null
             ? []
@@ -46,7 +47,7 @@ public static class ShellEnvironment
         ApplicationFile.Write(
             layout,
             layout.EnvironmentFile,
-            string.Join('\n', [Title(layout), .. Begin(layout), .. Cluster(layout, tokenLabel), .. login, EndpointLine(layout), ""])
+            string.Join('\n', [Title(layout), .. Begin(layout), .. Cluster(layout, tokenLabel), .. login, .. endpoint ?? [], EndpointLine(layout), ""])
         );
         ApplicationEnvironment.Write(layout);
     }

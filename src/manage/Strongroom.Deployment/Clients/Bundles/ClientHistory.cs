@@ -1,0 +1,74 @@
+using System.Net;
+using Strongroom.Client;
+
+namespace Strongroom.Deployment.Clients.Bundles;
+
+/// <summary>Keeps a copy of an earlier bundle from bringing back a key, a CA or an address that this client has left.</summary>
+internal static class ClientHistory
+{
+    /// <summary>Replaces the outdated values of <paramref name="given"/> with those of this client.</summary>
+    public static Bundle Apply(Bundle given, Bundle? installed, ClusterFacts? facts)
+    {
+        var known = WithLearned(given, installed, facts);
+        if (given.Endpoint is null || installed?.Endpoint is null)
+        {
+            return known;
+        }
+
+        var isFormerCa = (installed.FormerEndpointCas ?? []).Any(former => former == given.EndpointCa || TrustedCas.HasRetired(given.EndpointCa, former, installed.EndpointCa));
+        return known with
+        {
+            Endpoint = (installed.FormerEndpoints ?? []).Contains(given.Endpoint) ? installed.Endpoint : given.Endpoint,
+            EndpointCa = isFormerCa ? installed.EndpointCa : given.EndpointCa,
+        };
+    }
+
+    /// <summary>Returns <paramref name="present"/> with all values that it has replaced.</summary>
+    public static Bundle Record(Bundle present, Bundle given, Bundle? installed, bool mayBeDrill)
+    {
+        return present with
+        {
+            FormerClusterKeys = Former(installed?.FormerClusterKeys, bundle => bundle.ClusterKey),
+            FormerEndpoints = Former(installed?.FormerEndpoints, bundle => bundle.Endpoint),
+            FormerEndpointCas = Former(installed?.FormerEndpointCas, bundle => bundle.EndpointCa),
+            FormerHsms = mayBeDrill ? null : [.. given.Hsms.Union(FollowedHsms(given, installed)).Except(present.Hsms)],
+        };
+
+        string[] Former(IReadOnlyList<string>? earlier, Func<Bundle, string?> value)
+        {
+            string?[] all = [.. earlier ?? [], value(installed ?? given), value(given)];
+            return [.. all.Except([value(present)]).OfType<string>()];
+        }
+    }
+
+    // A copy of an earlier bundle must keep working, and must not bring back a key that may be stolen. A bundle with an unknown key is used as it is.
+    private static Bundle WithLearned(Bundle given, Bundle? installed, ClusterFacts? facts)
+    {
+        if (
+            installed is null
+            || facts is null
+            || !(installed.FormerClusterKeys ?? []).Append(installed.ClusterKey).Contains(given.ClusterKey, StringComparer.OrdinalIgnoreCase)
+        )
+        {
+            return given;
+        }
+
+        var isOfSameKey = given.ClusterKey.Equals(facts.Key, StringComparison.OrdinalIgnoreCase);
+        var known = given with { ClusterKey = facts.Key, NextClusterKey = facts.NextKey ?? (isOfSameKey ? given.NextClusterKey : null) };
+
+        if (FollowedHsms(given, installed) is [])
+        {
+            return known;
+        }
+
+        var learned = facts.Hsms.Select(hsm => IPAddress.TryParse(hsm.Host, out var address) ? new IPEndPoint(address, hsm.Port).ToString() : null);
+        return known with { Hsms = [.. learned.OfType<string>().Union(given.Hsms)] };
+    }
+
+    // Returns the present and former addresses of this client. Empty if the bundle has none of them, because the folder may be set up for a drill.
+    private static string[] FollowedHsms(Bundle given, Bundle? installed)
+    {
+        string[] all = installed is null ? [] : [.. installed.Hsms, .. installed.FormerHsms ?? []];
+        return all.Intersect(given.Hsms).Any() ? all : [];
+    }
+}

@@ -1,0 +1,62 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+
+namespace Strongroom.Deployment.Clients.Bundles;
+
+/// <summary>Compares and merges lists of CA certificates in PEM.</summary>
+internal static class TrustedCas
+{
+    /// <summary>Applies the change from <paramref name="before"/> to <paramref name="now"/> to a file that an operator may have edited.</summary>
+    /// <param name="isRepair">Whether to also add the CAs that the operator has removed.</param>
+    public static string Merge(string? file, string? before, string now, bool isRepair)
+    {
+        var (local, former, present) = (Parse(file), Parse(before), Parse(now));
+        if (local is [] || former is [])
+        {
+            return now;
+        }
+
+        // An extended certificate of a stolen CA has the same key, so it is removed too.
+        var retired = Retired(before, now);
+        var kept = local.Except(former.Except(present)).Where(ca => !retired.Contains(ca.Key));
+        Authority[] merged = [.. (isRepair ? present : present.Except(former)).Union(kept)];
+        if (merged.ToHashSet().SetEquals(local))
+        {
+            return file!;
+        }
+
+        return merged is [] || merged.ToHashSet().SetEquals(present) ? now : string.Concat(merged.Select(ca => ca.Pem + "\n"));
+    }
+
+    /// <summary>Whether <paramref name="pem"/> has a CA that was dropped between the two other lists.</summary>
+    public static bool HasRetired(string? pem, string before, string? now) => Retired(before, now).Overlaps(Parse(pem).Select(ca => ca.Key));
+
+    /// <summary>The subjects of the CAs that only <paramref name="file"/> has.</summary>
+    public static string[] FindAdded(string? file, string? bundle) => [.. Parse(file).ExceptBy(Parse(bundle).Select(ca => ca.Key), ca => ca.Key).Select(ca => ca.Subject)];
+
+    private static HashSet<string> Retired(string? before, string? now) => [.. Parse(before).Select(ca => ca.Key).Except(Parse(now).Select(ca => ca.Key))];
+
+    // A damaged file counts as empty, so that `connect` repairs it.
+    private static Authority[] Parse(string? pem)
+    {
+        var all = new X509Certificate2Collection();
+        try
+        {
+            all.ImportFromPem(pem);
+            return [.. all.Select(ca => new Authority(ca.ExportCertificatePem(), ca.GetPublicKeyString(), ca.Subject))];
+        }
+        catch (CryptographicException)
+        {
+            return [];
+        }
+        finally
+        {
+            foreach (var certificate in all)
+            {
+                certificate.Dispose();
+            }
+        }
+    }
+
+    private sealed record Authority(string Pem, string Key, string Subject);
+}
