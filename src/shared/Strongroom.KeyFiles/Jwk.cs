@@ -58,14 +58,7 @@ public static class Jwk
     // section 5), the keys are objects in the array "keys".
     private static void ReadMembers(string path, byte[] text, Dictionary<string, byte[]> members)
     {
-        var json = new Utf8JsonReader(
-            text,
-            new JsonReaderOptions
-            {
-                MaxDepth = 8,
-                AllowTrailingCommas = true,
-            }
-        );
+        var json = new Utf8JsonReader(text, new JsonReaderOptions { MaxDepth = 8, AllowTrailingCommas = true });
         string? name = null;
         var (depth, keys) = (1, 0);
         while (json.Read())

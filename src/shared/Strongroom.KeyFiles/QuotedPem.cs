@@ -8,7 +8,16 @@ internal static class QuotedPem
         Dashes = "-----";
 
     // Besides line ends, some writers of JSON escape the three signs of Base64. Java properties escape "=" and ":".
-    private static readonly (string Escape, char Meaning)[] Escapes = [(@"\n", '\n'), (@"\r", '\r'), (@"\/", '/'), (@"\u002B", '+'), (@"\u003D", '='), (@"\=", '='), (@"\:", ':')];
+    private static readonly (string Escape, char Meaning)[] Escapes =
+    [
+        (@"\n", '\n'),
+        (@"\r", '\r'),
+        (@"\/", '/'),
+        (@"\u002B", '+'),
+        (@"\u003D", '='),
+        (@"\=", '='),
+        (@"\:", ':'),
+    ];
 
     /// <summary>Changes the text in place, so that no copy of a secret remains.</summary>
     public static void Unquote(Span<char> text)

@@ -31,13 +31,7 @@ internal static class ConnectCommand
     {
         var (layout, file) = (new Layout(parsed.GetValue(Folder) ?? CommandLineOptions.FindDirectory(mayBeInstalled: false)), parsed.GetValue(File)!);
         var given = Bundle.Read(file);
-        var (bundle, failure) = await BundleInstallation.RunAsync(
-            layout,
-            given,
-            BundleOptions.ReadNewer(parsed),
-            BundleOptions.ReadConnection(parsed),
-            cancel
-        );
+        var (bundle, failure) = await BundleInstallation.RunAsync(layout, given, BundleOptions.ReadNewer(parsed), BundleOptions.ReadConnection(parsed), cancel);
         BundleOptions.Update(parsed, file, given, bundle);
         if (BundleInstallation.DescribeAddedCas(layout, bundle) is { } added)
         {

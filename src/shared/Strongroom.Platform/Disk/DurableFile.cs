@@ -3,7 +3,12 @@ namespace Strongroom.Files;
 /// <summary>Writes files completely or not at all, even if the power fails. When a method returns, the file is durable.</summary>
 public static class DurableFile
 {
-    private enum Rights { OfMode, OfFormerFile, OfDirectory }
+    private enum Rights
+    {
+        OfMode,
+        OfFormerFile,
+        OfDirectory,
+    }
 
     /// <summary>Replaces a file: writes a new file in the same directory, fsyncs it, renames it, and fsyncs the directory.</summary>
     /// <param name="path">The file to replace.</param>

@@ -57,7 +57,7 @@ public static class BundleInstallation
 
         Write(layout, trusted, connection);
         var mayBeDrill = connection.Only is not null && !known.Hsms.Intersect(bundle.Hsms).Any();
-        
+
         // The endpoint of a drill must not replace that of its original for good.
         var record = bundle with
         {
@@ -74,7 +74,9 @@ public static class BundleInstallation
     public static string? DescribeAddedCas(Layout layout, Bundle bundle)
     {
         var added = TrustedCas.FindAdded(new ClientFolder(layout).FindEndpointAuthority(), bundle.EndpointCa);
-        return added is [] ? null : $"{new EndpointFiles(layout).Authority} keeps CAs that the bundle lacks: {Printable.Text(string.Join("; ", added))}. Remove those that you no longer trust.";
+        return added is []
+            ? null
+            : $"{new EndpointFiles(layout).Authority} keeps CAs that the bundle lacks: {Printable.Text(string.Join("; ", added))}. Remove those that you no longer trust.";
     }
 
     // The stale password of an unattended user counts only once, so a daily `connect` does not lock the application.
@@ -105,9 +107,9 @@ public static class BundleInstallation
         var folder = new ClientFolder(layout);
         InstalledPrograms.LinkClients(layout);
         if (bundle.ClusterCa != folder.FindAuthority())
-{
-folder.WriteAuthority(bundle.ClusterCa);
-}
+        {
+            folder.WriteAuthority(bundle.ClusterCa);
+        }
 
         ClientConfiguration.Hsm[] hsms = [.. bundle.Hsms.Select(IPEndPoint.Parse).Select(hsm => new ClientConfiguration.Hsm(hsm.Address.ToString(), hsm.Port))];
         new ClientConfiguration(
@@ -128,9 +130,9 @@ folder.WriteAuthority(bundle.ClusterCa);
         {
             var endpoint = new EndpointFiles(layout);
             if (bundle.EndpointCa != folder.FindEndpointAuthority())
-{
-endpoint.WriteAuthority(bundle.EndpointCa ?? "");
-}
+            {
+                endpoint.WriteAuthority(bundle.EndpointCa ?? "");
+            }
 
             endpoint.CreateFolder();
             (string, string)? key = bundle.AccessKeyId is { } id ? (id, bundle.SecretAccessKey!) : null;

@@ -15,7 +15,9 @@ internal static class ClientHistory
             return known;
         }
 
-        var isFormerCa = (installed.FormerEndpointCas ?? []).Any(former => former == given.EndpointCa || TrustedCas.HasRetired(given.EndpointCa, former, installed.EndpointCa));
+        var isFormerCa = (installed.FormerEndpointCas ?? []).Any(former =>
+            former == given.EndpointCa || TrustedCas.HasRetired(given.EndpointCa, former, installed.EndpointCa)
+        );
         return known with
         {
             Endpoint = (installed.FormerEndpoints ?? []).Contains(given.Endpoint) ? installed.Endpoint : given.Endpoint,

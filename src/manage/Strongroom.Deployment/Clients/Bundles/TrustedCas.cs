@@ -32,7 +32,8 @@ internal static class TrustedCas
     public static bool HasRetired(string? pem, string before, string? now) => Retired(before, now).Overlaps(Parse(pem).Select(ca => ca.Key));
 
     /// <summary>The subjects of the CAs that only <paramref name="file"/> has.</summary>
-    public static string[] FindAdded(string? file, string? bundle) => [.. Parse(file).ExceptBy(Parse(bundle).Select(ca => ca.Key), ca => ca.Key).Select(ca => ca.Subject)];
+    public static string[] FindAdded(string? file, string? bundle) =>
+        [.. Parse(file).ExceptBy(Parse(bundle).Select(ca => ca.Key), ca => ca.Key).Select(ca => ca.Subject)];
 
     private static HashSet<string> Retired(string? before, string? now) => [.. Parse(before).Select(ca => ca.Key).Except(Parse(now).Select(ca => ca.Key))];
 

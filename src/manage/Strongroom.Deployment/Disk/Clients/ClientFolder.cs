@@ -39,7 +39,12 @@ internal sealed class ClientFolder(Layout layout)
         var entry = ClientConfiguration.FindEntry(layout, cluster)!.AsObject();
         var members = entry.Where(member => member.Key is "cluster_key_sha256" or "next_cluster_key_sha256" or "hsms");
         var facts = new JsonObject(members.Select(member => KeyValuePair.Create(member.Key, member.Value?.DeepClone())));
-        var content = new JsonObject { ["format"] = LearnedFormat, ["configured"] = facts, ["learned"] = facts.DeepClone() };
+        var content = new JsonObject
+        {
+            ["format"] = LearnedFormat,
+            ["configured"] = facts,
+            ["learned"] = facts.DeepClone(),
+        };
         DurableFile.Publish(Learned, Encoding.UTF8.GetBytes(content.ToJsonString() + "\n"));
     }
 

@@ -5,7 +5,6 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Strongroom.Audit;
-using Strongroom.HsmHost.AuditForwarding;
 
 namespace Strongroom.HsmHost.AuditForwarding;
 

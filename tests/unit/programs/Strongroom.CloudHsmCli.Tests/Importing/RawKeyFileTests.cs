@@ -40,7 +40,11 @@ public sealed class RawKeyFileTests
     [InlineData("aes", "\uFEFFSchl\u00FCssel \u20AC", false, "utf-16BE")]
     [InlineData("generic-secret", "00112233445566778899aabbccddeeff\0")]
     public void Other_text_is_accepted_with_a_note(string kind, string file, bool keepsText = false, string encoding = "utf-8") =>
-        Assert.Contains("is text", Assert.Single(RawKeyFile.Check("key", Encoding.GetEncoding(encoding).GetBytes(file), kind, keepsText)), StringComparison.Ordinal);
+        Assert.Contains(
+            "is text",
+            Assert.Single(RawKeyFile.Check("key", Encoding.GetEncoding(encoding).GetBytes(file), kind, keepsText)),
+            StringComparison.Ordinal
+        );
 
     [Theory]
     [InlineData("00000000000000000000000000000000")]
