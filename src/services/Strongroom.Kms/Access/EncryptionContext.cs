@@ -31,25 +31,29 @@ internal sealed class EncryptionContext
 
         var entries = given.ToDictionary(entry => entry.Key, entry => entry.Value!.GetValue<string>(), StringComparer.Ordinal);
         var encoded = entries.Select(entry => (Name: Encoding.UTF8.GetBytes(entry.Key), Value: Encoding.UTF8.GetBytes(entry.Value))).ToArray();
-        if (encoded.Sum(entry => 4L + entry.Name.Length + entry.Value.Length) + 2 > MaxCanonicalLength)
+        var size = encoded.Sum(entry => 4L + entry.Name.Length + entry.Value.Length) + 2;
+        if (size > MaxCanonicalLength)
         {
             throw KmsErrors.Invalid($"The encryption context has more than {MaxCanonicalLength} bytes.");
         }
 
         Array.Sort(encoded, (one, other) => one.Name.AsSpan().SequenceCompareTo(other.Name));
-        return new EncryptionContext(
-            entries,
-            [
-                .. Length(encoded.Length),
-                .. encoded.SelectMany(entry => (byte[])[.. Length(entry.Name.Length), .. entry.Name, .. Length(entry.Value.Length), .. entry.Value]),
-            ]
-        );
+        var canonical = new byte[size];
+        BinaryPrimitives.WriteUInt16BigEndian(canonical, (ushort)encoded.Length);
+        var rest = canonical.AsSpan(2);
+        foreach (var (name, value) in encoded)
+        {
+            WriteField(ref rest, name);
+            WriteField(ref rest, value);
+        }
+
+        return new EncryptionContext(entries, canonical);
     }
 
-    private static byte[] Length(int length)
+    private static void WriteField(ref Span<byte> rest, byte[] field)
     {
-        var bytes = new byte[2];
-        BinaryPrimitives.WriteUInt16BigEndian(bytes, (ushort)length);
-        return bytes;
+        BinaryPrimitives.WriteUInt16BigEndian(rest, (ushort)field.Length);
+        field.CopyTo(rest[2..]);
+        rest = rest[(2 + field.Length)..];
     }
 }
