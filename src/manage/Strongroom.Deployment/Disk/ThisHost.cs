@@ -5,6 +5,9 @@ namespace Strongroom.Deployment.Disk;
 /// <summary>Reads facts about this machine from /proc and from its file systems.</summary>
 internal static class ThisHost
 {
+    /// <summary>Whether this is Strongroom's container image, in which users can't install packages.</summary>
+    public static bool IsImage => File.Exists("/usr/lib/strongroom/container-start");
+
     public static string ReadBootId() => File.ReadAllText("/proc/sys/kernel/random/boot_id").Trim();
 
     public static double ReadUptimeSeconds() => double.Parse(File.ReadAllText("/proc/uptime").Split(' ')[0], CultureInfo.InvariantCulture);

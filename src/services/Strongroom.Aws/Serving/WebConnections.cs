@@ -10,6 +10,9 @@ namespace Strongroom.Aws.Serving;
 /// <summary>Applies <see cref="OpenConnections"/> to a web server. A connection is idle unless a request is being answered.</summary>
 internal sealed class WebConnections(ListenerLoad load, ILogger log)
 {
+    // The Helm chart creates this file some seconds before it stops a pod. Busy clients then reconnect to other pods between two calls.
+    private static readonly string? DrainFile = Environment.GetEnvironmentVariable("STRONGROOM_DRAIN_FILE");
+
     private readonly LogThrottle _refusals = new(),
         _handshakes = new();
 
@@ -54,7 +57,7 @@ internal sealed class WebConnections(ListenerLoad load, ILogger log)
 
         try
         {
-            http.Response.OnStarting(CloseAfterFailure, http.Response);
+            http.Response.OnStarting(CloseIfFailingOrDraining, http.Response);
             await answer(http);
         }
         finally
@@ -65,9 +68,9 @@ internal sealed class WebConnections(ListenerLoad load, ILogger log)
     }
 
     // The client's next attempt then has a new connection, which a load balancer gives to a server that works.
-    private static Task CloseAfterFailure(object state)
+    private static Task CloseIfFailingOrDraining(object state)
     {
-        if (state is HttpResponse { StatusCode: >= StatusCodes.Status500InternalServerError } response)
+        if (state is HttpResponse response && (response.StatusCode >= StatusCodes.Status500InternalServerError || File.Exists(DrainFile)))
         {
             response.Headers.Connection = "close";
         }

@@ -26,7 +26,7 @@ internal static unsafe partial class HostChecks
             Environment.IsPrivilegedProcess ? Finding.Passed("root may lock memory") : Memory(ThisHost.ReadLimits(), unfit),
             Addresses(layout, unfit),
             Clock(),
-            .. Programs.Select(program =>
+            .. Programs.Where(_ => !ThisHost.IsImage).Select(program =>
                 ThisHost.HasProgram(program.Program, searchPath)
                     ? Finding.Passed($"{program.Program} is installed")
                     : new(
@@ -77,7 +77,7 @@ internal static unsafe partial class HostChecks
                 FindingKind.HostAdvice,
                 "clock",
                 "this machine's clock is not synchronized; AWS's clients are refused once it is 5 minutes off",
-                "apt-get install systemd-timesyncd, or another NTP client"
+                ThisHost.IsImage ? "Run an NTP client on the machine that runs this container." : "apt-get install systemd-timesyncd, or another NTP client"
             )
             : Finding.Passed("the clock is set by NTP");
     }
