@@ -18,6 +18,9 @@ public static class Ports
 
     public const int EtcdPeer = 2380;
 
+    /// <summary>The chart's pods for etcd report their state here, until etcd starts.</summary>
+    public const int EtcdPod = 2382;
+
     /// <summary><c>strongroom dev</c> uses LocalStack's port.</summary>
     public const int Development = 4566;
 

@@ -73,6 +73,7 @@ internal static class SupervisorCommands
         supervise.Hidden = true;
         yield return supervise;
         yield return ServeCommand.Create();
+        yield return PrepareEtcdCommand.Create();
     }
 
     private static async Task<int> UpAsync(ParseResult parsed, CancellationToken cancel)

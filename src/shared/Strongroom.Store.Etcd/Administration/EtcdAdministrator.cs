@@ -54,6 +54,9 @@ public sealed class EtcdAdministrator(string ca, string certificate, string key)
         return [.. listed.Members.Select(member => new ListedMember(member.Id, member.Name, member.PeerUrls.FirstOrDefault() ?? "", member.IsLearner))];
     }
 
+    public Task AddVoterAsync(string voter, string peerUrl, CancellationToken cancel) =>
+        CallAsync(voter, (one, options) => one.Cluster.MemberAddAsync(new() { PeerUrls = { peerUrl } }, options), ChangeWithin, cancel);
+
     public Task AddLearnerAsync(string voter, string peerUrl, CancellationToken cancel) =>
         CallAsync(voter, (one, options) => one.Cluster.MemberAddAsync(new() { PeerUrls = { peerUrl }, IsLearner = true }, options), ChangeWithin, cancel);
 
