@@ -2,11 +2,26 @@
 
 # Required. Build the image with `./package --container`, and push it to your registry.
 image: ""
+imagePullPolicy: "" # empty: the default of Kubernetes
 imagePullSecrets: []
+# For a parent chart whose dependency has `condition: strongroom.enabled`.
+enabled: true
+# Set these two only when you install. The volumes, the secrets and the certificates depend on the name.
+nameOverride: ""
+fullnameOverride: ""
+commonLabels: {} # for the chart's objects and pods
+podLabels: {}
+# The pods never call the API of Kubernetes, so they get no token.
+serviceAccount:
+  create: false
+  name: ""
+  annotations: {}
 resources:
   requests: { cpu: 250m, memory: 512Mi }
 nodeSelector: {}
 tolerations: []
+affinity: {} # applies in addition to topologyKey
+topologySpreadConstraints: [] # without a labelSelector, the HSMs and the members of etcd are spread separately
 priorityClassName: ""
 podAnnotations: {}
 # If the platform chooses the ids, as OpenShift does, set these three and servers.runAsUser to null.
@@ -53,6 +68,14 @@ networkPolicy:
 # The number of HSMs. A single one stores its records on its own volume, unless etcd.endpoints is set.
 replicas: 3
 clusterDomain: cluster.local
+# More DNS names or IP addresses for the KMS's certificate, such as those of a load balancer.
+extraNames: []
+# How long a deleted pod keeps serving. Raise it if your load balancer needs longer to stop using a pod.
+drainSeconds: 5
+# How long a new pod must be ready before it counts as available.
+minReadySeconds: 15
+# true: `helm upgrade` continues even if it could stop the last HSM that serves.
+allowDowntime: false
 # No two HSMs, and no two members of etcd, run on nodes with the same value of this label. Empty: no rule.
 topologyKey: kubernetes.io/hostname
 storageClass: "" # empty: the default class
@@ -96,8 +119,9 @@ setup:
 etcd:
   # HOST:PORT of each member of an existing etcd. The secret NAME-etcd-client must then have ca.crt, tls.crt and tls.key.
   endpoints: []
+  # An upgrade does not restart etcd. Each of its pods gets changed values when it is next replaced.
   image: registry.k8s.io/etcd:3.5.21-0
-  # Set this to "existing" before you replace a member's volume.
+  # Has no effect. Each pod finds out whether etcd exists.
   initialClusterState: new
   storage: 8Gi
   resources:

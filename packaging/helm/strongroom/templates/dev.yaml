@@ -7,6 +7,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: {{ $name }}-dev
+  labels: {{ include "strongroom.objectLabels" (list . "dev") }}
 data:
   seed.yaml: {{ quote .Values.dev.seed }}
 ---
@@ -14,6 +15,7 @@ apiVersion: apps/v1
 kind: Deployment
 metadata:
   name: {{ $name }}-dev
+  labels: {{ include "strongroom.objectLabels" (list . "dev") }}
 spec:
   replicas: 1
   strategy: { type: Recreate } # two pods would have different keys
@@ -21,7 +23,7 @@ spec:
     matchLabels: {{ include "strongroom.labels" (list . "dev") }}
   template:
     metadata:
-      labels: {{ include "strongroom.labels" (list . "dev") }}
+      labels: {{ include "strongroom.podLabels" (list . "dev") }}
       # A new seed replaces the pod.
       annotations: {{ merge (dict "checksum/seed" (sha256sum .Values.dev.seed)) .Values.podAnnotations | toJson }}
     spec:
@@ -29,6 +31,7 @@ spec:
       containers:
         - name: strongroom
           image: {{ include "strongroom.image" . }}
+          {{- include "strongroom.pullPolicy" . | indent 10 }}
           args: [dev]
           env:
             - { name: STRONGROOM_DIR, value: /tmp/deployment }

@@ -5,6 +5,7 @@ apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
   name: {{ include "strongroom.name" $ }}-{{ . }}
+  labels: {{ include "strongroom.objectLabels" (list $ .) }}
 spec:
   maxUnavailable: 1
   selector:

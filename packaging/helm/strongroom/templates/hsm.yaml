@@ -6,23 +6,28 @@
 {{- if and $serversUser (eq $serversUser (int (default .Values.podSecurityContext.runAsUser .Values.securityContext.runAsUser))) }}
 {{- fail "servers.runAsUser must differ from the HSM's user, or be null." }}
 {{- end }}
+{{- if not .Values.allowDowntime }}{{ include "strongroom.keepLastHsm" . }}{{ end }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ $name }}-hsm
+  labels: {{ include "strongroom.objectLabels" (list . "hsm") }}
 spec:
   {{- include "strongroom.set" (list . "hsm") | nindent 2 }}
   template:
     metadata:
-      labels: {{ include "strongroom.labels" (list . "hsm") }}
-      annotations: {{ merge (dict "kubectl.kubernetes.io/default-container" "strongroom") .Values.podAnnotations | toJson }}
+      labels: {{ include "strongroom.podLabels" (list . "hsm") }}
+      {{- $names := default list .Values.extraNames | toJson | sha256sum }}
+      # A pod adds new names to its certificate when it starts.
+      annotations: {{ merge (dict "kubectl.kubernetes.io/default-container" "strongroom" "checksum/names" $names) .Values.podAnnotations | toJson }}
     spec:
       {{- include "strongroom.pod" (list . "hsm") | nindent 6 }}
-      terminationGracePeriodSeconds: 90
+      terminationGracePeriodSeconds: {{ include "strongroom.drainSeconds" . | add 90 }}
       initContainers:
         # Otherwise Kubernetes would create the folder for the servers' mount, and root would own it.
         - name: folder
           image: {{ include "strongroom.image" . }}
+          {{- include "strongroom.pullPolicy" . | indent 10 }}
           command: [mkdir, -p, {{ $dir }}]
           resources: {{ toJson .Values.resources }}
           securityContext: {{ toJson .Values.securityContext }}
@@ -31,10 +36,14 @@ spec:
       containers:
         - name: strongroom
           image: {{ include "strongroom.image" . }}
+          {{- include "strongroom.pullPolicy" . | indent 10 }}
           command: [sh, /etc/chart/start]
+          lifecycle:
+            {{- include "strongroom.drain" . | nindent 12 }}
           env:
             - { name: POD_IP, valueFrom: { fieldRef: { fieldPath: status.podIP } } }
             - { name: STRONGROOM_DIR, value: {{ $dir }} }
+            - { name: STRONGROOM_DRAIN_FILE, value: /tmp/draining }
             - { name: CREDENTIALS_DIRECTORY, value: /etc/credentials } # platforms add their own mounts below /run/secrets
             {{- if $serversUser }}
             - { name: STRONGROOM_SERVERS_USER, value: {{ quote $serversUser }} }
@@ -56,6 +65,7 @@ spec:
           readinessProbe:
             exec:
               command: [strongroom, ready]
+            periodSeconds: 5
             timeoutSeconds: 15
           resources: {{ toJson .Values.resources }}
           securityContext: {{ toJson .Values.securityContext }}
@@ -78,10 +88,14 @@ spec:
         # The supervisor starts the servers through this launcher, and prints their logs.
         - name: servers
           image: {{ include "strongroom.image" . }}
+          {{- include "strongroom.pullPolicy" . | indent 10 }}
           command: [strongroom, serve, --part, launcher]
           workingDir: /
+          lifecycle:
+            {{- include "strongroom.drain" . | nindent 12 }}
           env:
             - { name: STRONGROOM_DIR, value: {{ $dir }} }
+            - { name: STRONGROOM_DRAIN_FILE, value: /tmp/draining }
             {{- include "strongroom.items" .Values.servers.extraEnv | indent 12 }}
           resources: {{ toJson .Values.servers.resources }}
           securityContext: {{ set (deepCopy .Values.securityContext) "runAsUser" $serversUser | toJson }}
@@ -97,7 +111,7 @@ spec:
         - { name: tmp, emptyDir: { medium: Memory } }
         - { name: servers-tmp, emptyDir: { medium: Memory } }
         {{- if $etcd }}
-        - { name: etcd, secret: { secretName: {{ $name }}-etcd-client, defaultMode: 288 } }
+        - { name: etcd, secret: { secretName: {{ $name }}-etcd-client, defaultMode: 288, optional: true } } # the ceremony creates it in a running pod
         {{- end }}
         {{- if .Values.backups.claim }}
         - { name: backups, persistentVolumeClaim: { claimName: {{ quote .Values.backups.claim }} } }

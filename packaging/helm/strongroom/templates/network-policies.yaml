@@ -5,6 +5,7 @@ apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   name: {{ include "strongroom.name" $ }}-{{ $component }}
+  labels: {{ include "strongroom.objectLabels" (list $ $component) }}
 spec:
   podSelector:
     matchLabels: {{ include "strongroom.labels" (list $ $component) }}

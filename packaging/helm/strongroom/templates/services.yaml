@@ -3,6 +3,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: {{ $name }}
+  labels: {{ include "strongroom.objectLabels" (list . (.Values.dev.enabled | ternary "dev" "hsm")) }}
   annotations: {{ toJson .Values.service.annotations }}
 spec:
   type: {{ .Values.service.type }}
@@ -22,6 +23,7 @@ apiVersion: v1
 kind: Service
 metadata:
   name: {{ $name }}-{{ $component }}
+  labels: {{ include "strongroom.objectLabels" (list $ $component) }}
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
