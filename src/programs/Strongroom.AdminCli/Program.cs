@@ -14,6 +14,7 @@ using Strongroom.AdminCli.KmipServing;
 using Strongroom.AdminCli.Kms;
 using Strongroom.AdminCli.Machines;
 using Strongroom.AdminCli.Migration;
+using Strongroom.AdminCli.Pods;
 using Strongroom.AdminCli.Quickstart;
 using Strongroom.AdminCli.Servers;
 using Strongroom.AdminCli.Status;
@@ -50,6 +51,7 @@ var root = new RootCommand("Strongroom: a CloudHSM and a KMS that you run yourse
     DevCommand.Create(),
     InitCommand.Create(),
     JoinCommand.Create(),
+    PodCommand.Create(),
     MachineCommand.Create(),
     AppCommand.Create(),
     ConnectCommand.Create(),

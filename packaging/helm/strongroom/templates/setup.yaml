@@ -2,16 +2,15 @@
 {{- $name := include "strongroom.name" . }}
 {{- $root := .Values.rootOfTrust }}
 {{- $s3 := .Values.backups.s3 }}
-{{- $answers := dict "ceremony" "/media/vault/roots" "ca" "/media/vault/ca" "admin_keys" "/media/vault/admins" "hsms" (list "POD_IP") "kms" "0.0.0.0" }}
+{{- $answers := dict "ceremony" "/media/vault/vault/roots" "ca" "/media/vault/vault/ca" "admin_keys" "/media/vault/vault/admins" "hsms" (list "POD_IP") "kms" "0.0.0.0" }}
 {{- $answers = merge $answers .Values.setup (dict "mode" "NON_FIPS" "root_of_trust" $root.kind "name" (printf "%s.%s.svc" $name .Release.Namespace)) }}
-{{- $options := list "--root-of-trust" $root.kind }}
+{{- $options := list }}
 {{- $hasShares := not (has $root.kind (list "file" "passphrase")) }}
-{{- if ne $root.kind "file" }}{{ $_ := set $answers "hsm_passphrase_file" "/media/vault/unseal" }}{{ end }}
 {{- if not (has "admin" .Values.setup.admins) }}{{ fail "setup.admins must contain admin." }}{{ end }}
 {{- if $hasShares }}
 {{- if gt (int $root.threshold) (len $root.holders) }}{{ fail "rootOfTrust.threshold is above the number of holders." }}{{ end }}
-{{- $_ := set $answers "share_set" "/media/vault/shares" }}
-{{- $options = concat $options (list "--share-set" "/media/vault/shares") }}
+{{- $_ := set $answers "share_set" "/media/vault/vault/shares" }}
+{{- $options = concat $options (list "--share-set" "/media/vault/vault/shares") }}
 {{- end }}
 {{- with $root.tpm }}
 {{- if not (hasPrefix "tpm2" $root.kind) }}{{ fail "rootOfTrust.tpm is only for the kinds tpm2 and tpm2+passphrase." }}{{ end }}
@@ -52,31 +51,23 @@
 {{- $before := default "the chart's etcd" .data.store }}
 {{- if ne $before $store }}{{ fail (printf "The records are in %s, but these values name %s. Restore a backup into a new release." $before $store) }}{{ end }}
 {{- end }}
-# The pods read `start` and `answers.json`. The script `ceremony` reads the other keys.
+{{- $service := printf "%s.%s" $name .Release.Namespace }}
+{{- $names := list (print $service ".svc") (print $service ".svc." .Values.clusterDomain) $service $name "localhost" "127.0.0.1" }}
+{{- $ceremony := dict "name" $name "namespace" .Release.Namespace "replicas" (int .Values.replicas) "root_options" $options "repository_options" $repository }}
+{{- $_ := set $ceremony "endpoint_names" (concat $names (default list .Values.extraNames) | uniq) }}
+{{- $_ := set $ceremony "etcd_members" (include "strongroom.runsEtcd" . | empty | ternary list (splitList "," $etcd)) }}
+{{- $_ := set $ceremony "holders" $root.holders }}
+{{- $_ := set $ceremony "threshold" (ternary (int $root.threshold) 0 $hasShares) }}
+# `strongroom pod` reads the two JSON files. During a ceremony, /media/vault has copies from the ceremony's folder.
 apiVersion: v1
 kind: ConfigMap
 metadata:
   name: {{ $name }}-hsm
+  labels: {{ include "strongroom.objectLabels" (list . "hsm") }}
 data:
   {{- (.Files.Glob "files/*").AsConfig | nindent 2 }}
   answers.json: {{ toPrettyJson $answers | quote }}
+  ceremony.json: {{ toPrettyJson $ceremony | quote }}
   store: {{ quote $store }}
-  etcd: {{ quote $etcd }}
-  etcdState: {{ .Values.etcd.initialClusterState }}
-  files: |
-    roots/owner-root.key
-    roots/manufacturer-root.key
-    ca/customerCA.key
-    {{- range .Values.setup.admins }}
-    admins/{{ . }}.key
-    {{- end }}
-    {{- if $repository }}
-    backups.key
-    {{- end }}
   replicas: {{ quote .Values.replicas }}
-  root: {{ quote $root.kind }}
-  rootOptions: {{ join "\n" $options | quote }}
-  holders: {{ join "," $root.holders | quote }}
-  threshold: {{ ternary $root.threshold 0 $hasShares | quote }}
-  repositoryOptions: {{ join "\n" $repository | quote }}
 {{- end }}

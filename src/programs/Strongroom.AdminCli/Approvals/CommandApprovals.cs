@@ -32,6 +32,9 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
     /// <summary>For commands that call <see cref="LoginAsync"/> and <see cref="RunInLoginAsync"/>.</summary>
     public static Option[] LoginOptions => [CommandLineOptions.Directory, ClusterCommand.Cluster, .. Options, SecondFactorLogin.Token];
 
+    /// <summary>Replaces the prompt of <see cref="AskAdmins"/>, unless it returns null.</summary>
+    public Func<string, byte[]?> AskPassword { get; init; } = _ => null;
+
     /// <summary>The cluster's id. Null stands for the deployment's only cluster.</summary>
     public string? ClusterId { get; set; } = parsed.GetValue(ClusterCommand.Cluster);
 
@@ -55,7 +58,7 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
     {
         if (_credentials is [])
         {
-            AdminCredentialsInput.Read(parsed, _credentials, (name, file) => SecretInput.Read(file, $"Password of {name}, {purpose}"));
+            AdminCredentialsInput.Read(parsed, _credentials, (name, file) => (file is null ? AskPassword(name) : null) ?? SecretInput.Read(file, $"Password of {name}, {purpose}"));
         }
 
         return [.. _credentials];

@@ -8,6 +8,7 @@ using Strongroom.AdminCli.Supervision;
 using Strongroom.Deployment.Backups.Restore;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Setup.Pods;
 
 namespace Strongroom.AdminCli.Backups;
 
@@ -70,7 +71,7 @@ internal static class RestoreCommand
             "restore",
             "Restore a cluster and its KMS into a new HSM, from a file or from the newest whole backup in a store. With --as, the admins also accept it. If DIR still has that cluster's KMS, it is moved aside. The HSM's own program asks for the backup's passphrase or shares, or reads them from a pipe. Repeat the command to go on after a break.",
             "strongroom restore --dir /srv/strongroom --backup /media/vault/cluster.backup --ceremony /media/vault/roots",
-            RunAsync,
+(parsed, cancel) => RunAsync(parsed, pod: null, cancel),
             [
                 CommandLineOptions.Directory,
                 Backup,
@@ -95,9 +96,10 @@ internal static class RestoreCommand
             ]
         );
 
-    private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
+    /// <param name="pod">The pod whose ceremony supplies the secrets. Null on a machine.</param>
+    public static async Task<int> RunAsync(ParseResult parsed, PodContext? pod, CancellationToken cancel)
     {
-        using var approvals = new CommandApprovals(parsed);
+        using var approvals = new CommandApprovals(parsed) { AskPassword = admin => pod?.Typed.ReadPassword(admin) };
         var options = new RestoreOptions(
             parsed.GetValue(RootKey),
             parsed.GetValue(Address),
@@ -164,7 +166,7 @@ internal static class RestoreCommand
             var ceremony = RootsOption.Find(parsed);
             chosen.Check(path, backup);
             var store = options.Machine is not null ? null : StoreOption.Find(parsed)?.StoreOf(ClusterId.Parse(backup.Cluster));
-            passphrase ??= RootsOption.ReadPassphrase(parsed, ceremony);
+            passphrase ??= pod is null || RootsOption.HasPassphraseFile(parsed) ? RootsOption.ReadPassphrase(parsed, ceremony) : pod.Typed.ReadRootsPassphrase();
             var wanted = new NewHsm(parsed.GetValue(RootOfTrust), parsed.GetValue(Zone)!, ceremony, chosen.Address, store)
             {
                 Options = NewHsmOptions.Given(parsed),
@@ -179,9 +181,9 @@ internal static class RestoreCommand
                 ShowMissing = ShowMissing,
                 ConfirmOtherCas = ConfirmOtherCas,
             };
-            var restore = new ClusterRestore(layout, input, new TerminalHsmCommands(), Screen.Progress, TimeProvider.System);
+            var restore = new ClusterRestore(layout, input, pod?.Commands ?? new TerminalHsmCommands(), pod?.WithoutAdvice ?? Screen.Progress, TimeProvider.System);
             var missing = await restore.RunAsync(cancel);
-            if (restore.Accepts)
+            if (restore.Accepts && pod is null)
             {
                 await StoreCommand.ShowAcceptedAsync(layout, new ClusterControl(layout).Find(backup.Cluster), cancel);
             }

@@ -19,6 +19,8 @@ internal static class RootsOption
 
     public static Option[] All => [Folder, PassphraseFile];
 
+    public static bool HasPassphraseFile(ParseResult parsed) => parsed.GetValue(PassphraseFile) is not null;
+
     /// <summary>Returns the folder that the option names; null if it is not given.</summary>
     public static string? FindNamed(ParseResult parsed)
     {

@@ -13,8 +13,8 @@ namespace Strongroom.Deployment.Disk.Machines;
 internal static class EtcdCertificates
 {
     private const int Years = 10;
-    private static readonly Oid ServerAuthentication = new("1.3.6.1.5.5.7.3.1");
-    private static readonly Oid ClientAuthentication = new("1.3.6.1.5.5.7.3.2");
+    public static readonly Oid ServerAuthentication = new("1.3.6.1.5.5.7.3.1");
+    public static readonly Oid ClientAuthentication = new("1.3.6.1.5.5.7.3.2");
 
     /// <summary>Creates ca.crt, and a certificate with its key for each name. The CA's own key is not stored, because it has nothing else to sign.</summary>
     public static void Create(string folder, IEnumerable<(string Name, IPAddress Address)> owners, DateTimeOffset now)

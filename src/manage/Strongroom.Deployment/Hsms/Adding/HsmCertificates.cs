@@ -41,7 +41,7 @@ public sealed record HsmCertificates(string Owner, string Manufacturer, string O
             );
     }
 
-    private static bool IsIssuer(string rootPem, string issuedPem)
+    internal static bool IsIssuer(string rootPem, string issuedPem)
     {
         using X509Certificate2 root = X509Certificate2.CreateFromPem(rootPem),
             issued = X509Certificate2.CreateFromPem(issuedPem);

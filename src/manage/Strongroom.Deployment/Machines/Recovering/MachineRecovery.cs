@@ -282,7 +282,7 @@ public sealed class MachineRecovery(
             );
         }
 
-        return new KmsKeyChange(layout, Machines.Cluster, progress, time).RunAsync(former, askAdmins(), cancel);
+        return new KmsKeyChange(layout, Machines.Cluster, progress, time).RunAsync(former.Select(machine => machine.KmsServer), askAdmins(), cancel);
     }
 
     private void Finish()

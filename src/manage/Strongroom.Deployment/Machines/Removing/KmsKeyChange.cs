@@ -13,11 +13,11 @@ internal sealed class KmsKeyChange(Layout layout, DeployedCluster cluster, IProg
     private static readonly TimeSpan MaxStandstill = TimeSpan.FromMinutes(2);
 
     /// <returns>The epoch of the new metadata key; null if the machines had no server.</returns>
-    public async Task<ulong?> WithdrawAsync(IEnumerable<Machine> gone, WireAdminWord[] credentials, CancellationToken cancel)
+    public async Task<ulong?> WithdrawAsync(IEnumerable<string?> servers, WireAdminWord[] credentials, CancellationToken cancel)
     {
         var (clusters, epoch) = (new ClusterControl(layout), (ulong?)null);
         await using var control = new ControlClient(clusters.ControlSocket(await clusters.ServingHsmAsync(cluster, except: null, cancel)));
-        foreach (var server in gone.Select(machine => machine.KmsServer).OfType<string>().Except([new KmsFiles(layout).Read()?.Server ?? ""]))
+        foreach (var server in servers.OfType<string>().Except([new KmsFiles(layout).Read()?.Server ?? ""]))
         {
             epoch = await control.ChangeKmsServerAsync(server, default, credentials, cancel);
         }
@@ -25,9 +25,9 @@ internal sealed class KmsKeyChange(Layout layout, DeployedCluster cluster, IProg
         return epoch;
     }
 
-    public async Task RunAsync(IEnumerable<Machine> gone, WireAdminWord[] credentials, CancellationToken cancel)
+    public async Task RunAsync(IEnumerable<string?> servers, WireAdminWord[] credentials, CancellationToken cancel)
     {
-        if (await WithdrawAsync(gone, credentials, cancel) is not { } epoch)
+        if (await WithdrawAsync(servers, credentials, cancel) is not { } epoch)
         {
             return;
         }

@@ -15,6 +15,7 @@ using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Deployment.Setup;
 using Strongroom.Deployment.Setup.Init;
+using Strongroom.Deployment.Setup.Pods;
 
 namespace Strongroom.AdminCli.Tests.Procedures;
 
@@ -48,6 +49,11 @@ public sealed class AllProceduresTests : IDisposable
         ["backup test"] = "create the temporary folder, fetch, load the backup, let the admins accept, open every key, use a key, keep the HSM's audit log",
         ["cluster rotate-key"] = "check that the HSMs, begin a new epoch, wait until all records",
         ["kms rotate-key"] = "check that this server, enrol a new identity, wait until all records",
+        ["pod ceremony prepare"] = "create the CAs, create the admins' keys, create the shares!, create the key of the backup!",
+        ["pod ceremony create"] = "wait for etcd, set up, add the Service's names, create the applications' keys, make a backup, write the files",
+        ["pod ceremony admit"] = "compare, get the admins' approvals, remove the lost HSMs, admit",
+        ["pod ceremony enter"] = "start and unseal, give the cluster's keys, wait for a certificate, let the pod serve",
+        ["pod ceremony finish"] = "compare, wait until all HSMs, get the admins' approvals, withdraw, make a backup",
     };
 
     private readonly TemporaryDirectory _directory = new();
@@ -209,6 +215,11 @@ public sealed class AllProceduresTests : IDisposable
             new BackupTest(_layout, cluster, "", null, commands, progress, time).Procedure,
             new ClusterKeyRotation(_layout, Cluster, null!, null!, progress, time).Procedure,
             new KmsRotation(_layout, null!, null!, progress, time).Procedure,
+            new CeremonyPreparation(null!).Procedure,
+            new PodFounding(null!).Procedure,
+            new PodAdmission(null!).Procedure,
+            new PodJoining(null!).Procedure,
+            new CeremonyEnd(null!).Procedure,
         ];
     }
 }
