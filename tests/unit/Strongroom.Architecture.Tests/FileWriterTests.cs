@@ -12,7 +12,7 @@ public sealed partial class FileWriterTests
     [
         // This machine's identity, root of trust, addresses and certificates.
         "ActivationCode ClusterFiles ConsoleFiles DeploymentFile DevelopmentFolder DevelopmentRecord EndpointFiles",
-        "EtcdCertificates HsmSettings KmsFiles RefusedPassword HsmApplicant SealedFile ServerRoot",
+        "EtcdCertificates HsmSettings KmsFiles RefusedPassword HsmApplicant SealedFile ServerRoot PodVolume",
         "LentFiles ClusterFolder ErasureReceiptFile FipsFiles HsmClusterFiles HsmStateFolders JoinFiles PoolFile MemberFiles ServersFolders",
         // This machine's logs, counters and processes.
         "AccessKeyUses ChangeTurn ChildLog FileLog InstalledPrograms PidFile TrailKeeping ForwardingFiles Journal LogCopy SystemdFiles TrailCertificates TrailLog",
@@ -28,7 +28,7 @@ public sealed partial class FileWriterTests
         // Files for people and for clients.
         "AdminApprovals ApplicationEnvironment Applications ApprovalKeyFile CeremonyRoots ClientConfiguration ClusterAdmins",
         "CustomerAuthority EndpointEnvironment InitAnswers KmipClientFolder SentFile ShellEnvironment UnfinishedRoots",
-        "HostAdmission AuthorityKeyFile BundleFiles ClientFolder CustomerFolder ExampleFolder SeededKeysFile",
+        "HostAdmission AuthorityKeyFile BundleFiles ClientFolder CustomerFolder ExampleFolder SeededKeysFile CeremonyFolder",
         // Repairs and checks that this machine's KMS server has begun. Commands use its socket.
         "DamagedRecords KeyCheck OlderRecords SetAsideRecords",
         // The ways to write a file.

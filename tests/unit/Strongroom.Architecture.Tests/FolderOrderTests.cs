@@ -110,6 +110,7 @@ public sealed partial class FolderOrderTests
             "Servers/ControlPlane",
             "Setup/Apply",
             "Setup/Init",
+            "Setup/Pods",
             "Machines/Port",
             "Backups/TestRestore",
             "Machines/Recovering",
