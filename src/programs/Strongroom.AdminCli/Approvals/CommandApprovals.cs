@@ -58,7 +58,9 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
     {
         if (_credentials is [])
         {
-            AdminCredentialsInput.Read(parsed, _credentials, (name, file) => (file is null ? AskPassword(name) : null) ?? SecretInput.Read(file, $"Password of {name}, {purpose}"));
+            AdminCredentialsInput.Read(parsed, _credentials, (name, file) =>
+                (file is null ? AskPassword(name) : null) ?? SecretInput.Read(file, $"Password of {name}, {purpose}")
+            );
         }
 
         return [.. _credentials];

@@ -71,7 +71,7 @@ internal static class RestoreCommand
             "restore",
             "Restore a cluster and its KMS into a new HSM, from a file or from the newest whole backup in a store. With --as, the admins also accept it. If DIR still has that cluster's KMS, it is moved aside. The HSM's own program asks for the backup's passphrase or shares, or reads them from a pipe. Repeat the command to go on after a break.",
             "strongroom restore --dir /srv/strongroom --backup /media/vault/cluster.backup --ceremony /media/vault/roots",
-(parsed, cancel) => RunAsync(parsed, pod: null, cancel),
+            (parsed, cancel) => RunAsync(parsed, pod: null, cancel),
             [
                 CommandLineOptions.Directory,
                 Backup,
@@ -166,7 +166,8 @@ internal static class RestoreCommand
             var ceremony = RootsOption.Find(parsed);
             chosen.Check(path, backup);
             var store = options.Machine is not null ? null : StoreOption.Find(parsed)?.StoreOf(ClusterId.Parse(backup.Cluster));
-            passphrase ??= pod is null || RootsOption.HasPassphraseFile(parsed) ? RootsOption.ReadPassphrase(parsed, ceremony) : pod.Typed.ReadRootsPassphrase();
+            passphrase ??=
+                pod is null || RootsOption.HasPassphraseFile(parsed) ? RootsOption.ReadPassphrase(parsed, ceremony) : pod.Typed.ReadRootsPassphrase();
             var wanted = new NewHsm(parsed.GetValue(RootOfTrust), parsed.GetValue(Zone)!, ceremony, chosen.Address, store)
             {
                 Options = NewHsmOptions.Given(parsed),
@@ -181,7 +182,13 @@ internal static class RestoreCommand
                 ShowMissing = ShowMissing,
                 ConfirmOtherCas = ConfirmOtherCas,
             };
-            var restore = new ClusterRestore(layout, input, pod?.Commands ?? new TerminalHsmCommands(), pod?.WithoutAdvice ?? Screen.Progress, TimeProvider.System);
+            var restore = new ClusterRestore(
+                layout,
+                input,
+                pod?.Commands ?? new TerminalHsmCommands(),
+                pod?.WithoutAdvice ?? Screen.Progress,
+                TimeProvider.System
+            );
             var missing = await restore.RunAsync(cancel);
             if (restore.Accepts && pod is null)
             {

@@ -16,9 +16,17 @@ internal static class PrepareEtcdCommand
 
     public static Command Create()
     {
-        var prepare = CommandLineOptions.Command("prepare-etcd", "Decide how a pod's member of etcd starts, and write its configuration. The Helm chart runs this.",
+        var prepare = CommandLineOptions.Command(
+            "prepare-etcd",
+            "Decide how a pod's member of etcd starts, and write its configuration. The Helm chart runs this.",
             "strongroom prepare-etcd --host a --hosts a,b,c --data /var/lib/etcd/data --certificates /etc/etcd --settings YAML",
-            RunAsync, Host, Hosts, Data, Certificates, Settings);
+            RunAsync,
+            Host,
+            Hosts,
+            Data,
+            Certificates,
+            Settings
+        );
         prepare.Hidden = true;
         return prepare;
     }

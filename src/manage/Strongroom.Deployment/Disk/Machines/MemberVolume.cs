@@ -43,7 +43,10 @@ public sealed class MemberVolume(string data, string settings)
     }
 
     internal void WriteConfiguration(string peers, bool isNew) =>
-        Write(Path.Combine(Folder, "etcd.yaml"), $"{settings}\ndata-dir: {data}\ninitial-cluster: {peers}\ninitial-cluster-state: {(isNew ? "new" : "existing")}\n");
+        Write(
+            Path.Combine(Folder, "etcd.yaml"),
+            $"{settings}\ndata-dir: {data}\ninitial-cluster: {peers}\ninitial-cluster-state: {(isNew ? "new" : "existing")}\n"
+        );
 
     private void Write(string path, string text)
     {

@@ -12,15 +12,23 @@ namespace Strongroom.Deployment.Disk.Setup;
 /// </summary>
 public sealed class CeremonyFolder(string root)
 {
-    public const string Roots = "vault/roots", BackupKey = "vault/backups.key", Plan = ".run/plan";
+    public const string Roots = "vault/roots",
+        BackupKey = "vault/backups.key",
+        Plan = ".run/plan";
 
-    internal const string Authority = "vault/ca", Shares = "vault/shares", Passphrase = "passphrase", Cluster = "cluster-id", Clients = "clients",
-        EtcdAuthority = "etcd-ca.crt", EtcdAuthorityKey = "etcd-ca.key";
+    internal const string Authority = "vault/ca",
+        Shares = "vault/shares",
+        Passphrase = "passphrase",
+        Cluster = "cluster-id",
+        Clients = "clients",
+        EtcdAuthority = "etcd-ca.crt",
+        EtcdAuthorityKey = "etcd-ca.key";
 
     /// <summary>Marks a folder whose CAs are unused as long as it has no <see cref="Cluster"/>. Older charts don't guarantee that.</summary>
     internal const string Prepared = "vault/prepared";
 
-    internal const string Notes = ".run/notes/", Secrets = ".run/secrets";
+    internal const string Notes = ".run/notes/",
+        Secrets = ".run/secrets";
 
     /// <summary>These files never leave the pod.</summary>
     internal const string Local = ".run/local/";
@@ -59,7 +67,15 @@ public sealed class CeremonyFolder(string root)
     {
         var chart = ReadChart(PathOf(Notes + "ceremony.json"));
         var pods = Enumerable.Range(0, chart.Replicas).Select(pod => Parse($"{Notes}pod-{pod}", PodJson.Default.PodReport));
-        return new(ReadLines(Notes + "arguments")[0], [.. ReadLines(Notes + "admins").Distinct()], chart, InitAnswers.Read(PathOf(Notes + "answers.json")), [.. pods], ReadLines(Notes + "files"), Read(Notes + Cluster)?.Trim());
+        return new(
+            ReadLines(Notes + "arguments")[0],
+            [.. ReadLines(Notes + "admins").Distinct()],
+            chart,
+            InitAnswers.Read(PathOf(Notes + "answers.json")),
+            [.. pods],
+            ReadLines(Notes + "files"),
+            Read(Notes + Cluster)?.Trim()
+        );
     }
 
     public void Write(string name, string text)
@@ -74,13 +90,15 @@ public sealed class CeremonyFolder(string root)
 
     internal static string AdmissionOf(string hsm) => $"{Notes}admission-{hsm}";
 
-    internal static bool IsShare(string name) => name.StartsWith(Shares + "/share-", StringComparison.Ordinal) && name.EndsWith(".txt", StringComparison.Ordinal);
+    internal static bool IsShare(string name) =>
+        name.StartsWith(Shares + "/share-", StringComparison.Ordinal) && name.EndsWith(".txt", StringComparison.Ordinal);
 
     internal string? Read(string name) => Has(name) ? File.ReadAllText(PathOf(name)) : null;
 
     internal string[] ReadLines(string name) => Has(name) ? File.ReadAllLines(PathOf(name)) : [];
 
-    internal T Parse<T>(string name, JsonTypeInfo<T> type) where T : class => SentFile.Parse(File.ReadAllBytes(PathOf(name)), name, type);
+    internal T Parse<T>(string name, JsonTypeInfo<T> type)
+        where T : class => SentFile.Parse(File.ReadAllBytes(PathOf(name)), name, type);
 
     /// <summary>Returns a value that one of the chart's secrets has in Kubernetes. Empty if the secret does not exist.</summary>
     internal byte[] ReadStored(string secret) => Convert.FromBase64String(Read($"{Notes}secret-{secret}") ?? "");
@@ -122,7 +140,8 @@ public sealed class CeremonyFolder(string root)
     private IEnumerable<string> ListFiles() => Directory.GetFiles(root, "*", SearchOption.AllDirectories).Select(file => Path.GetRelativePath(root, file));
 
     // The admins' bundle is left out, because the pods' addresses change.
-    private Dictionary<string, string> HashFiles() => ListFiles()
-        .Where(name => !name.StartsWith(Local, StringComparison.Ordinal) && Path.GetFileName(name) != Bundle.OfAdmins)
-        .ToDictionary(name => name, name => Convert.ToHexString(SHA256.HashData(ReadBytes(name))));
+    private Dictionary<string, string> HashFiles() =>
+        ListFiles()
+            .Where(name => !name.StartsWith(Local, StringComparison.Ordinal) && Path.GetFileName(name) != Bundle.OfAdmins)
+            .ToDictionary(name => name, name => Convert.ToHexString(SHA256.HashData(ReadBytes(name))));
 }

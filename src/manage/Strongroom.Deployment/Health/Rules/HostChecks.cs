@@ -26,16 +26,18 @@ internal static unsafe partial class HostChecks
             Environment.IsPrivilegedProcess ? Finding.Passed("root may lock memory") : Memory(ThisHost.ReadLimits(), unfit),
             Addresses(layout, unfit),
             Clock(),
-            .. Programs.Where(_ => !ThisHost.IsImage).Select(program =>
-                ThisHost.HasProgram(program.Program, searchPath)
-                    ? Finding.Passed($"{program.Program} is installed")
-                    : new(
-                        FindingKind.HostAdvice,
-                        program.Program,
-                        $"{program.Program} is not installed; it is needed {program.For}",
-                        $"apt-get install {program.Package}"
-                    )
-            ),
+            .. Programs
+                .Where(_ => !ThisHost.IsImage)
+                .Select(program =>
+                    ThisHost.HasProgram(program.Program, searchPath)
+                        ? Finding.Passed($"{program.Program} is installed")
+                        : new(
+                            FindingKind.HostAdvice,
+                            program.Program,
+                            $"{program.Program} is not installed; it is needed {program.For}",
+                            $"apt-get install {program.Package}"
+                        )
+                ),
         ];
     }
 

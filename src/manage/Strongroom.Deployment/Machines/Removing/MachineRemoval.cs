@@ -63,10 +63,14 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
                 Change("mark the machines", MarkAsync).Unless(AreOut),
                 // The HSMs go first. Without them, a machine can't read the list of machines, so it does not add its member again.
                 Change("remove their HSMs, and replace the cluster key", WithdrawHsmsAsync).Unless(AreOut),
-                Change("withdraw their KMS servers", cancel => KmsKeys.WithdrawAsync(StillIn.Select(machine => machine.KmsServer), PendingRequests.Credentials, cancel)).Unless(AreOut),
+                Change("withdraw their KMS servers", cancel =>
+                        KmsKeys.WithdrawAsync(StillIn.Select(machine => machine.KmsServer), PendingRequests.Credentials, cancel)
+                    )
+                    .Unless(AreOut),
                 Change("remove their members of etcd", RemoveMembersAsync).Unless(AreOut),
                 Ensure("wait until etcd refuses their certificates", AwaitRestartsAsync).WithoutTurn(),
-                Change("replace the KMS's keys", cancel => KmsKeys.RunAsync(_leaving.Select(machine => machine.KmsServer), PendingRequests.Credentials, cancel)).WithoutTurn(),
+                Change("replace the KMS's keys", cancel => KmsKeys.RunAsync(_leaving.Select(machine => machine.KmsServer), PendingRequests.Credentials, cancel))
+                    .WithoutTurn(),
                 Ensure("make a backup", BackUpAsync).WithoutTurn(),
                 // This is last, because only the list shows that the removal is unfinished.
                 Change("take them off the list of machines", Forget).WithoutTurn(),

@@ -62,21 +62,22 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
     public void AwaitCertificate() => Change(record => record with { AwaitsCertificate = true });
 
     /// <summary>Adds names to this machine's certificate. It needs no running KMS, and keeps a certificate from another CA.</summary>
-    public void AddNames(IReadOnlyList<string> names) => Change(record =>
-    {
-        if (!names.Except(record.AllNames).Any())
+    public void AddNames(IReadOnlyList<string> names) =>
+        Change(record =>
         {
-            return record;
-        }
+            if (!names.Except(record.AllNames).Any())
+            {
+                return record;
+            }
 
-        var named = record with { Names = string.Join(',', record.AllNames.Union(names)) };
-        if (record.AwaitsCertificate)
-        {
-            return named;
-        }
+            var named = record with { Names = string.Join(',', record.AllNames.Union(names)) };
+            if (record.AwaitsCertificate)
+            {
+                return named;
+            }
 
-        return Authority.Text is not null && Authority.IsInUse ? Issue(named) : record;
-    });
+            return Authority.Text is not null && Authority.IsInUse ? Issue(named) : record;
+        });
 
     /// <summary>Brings the endpoint's certificate, its origins and DIR/env up to date with the deployment's records. This changes no record.</summary>
     public void Follow()

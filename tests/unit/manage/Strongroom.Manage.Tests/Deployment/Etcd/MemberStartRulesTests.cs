@@ -32,5 +32,6 @@ public sealed class MemberStartRulesTests
             from survivor in new[] { MemberPodState.Unknown, MemberPodState.Started }
             from third in Enum.GetValues<MemberPodState>()
             select MemberStartRules.Decide(MemberPodState.Empty, [survivor, third], isListed: null),
-            step => Assert.Equal(MemberStartStep.Wait, step));
+            step => Assert.Equal(MemberStartStep.Wait, step)
+        );
 }
