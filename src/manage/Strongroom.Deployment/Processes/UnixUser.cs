@@ -4,7 +4,7 @@ using System.Runtime.InteropServices;
 namespace Strongroom.Deployment.Processes;
 
 /// <summary>Finds the ids of this machine's users.</summary>
-internal static unsafe partial class UnixUser
+public static unsafe partial class UnixUser
 {
     private const int SocketLevel = 1,
         PeerCredentials = 17;
@@ -12,7 +12,7 @@ internal static unsafe partial class UnixUser
     public static uint Own => geteuid();
 
     /// <returns>Null if there is no such user.</returns>
-    public static uint? Named(string name)
+    internal static uint? Named(string name)
     {
         // struct passwd begins with two pointers, and has 48 bytes.
         var (entry, texts) = (new byte[64], new byte[16 << 10]);
@@ -26,7 +26,7 @@ internal static unsafe partial class UnixUser
     }
 
     /// <summary>The user of the process at the other end of a Unix socket.</summary>
-    public static uint OfPeer(Socket connection)
+    internal static uint OfPeer(Socket connection)
     {
         Span<byte> credentials = stackalloc byte[12]; // struct ucred: pid, uid, gid
         connection.GetRawSocketOption(SocketLevel, PeerCredentials, credentials);
@@ -34,7 +34,7 @@ internal static unsafe partial class UnixUser
     }
 
     /// <summary>Refuses a connection unless it comes from this process's user or from the guest.</summary>
-    public static void RequirePeer(Socket connection, uint? guest)
+    internal static void RequirePeer(Socket connection, uint? guest)
     {
         var user = OfPeer(connection);
         if (user != Own && user != guest)
@@ -45,7 +45,7 @@ internal static unsafe partial class UnixUser
 
     /// <summary>Returns the id of the user that a variable of the service names, or whose id it contains.</summary>
     /// <exception cref="RefusalException">The user is unknown, or is this process's user.</exception>
-    public static uint RequireOther(Layout layout, string variable, string name)
+    internal static uint RequireOther(Layout layout, string variable, string name)
     {
         var user = uint.TryParse(name, out var id) ? id : Named(name);
         if (user is null || user == Own)
@@ -57,7 +57,7 @@ internal static unsafe partial class UnixUser
     }
 
     /// <summary>The user of the process that listens on a Unix socket. Null if none does.</summary>
-    public static uint? Listening(string socket)
+    internal static uint? Listening(string socket)
     {
         using var connection = UnixSocketClient.TryConnect(socket);
         return connection is null ? null : OfPeer(connection);

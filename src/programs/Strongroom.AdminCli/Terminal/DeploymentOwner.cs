@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 using Strongroom.AdminCli.Init;
+using Strongroom.Deployment.Processes;
 
 namespace Strongroom.AdminCli.Terminal;
 
@@ -58,11 +59,22 @@ internal static partial class DeploymentOwner
         return handOver is null ? 0 : await handOver.RunAsync(CancellationToken.None);
     }
 
-    /// <summary>Explains why root was denied access to a file. Returns null for other failures, and if root did not start this command.</summary>
-    public static string? NextStepAfter(Exception failure) =>
-        WasRoot && (failure is UnauthorizedAccessException || failure.InnerException is UnauthorizedAccessException)
-            ? $"The command runs as the user {Environment.UserName}, who owns the deployment. Use a folder that this user can read and write, such as /tmp."
-            : null;
+    /// <summary>Says which user was denied access to a file. Returns null for other failures.</summary>
+    public static string? NextStepAfter(Exception failure)
+    {
+        if (failure is not UnauthorizedAccessException && failure.InnerException is not UnauthorizedAccessException)
+        {
+            return null;
+        }
+
+        if (WasRoot)
+        {
+            return $"The command runs as the user {Environment.UserName}, who owns the deployment. Use a folder that this user can read and write, such as /tmp.";
+        }
+
+        // The host of a container knows its user only by the number.
+        return $"Check that the user id {UnixUser.Own} has access to this path. In a container, mount a volume that belongs to this id.";
+    }
 
     // Returns null if the folder does not exist yet.
     private static (uint User, uint Group)? Of(string folder)
