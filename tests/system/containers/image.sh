@@ -3,23 +3,11 @@
 # shellcheck disable=SC2016 # the containers' shells expand the variables
 set -uo pipefail
 root=$(readlink -f "$(dirname "$0")/../../..")
-. "$root/tests/system/debian/check.sh"
-. "$root/tests/system/expect.sh"
-cd "$ENGINE" || exit 1
-VERSION=${IMAGE##*:}
+engine=podman
+. "$root/tests/system/containers/common.sh"
 archive=$root/artifacts/packages/strongroom-$VERSION.oci.tar
 
-# Runs the first line of a page that matches.
-page() { # PAGE PATTERN [WORD…]
-    local line
-    line=$(grep -m 1 -E "^(podman|docker) $2" "$root/docs/$1.md" | sed "s/^docker/podman/; s/:VERSION/:$VERSION/; s/ --tty//") && eval "$line" '"${@:3}"'
-}
-inside() { podman exec strongroom "$@"; }
-logs() { podman logs strongroom 2>&1 | grep -E -- "$1"; }
-mapfile -t health < <(jq -r '.Healthcheck.Test[1:][]' "$root/packaging/container.json")
 start() { podman run --detach --replace --name strongroom "$@"; }
-is_healthy() { eventually inside "${health[@]}" || { logs . && return 1; }; }
-stops() { podman stop --time 60 strongroom && [ "$(podman wait strongroom)" = 0 ] && podman rm --volumes strongroom; }
 
 is_for_docker() { [ "$(skopeo inspect --config "docker-archive:$archive:$IMAGE" | jq -r .config.User)" = 999:999 ]; }
 
@@ -51,6 +39,7 @@ agrees_on_ml_kem() { # PORT SCRIPT
 
 finishes_a_killed_start() {
     start --volume killed:/var/lib/strongroom "$IMAGE" && inside sh -c 'until [ -f strongroom.json ]; do sleep 0.01; done' && podman kill strongroom &&
+        refused "not ready" podman run --rm --volume killed:/var/lib/strongroom "$IMAGE" ready &&
         start --volume killed:/var/lib/strongroom "$IMAGE" && eventually inside sh -c 'grep -x 1 supervisor.pid && strongroom ready' && stops
 }
 
@@ -84,11 +73,8 @@ development() { start "$@" && eventually logs Ready && is_healthy && stops; }
 
 composes() {
     local status=0
-    cp "$root"/examples/tests/{compose.yaml,seed.json} . && export STRONGROOM_IMAGE=$IMAGE
-    # AWS's image can't be pulled here, so the client is a shell.
-    jq -n '{services: {app: {image: env.IMAGE, command: ["bash", "-c",
-        "exec 3<>/dev/tcp/kms/4566; printf \"GET /_strongroom/health HTTP/1.0\\r\\n\\r\\n\" >&3; grep \" 200 \" <&3"]}}}' >client.json
-    set -- docker-compose --project-name example --file compose.yaml --file client.json
+    copy_compose_example
+    set -- /usr/bin/docker-compose --project-name example --file compose.yaml --file client.json
     # Without systemd, podman runs no health checks by itself.
     "$@" up --detach kms && eventually podman healthcheck run example_kms_1 && "$@" up --detach app && [ "$(podman wait example_app_1)" = 0 ] || status=1
     "$@" down --volumes
