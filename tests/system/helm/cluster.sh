@@ -1,67 +1,114 @@
-# Sourced by the chart's tests. Starts DNS and a Kubernetes API server, and defines the functions that run pods in podman.
-# shellcheck shell=bash disable=SC2016 # the containers' shells expand the variables
-. "$(dirname "$0")/../use-cases/tools/recipe.sh"
-. "$repository/examples/kubernetes-secrets/control-plane.sh"
-enter_folder
-exec 3>&2
-show_logs() { [ "$status" -eq 0 ] || podman ps --all --quiet | xargs podman logs --names --tail 12 >&3 2>&3; }
-at_end show_logs
-export KUBECONFIG=$work/kubeconfig DNS=198.51.100.253
-CHART=$repository/packaging/helm/strongroom NAMESPACE=keys
+# Sourced by the chart's stories, which run beside the cluster of start-kubernetes.
+# Each story takes the names of its parts as arguments. The variable NAMESPACE lets several stories share a cluster.
+# The parts keep their state in the namespace and its folder, so a later run can continue with another part.
+# shellcheck shell=bash disable=SC2034,SC2154 # frame.sh, the stories and the manual's commands share the variables
+# shellcheck source=/dev/null
+. "$(dirname "$0")/../../../examples/frame.sh"
+export CHART=$repository/packaging/helm/strongroom NAMESPACE=${NAMESPACE:-keys}
+export KUBECONFIG=$CLUSTER/kubeconfig-$NAMESPACE
+work=$CLUSTER/namespaces/$NAMESPACE
 hsms=(strongroom-hsm-{0,1,2}) members=(strongroom-etcd-{0,1,2})
 
-step() { say "$1 (after $SECONDS s)"; recipe operate/helm.md "$1"; }
-
-# Replaces `kubectl exec`, also for the ceremony, and types the admins' input. The first command that matches $INTERRUPT fails after it has run.
-kubectl() {
-    case "$1 $2" in
-        "exec -it") podman exec -i "$3.strongroom" "${@:5}" < <(printf 'the same password\n%.0s' {1..8}) ;;
-        "exec -i") podman exec -i "$3.strongroom" "${@:5}" ;;
-        exec*) podman exec "$2.strongroom" "${@:4}" ;;
-        *) command kubectl "$@" ;;
-    esac || return
-    [[ -z ${INTERRUPT:-} || $* != *"$INTERRUPT"* ]] || { echo "connection lost" >&2 && return 1; }
+# Prints the commands under a heading of the manual: all of them, or those of the steps whose numbers match.
+commands_of() { # HEADING [PATTERN]
+    awk -v heading="$1" -v steps="^${2:-.*}$" '
+        /^ *```/ { inside = $1 == "```sh"; indent = index($0, "`"); next }
+        !inside && sub(/^#+ /, "") { wanted = $0 == heading }
+        !inside && /^[0-9]+\. / { number = $1 + 0 }
+        inside && wanted && number ~ steps { print substr($0, indent) }' "$repository/docs/operate/helm.md" | grep . || fail "The manual has no commands for: $*"
 }
-export -f kubectl
+follow() { # HEADING [PATTERN]
+    local lines
+    lines=$(commands_of "$@")
+    eval "$lines" < <(passwords)
+}
+passwords() { printf 'the same password\n%.0s' {1..8}; }
+at_terminal() { /usr/bin/python3 "$here/terminal.py" "$@"; }
+ceremony() { "$CHART/ceremony" --as alice --as bob "$@" < <(passwords); }
+
+# The step runs in its pod, but the ceremony loses the connection before it has fetched the results.
+interrupt_ceremony() ( # STEP ARGUMENT…
+    export INTERRUPT="pod ceremony $1 "
+    kubectl() { command kubectl "$@" && [[ $* != *"$INTERRUPT"* ]]; }
+    export -f kubectl
+    refused "was interrupted" ceremony "${@:2}"
+)
+
+# All nodes share this machine's processors, so the default requests would leave room for few releases.
+helm() {
+    [ "$1" != install ] || set -- "$@" --set={,servers.,etcd.}resources.requests.cpu=50m
+    command helm "$@"
+}
+change_values() { helm upgrade strongroom "$CHART" --reset-then-reuse-values "$@"; }
+
 in_pod() { kubectl exec "$1" -- "${@:2}"; }
-ceremony() { "$CHART/ceremony" --as alice --as bob "$@"; }
-
-start_pods() {
-    local pod
-    for pod; do eventually kubectl get "statefulset/${pod%-*}" && "$here/pods.py" start "statefulset/${pod%-*}" "$pod"; done
-}
-kill_pods() { podman rm --force --depend --volumes --time 0 "$@" >/dev/null; }
-is_ready() { "$here/pods.py" probe "$1"; }
-address_of() { cut -d ' ' -f 1 "$ENGINE/hosts/$1"; }
+field() { kubectl get "$1" --output "jsonpath={$2}"; } # OBJECT PATH
+is_ready() { kubectl get pod "$1" --output json | jq -e '.metadata.deletionTimestamp == null and any(.status.conditions[]; .type == "Ready" and .status == "True")'; }
+slowly() { "$@" || { sleep 2 && false; }; } # frequent calls of kubectl would take the processor from the pods
 await_ready() {
     local pod
-    for pod; do eventually is_ready "$pod"; done
+    for pod; do eventually slowly is_ready "$pod" || fail "$pod is not ready."; done
 }
+kill_pods() { kubectl delete pod --grace-period 1 "$@"; }
+etcd_pods() { kubectl get pod "${members[@]}" --output 'jsonpath={.items[*].metadata.uid}'; }
+owner_of() { in_pod "$1" sh -c '. deployment/env && env' | grep -E '^AWS_(REGION|ACCESS_KEY_ID|SECRET_ACCESS_KEY)='; }
 
-# kms_of POD OPERATION REQUEST: calls a pod's server by the name of the service, with the CA that the ceremony has saved.
-kms_of() (
-    eval "$(in_pod "$1" bash -c '. deployment/env && declare -p AWS_{REGION,ACCESS_KEY_ID,SECRET_ACCESS_KEY}')"
-    target=$(address_of "$1"):2226
-    curl() { command curl --connect-to "::$target" "$@"; }
-    AWS_CA_BUNDLE=clients/endpoint-ca.crt AWS_ENDPOINT_URL=https://${1%-hsm-*}.$NAMESPACE.svc:2226 kms "$2" "$3"
+# Calls one pod's server as the account's owner. The certificate must have $SERVER_NAME, which is the Service's name by default.
+kms_of() ( # POD OPERATION REQUEST
+    owner=$(owner_of "$1") && eval "$owner" && target=$(field "pod/$1" .status.podIP) && [ -n "$target" ] || exit
+    curl() { command curl --max-time 60 --connect-to "::$target:2226" "$@"; }
+    AWS_CA_BUNDLE=clients/endpoint-ca.crt AWS_ENDPOINT_URL=https://${SERVER_NAME:-${1%-hsm-*}.$NAMESPACE.svc}:2226 kms "$2" "$3"
 )
-encrypt() { key=$(kms_of "$1" CreateKey '{}' | jq -r .KeyMetadata.Arn) && encrypted=$(kms_of "$1" Encrypt "{\"KeyId\": \"$key\", \"Plaintext\": \"aGVsbG8=\"}"); }
+encrypt() { # POD
+    await_ready "$1"
+    kms_of "$1" Encrypt "$(kms_of "$1" CreateKey '{}' | jq '{KeyId: .KeyMetadata.Arn, Plaintext: "aGVsbG8="}')" >encrypted.json
+}
 decrypts() {
     local pod
-    for pod; do eventually kms_of "$pod" Decrypt "$encrypted"; done
+    for pod; do eventually slowly kms_of "$pod" Decrypt @encrypted.json; done
+}
+has_names() { # POD NAME…
+    local name
+    for name in "${@:2}"; do SERVER_NAME=$name quietly kms_of "$1" ListKeys '{}'; done
 }
 
-mkdir "$ENGINE/hosts"
-ip address add $DNS/32 dev lo
-dnsmasq --conf-file=/dev/null --no-resolv --no-hosts --local=/#/ --addn-hosts="$ENGINE/hosts" --listen-address=$DNS --bind-interfaces --user=root \
-    --pid-file="$ENGINE/dns.pid"
+# Creates a ReadWriteMany claim for the folder $work/NAME.
+shared_claim() { # NAME
+    local volume=$NAMESPACE-$1-$RANDOM
+    install -d -m 777 "$work/$1"
+    kubectl create --filename - <<END
+---
+{apiVersion: v1, kind: PersistentVolume, metadata: {name: $volume},
+ spec: {storageClassName: $volume, capacity: {storage: 1Gi}, accessModes: [ReadWriteMany], hostPath: {path: $work/$1}}}
+---
+{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: $1},
+ spec: {storageClassName: $volume, accessModes: [ReadWriteMany], resources: {requests: {storage: 1Gi}}}}
+END
+}
+create_namespace() {
+    kubectl create namespace "$NAMESPACE"
+    kubectl label namespace "$NAMESPACE" pod-security.kubernetes.io/enforce=restricted
+    shared_claim backups
+}
 
-say "Start an API server that admits only restricted pods"
-start_etcd
-start_apiserver --disable-admission-plugins ServiceAccount
-kubectl config set-cluster tests --server "https://127.0.0.1:$port" --certificate-authority certificates/apiserver.crt
-kubectl config set-credentials tests --token "$token"
-kubectl config set-context tests --cluster tests --user tests --namespace $NAMESPACE
-kubectl config use-context tests
-kubectl create namespace $NAMESPACE
-kubectl label namespace $NAMESPACE pod-security.kubernetes.io/enforce=restricted
+show_pods() {
+    [ "$status" -ne 0 ] || return 0
+    kubectl get pods --output wide
+    kubectl events --types Warning | tail -n 12
+    kubectl logs --selector app.kubernetes.io/name=strongroom --all-containers --ignore-errors --prefix --tail 8
+} >&3 2>&3
+
+run_parts() {
+    local part
+    exec 3>&2
+    at_end show_pods
+    mkdir -p "$work"
+    sed "s/user: admin}/user: admin, namespace: $NAMESPACE}/" "$CLUSTER/kubeconfig" >"$KUBECONFIG"
+    kubectl get namespace "$NAMESPACE" >/dev/null 2>&1 || create_namespace
+    for part; do
+        say "$part (after $SECONDS s)"
+        cd "$work" || exit
+        "$part"
+    done
+    say "Done (after $SECONDS s)"
+}
