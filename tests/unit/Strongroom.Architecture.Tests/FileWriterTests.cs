@@ -28,7 +28,7 @@ public sealed partial class FileWriterTests
         // Files for people and for clients.
         "AdminApprovals ApplicationEnvironment Applications ApprovalKeyFile CeremonyRoots ClientConfiguration ClusterAdmins",
         "CustomerAuthority EndpointEnvironment InitAnswers KmipClientFolder SentFile ShellEnvironment UnfinishedRoots",
-        "HostAdmission AuthorityKeyFile BundleFiles ClientFolder CustomerFolder ExampleFolder SeededKeysFile CeremonyFolder",
+        "HostAdmission AuthorityKeyFile BundleFiles ClientFolder CustomerFolder ExampleFolder SeededKeysFile CeremonyFolder CeremonyPreparation",
         // Repairs and checks that this machine's KMS server has begun. Commands use its socket.
         "DamagedRecords KeyCheck OlderRecords SetAsideRecords",
         // The ways to write a file.
