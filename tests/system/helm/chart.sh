@@ -68,6 +68,13 @@ drained_node() {
 
 member_ids() { in_pod "${members[1]}" etcdctl member list | grep ', started,' | cut -d , -f 1; }
 
+etcd_peers() {
+    local file
+    for file in crt key; do field secret/strongroom-etcd-client ".data.tls\\.$file" | base64 --decode; done >etcd-client.pem
+    refused curl: curl --silent --show-error --noproxy '*' --http1.1 --insecure --cert etcd-client.pem "https://$(field "pod/${members[0]}" .status.podIP):2380/members"
+    eventually slowly sh -c "kubectl logs ${members[0]} | grep 'authentication failed'" || fail "etcd does not check the name in a peer's certificate."
+}
+
 lost_etcd_volume() {
     local POD=${members[0]}
     member_ids >old-members
@@ -120,5 +127,5 @@ lost_namespace() {
 }
 
 [ $# -gt 0 ] || set -- installation start_clients mistakes changed_values restarted_etcd deleted_pods drained_node lost_etcd_volume lost_hsm_volume scaling \
-    silent_dns slow_dns failed_node all_pods_restart lost_namespace interrupted_ceremony single_pod development
+    etcd_peers silent_dns slow_dns failed_node all_pods_restart lost_namespace interrupted_ceremony single_pod development
 run_parts "$@"

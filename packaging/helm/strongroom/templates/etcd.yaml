@@ -49,7 +49,9 @@ spec:
               election-timeout: 500
               {{- $tls := dict "client-cert-auth" true "trusted-ca-file" "/etc/etcd/ca.crt" "cert-file" "/etc/etcd/tls.crt" "key-file" "/etc/etcd/tls.key" }}
               client-transport-security: {{ toJson $tls }}
-              peer-transport-security: {{ set $tls "allowed-cn" (list "member") | toJson }}
+              peer-transport-security: {{ toJson $tls }}
+              {{- /* This is the field behind --peer-cert-allowed-cn. The documented key allowed-cn is unknown before etcd 3.5.14, and has changed its type since. */}}
+              PeerTLSInfo: { AllowedCN: member }
           env:
             - { name: POD_NAME, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
           resources: {{ toJson .Values.etcd.resources }}
