@@ -57,6 +57,17 @@ deleted_pods() {
     no_call_failed
 }
 
+# The finalizers keep Kubernetes from replacing the two deleted pods.
+last_hsm() {
+    kubectl patch pod "${hsms[@]:0:2}" --patch '{"metadata": {"finalizers": ["example.com/test"]}}'
+    kubectl delete pod --wait=false "${hsms[@]:0:2}"
+    refused "last HSM" change_values --set podLabels.changed=now
+    change_values --set allowDowntime=true --dry-run=server >/dev/null
+    kubectl patch pod "${hsms[@]:0:2}" --patch '{"metadata": {"finalizers": null}}'
+    await_ready "${hsms[@]}"
+    no_call_failed
+}
+
 drained_node() {
     local NODE=node2
     follow "Drain a node" 1
@@ -113,8 +124,16 @@ scaling() {
     done
 }
 
+# The two empty pods must not create a second etcd. Only a restore repairs this.
+lose_two_etcd_volumes() {
+    kubectl delete --wait=false pvc data-strongroom-etcd-{0,1}
+    kill_pods "${members[@]:0:2}"
+    eventually slowly sh -c "kubectl logs ${members[0]} --container prepare | grep 'waits.*etcd-1 is empty.*etcd-2 runs etcd'"
+}
+
 lost_namespace() {
     follow "Make a backup"
+    lose_two_etcd_volumes
     kubectl delete namespace "$NAMESPACE"
     create_namespace
     follow "Restore into an empty namespace" 1
@@ -127,5 +146,5 @@ lost_namespace() {
 }
 
 [ $# -gt 0 ] || set -- installation start_clients mistakes changed_values restarted_etcd deleted_pods drained_node lost_etcd_volume lost_hsm_volume scaling \
-    etcd_peers silent_dns slow_dns failed_node all_pods_restart lost_namespace interrupted_ceremony single_pod development
+    last_hsm etcd_peers silent_dns slow_dns failed_node all_pods_restart lost_namespace interrupted_ceremony single_pod development
 run_parts "$@"
