@@ -74,8 +74,8 @@ extraNames: []
 drainSeconds: 5
 # How long a new pod must be ready before it counts as available.
 minReadySeconds: 15
-# true: `helm upgrade` continues even if it could stop the last HSM that serves.
-allowDowntime: false
+# The upgrade to this revision of the release may stop the last HSM that serves. Later upgrades are checked again.
+allowDowntimeInRevision: 0
 # No two HSMs, and no two members of etcd, run on nodes with the same value of this label. Empty: no rule.
 topologyKey: kubernetes.io/hostname
 storageClass: "" # empty: the default class

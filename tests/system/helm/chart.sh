@@ -61,8 +61,8 @@ deleted_pods() {
 last_hsm() {
     kubectl patch pod "${hsms[@]:0:2}" --patch '{"metadata": {"finalizers": ["example.com/test"]}}'
     kubectl delete pod --wait=false "${hsms[@]:0:2}"
-    refused "last HSM" change_values --set podLabels.changed=now
-    change_values --set allowDowntime=true --dry-run=server >/dev/null
+    refused "last HSM" change_values --set podLabels.changed=now | tee refusal
+    change_values --set "$(grep -o 'allowDowntimeInRevision=[0-9]*' refusal)" --dry-run=server >/dev/null
     kubectl patch pod "${hsms[@]:0:2}" --patch '{"metadata": {"finalizers": null}}'
     await_ready "${hsms[@]}"
     no_call_failed

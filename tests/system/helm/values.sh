@@ -49,7 +49,7 @@ done
 
 # With --reuse-values, an upgrade from 0.9.0 lacks these values.
 newer=({enabled,{name,fullname}Override,{common,pod}Labels,serviceAccount,affinity,topologySpreadConstraints}"=null"
-    {imagePullPolicy,extraNames,{drain,minReady}Seconds,allowDowntime}"=null")
+    {imagePullPolicy,extraNames,{drain,minReady}Seconds,allowDowntimeInRevision}"=null")
 diff <(render) <(render "${newer[@]/#/--set=}")
 
 mkdir -p parent/charts

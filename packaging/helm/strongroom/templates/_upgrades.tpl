@@ -21,7 +21,7 @@ Server-side apply can remove only fields that it has set. So this upgrade sets a
 {{- end }}
 {{- end }}
 {{- if and $ready (ge (first $ready) (max 1 (sub .Values.replicas 1))) }}
-{{- fail (printf "No pod before %s-%d is ready, so this upgrade could stop the last HSM that serves. Repair or unseal those pods first, or add --set allowDowntime=true." $name (first $ready)) }}
+{{- fail (printf "No pod before %s-%d is ready, so this upgrade could stop the last HSM that serves. Repair or unseal those pods first, or add --set allowDowntimeInRevision=%d." $name (first $ready) .Release.Revision) }}
 {{- end }}
 {{- end }}
 

@@ -6,7 +6,7 @@
 {{- if and $serversUser (eq $serversUser (int (default .Values.podSecurityContext.runAsUser .Values.securityContext.runAsUser))) }}
 {{- fail "servers.runAsUser must differ from the HSM's user, or be null." }}
 {{- end }}
-{{- if not .Values.allowDowntime }}{{ include "strongroom.keepLastHsm" . }}{{ end }}
+{{- if ne (int .Values.allowDowntimeInRevision) .Release.Revision }}{{ include "strongroom.keepLastHsm" . }}{{ end }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
