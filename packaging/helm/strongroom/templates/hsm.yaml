@@ -28,7 +28,18 @@ spec:
         - name: folder
           image: {{ include "strongroom.image" . }}
           {{- include "strongroom.pullPolicy" . | indent 10 }}
-          command: [mkdir, -p, {{ $dir }}]
+          # The ceremony writes begin-again on the kept volume of a removed HSM. The old files stay, because they contain its logs.
+          command:
+            - sh
+            - -ec
+            - |
+              cd /var/lib/strongroom
+              if [ -e begin-again ]; then
+                  rm -f setup-done admission
+                  [ ! -d {{ $dir }} ] || mv {{ $dir }} "removed-$(date +%s)"
+                  sync . && rm begin-again && sync .
+              fi
+              mkdir -p {{ $dir }}
           resources: {{ toJson .Values.resources }}
           securityContext: {{ toJson .Values.securityContext }}
           volumeMounts:
