@@ -75,7 +75,13 @@ spec:
           # There is no liveness probe. The supervisor restarts processes that fail, and a restart of the pod would seal the HSM.
           readinessProbe:
             exec:
-              command: [strongroom, ready]
+              # At the end of a ceremony, process 1 becomes the supervisor and restarts the servers. The Service must send no calls before that.
+              command:
+                - sh
+                - -c
+                - |
+                  grep -qsx 1 "$STRONGROOM_DIR/supervisor.pid" && exec strongroom ready
+                  echo "not ready: the pod is starting, or waits for the ceremony" && exit 1
             periodSeconds: 5
             timeoutSeconds: 15
           resources: {{ toJson .Values.resources }}
