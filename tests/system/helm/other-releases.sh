@@ -4,7 +4,7 @@
 # This cluster uses the etcd of the part `installation`, and its KMS as the root of trust.
 interrupted_ceremony() {
     local step
-    owner_of "${hsms[0]}" >kms.env
+    owner_of "${hsms[0]}" | grep -v ^AWS_REGION= >kms.env
     printf '%s\n' "AWS_ENDPOINT_URL=https://strongroom.$NAMESPACE.svc:2226" AWS_CA_BUNDLE=/etc/kms/endpoint-ca.crt >>kms.env
     kubectl create secret generic kms --from-file kms.env,clients/endpoint-ca.crt
     kubectl get secret strongroom-etcd-client --output json | jq '.metadata = {name: "strongroom2-etcd-client"}' | kubectl create --filename -
