@@ -27,6 +27,9 @@ public sealed class CeremonyFolder(string root)
     /// <summary>Marks a folder whose CAs are unused as long as it has no <see cref="Cluster"/>. Older charts don't guarantee that.</summary>
     internal const string Prepared = "vault/prepared";
 
+    /// <summary>Lists lost KMS servers until the keys that they knew are replaced. The cluster forgets them earlier, when they are withdrawn.</summary>
+    internal const string LostServers = "vault/lost-kms-servers";
+
     internal const string Notes = ".run/notes/",
         Secrets = ".run/secrets";
 

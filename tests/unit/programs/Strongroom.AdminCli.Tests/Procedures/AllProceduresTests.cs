@@ -51,9 +51,9 @@ public sealed class AllProceduresTests : IDisposable
         ["kms rotate-key"] = "check that this server, enrol a new identity, wait until all records",
         ["pod ceremony prepare"] = "create the CAs, create the admins' keys, create the shares!, create the key of the backup!",
         ["pod ceremony create"] = "wait for etcd, set up, add the Service's names, create the applications' keys, make a backup, write the files",
-        ["pod ceremony admit"] = "compare, get the admins' approvals, remove the lost HSMs, admit",
+        ["pod ceremony admit"] = "compare, get the admins' approvals, remove the lost HSMs, note the lost KMS servers, admit",
         ["pod ceremony enter"] = "start and unseal, give the cluster's keys, wait for a certificate, let the pod serve",
-        ["pod ceremony finish"] = "compare, wait until all HSMs, get the admins' approvals, withdraw, make a backup",
+        ["pod ceremony finish"] = "compare, wait until all HSMs, get the admins' approvals, withdraw, make a backup, forget",
     };
 
     private readonly TemporaryDirectory _directory = new();
