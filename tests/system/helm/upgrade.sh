@@ -20,10 +20,8 @@ old_installation() {
     local CHART=$release/packaging/helm/strongroom IMAGE=localhost/strongroom:0.9.0
     "$here/load-image" "$release/artifacts/packages/strongroom-0.9.0.oci.tar"
     echo 'the same password' >passphrase
-    # The old ceremony can start the HSM before the kubelet has mounted a new secret.
-    kubectl create secret generic strongroom-passphrase --from-file passphrase
     follow "Install for production" 1
-    old_ceremony
+    old_ceremony || old_ceremony # it does not check its copies, and asks for a repetition if one was lost
     await_ready "${hsms[@]}"
     encrypt "${hsms[0]}"
     kms_of "${hsms[0]}" CreateAlias "$(jq '{AliasName: "alias/app", TargetKeyId: .KeyId}' encrypted.json)"
