@@ -18,7 +18,7 @@ PAUSE_SECONDS = 0.2
 
 def kms_client(connection: str) -> Callable[[], None]:
     config = Config(retries={"total_max_attempts": 1})
-    kms = boto3.client("kms", os.environ["AWS_REGION"], endpoint_url=os.environ["AWS_ENDPOINT_URL"], config=config)
+    kms = boto3.client("kms", os.environ["AWS_REGION"], endpoint_url=os.environ["AWS_ENDPOINT_URL_KMS"], config=config)
     kms.meta.events.register("before-send", lambda request, **_: request.headers.update(Connection=connection))
     blob = kms.encrypt(KeyId="alias/app", Plaintext=b"orders")["CiphertextBlob"]
 

@@ -29,6 +29,9 @@ mistakes() {
     refused "has a cluster" ceremony restore
     refused "production cluster" change_values --set dev.enabled=true
     refused "The records are in" change_values --set replicas=1
+    refused "would rename" change_values --set fullnameOverride=kms
+    refused "would rename" change_values --set nameOverride=kms
+    refused "no place for them" helm upgrade strongroom "$CHART" --set "image=$IMAGE"
     no_call_failed
 }
 

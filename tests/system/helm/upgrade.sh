@@ -32,7 +32,7 @@ old_clients() {
     local IMAGE=localhost/strongroom:0.9.0 variables
     mapfile -t variables < <(owner_of "${hsms[0]}")
     variables+=("STRONGROOM_PIN=$(sh -c '. clients/app.env && echo "$STRONGROOM_PIN"')"
-        "AWS_ENDPOINT_URL=https://strongroom.$NAMESPACE.svc:2226" AWS_CA_BUNDLE=/etc/strongroom-client/endpoint-ca.crt)
+        "AWS_ENDPOINT_URL_KMS=https://strongroom.$NAMESPACE.svc:2226" AWS_CA_BUNDLE=/etc/strongroom-client/endpoint-ca.crt)
     kubectl create secret generic strongroom-app --dry-run=client --output yaml --from-file=clients/{customerCA,endpoint-ca}.crt \
         "${variables[@]/#/--from-literal=}" >clients/app.yaml
     start_clients

@@ -25,6 +25,16 @@ Server-side apply can remove only fields that it has set. So this upgrade sets a
 {{- end }}
 {{- end }}
 
+{{/* Under a new name, Helm would delete all pods, and the other checks would find nothing to compare. */}}
+{{- define "strongroom.keepName" -}}
+{{- range lookup "apps/v1" "StatefulSet" .Release.Namespace "" | dig "items" list }}
+{{- $isOwn := dig "spec" "selector" "matchLabels" dict . | deepEqual (include "strongroom.labels" (list $ "hsm") | fromYaml) }}
+{{- if and $isOwn (ne .metadata.name (print (include "strongroom.name" $) "-hsm")) }}
+{{- fail (printf "These values would rename %s, which stops the cluster. Keep nameOverride and fullnameOverride as they were." .metadata.name) }}
+{{- end }}
+{{- end }}
+{{- end }}
+
 {{- define "strongroom.drainSeconds" -}}
 {{ hasKey .Values "drainSeconds" | ternary .Values.drainSeconds 5 }}
 {{- end }}

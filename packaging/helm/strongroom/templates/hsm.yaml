@@ -1,3 +1,4 @@
+{{- include "strongroom.keepName" . }}
 {{- if not .Values.dev.enabled }}
 {{- $name := include "strongroom.name" . }}
 {{- $etcd := include "strongroom.etcdEndpoints" . }}

@@ -50,6 +50,10 @@
 {{- with lookup "v1" "ConfigMap" .Release.Namespace (print $name "-hsm") }}
 {{- $before := default "the chart's etcd" .data.store }}
 {{- if ne $before $store }}{{ fail (printf "The records are in %s, but these values name %s. Restore a backup into a new release." $before $store) }}{{ end }}
+{{- $backups := get .data "answers.json" | fromJson | dig "backups" "none" }}
+{{- if and (ne $backups "none") (eq $answers.backups "none") (not $.Values.backups.s3.secret) (not $.Values.extraVolumes) }}
+{{- fail (printf "Backups go to %s, but these values name no place for them. Add --reset-then-reuse-values, or set backups again." $backups) }}
+{{- end }}
 {{- end }}
 {{- $service := printf "%s.%s" $name .Release.Namespace }}
 {{- $names := list (print $service ".svc") (print $service ".svc." .Values.clusterDomain) $service $name "localhost" "127.0.0.1" }}
