@@ -27,11 +27,15 @@ Server-side apply can remove only fields that it has set. So this upgrade sets a
 
 {{/* Under a new name, Helm would delete all pods, and the other checks would find nothing to compare. */}}
 {{- define "strongroom.keepName" -}}
+{{- $names := list }}
 {{- range lookup "apps/v1" "StatefulSet" .Release.Namespace "" | dig "items" list }}
-{{- $isOwn := dig "spec" "selector" "matchLabels" dict . | deepEqual (include "strongroom.labels" (list $ "hsm") | fromYaml) }}
-{{- if and $isOwn (ne .metadata.name (print (include "strongroom.name" $) "-hsm")) }}
-{{- fail (printf "These values would rename %s, which stops the cluster. Keep nameOverride and fullnameOverride as they were." .metadata.name) }}
+{{- $labels := dig "spec" "selector" "matchLabels" dict . }}
+{{- if and (eq (get $labels "app.kubernetes.io/instance") $.Release.Name) (eq (get $labels "app.kubernetes.io/component") "hsm") }}
+{{- $names = append $names .metadata.name }}
 {{- end }}
+{{- end }}
+{{- if and $names (not (has (print (include "strongroom.name" .) "-hsm") $names)) }}
+{{- fail (printf "These values would rename %s, which stops the cluster. Keep nameOverride and fullnameOverride as they were, or add --set allowDowntimeInRevision=%d." (first $names) .Release.Revision) }}
 {{- end }}
 {{- end }}
 

@@ -1,4 +1,3 @@
-{{- include "strongroom.keepName" . }}
 {{- if not .Values.dev.enabled }}
 {{- $name := include "strongroom.name" . }}
 {{- $etcd := include "strongroom.etcdEndpoints" . }}
@@ -7,7 +6,7 @@
 {{- if and $serversUser (eq $serversUser (int (default .Values.podSecurityContext.runAsUser .Values.securityContext.runAsUser))) }}
 {{- fail "servers.runAsUser must differ from the HSM's user, or be null." }}
 {{- end }}
-{{- if ne (int .Values.allowDowntimeInRevision) .Release.Revision }}{{ include "strongroom.keepLastHsm" . }}{{ end }}
+{{- if ne (int .Values.allowDowntimeInRevision) .Release.Revision }}{{ include "strongroom.keepName" . }}{{ include "strongroom.keepLastHsm" . }}{{ end }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
