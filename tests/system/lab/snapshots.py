@@ -106,7 +106,9 @@ def _back_up_and_save(lab: Lab, promises: Promises, image: Path) -> None:
 
 def _build_three(lab: Lab, folder: Path) -> None:
     lab.prepare()
-    token = token_in(lab.create(page("a", "init")))
+    printed = lab.create(page("a", "init"))
+    lab.assert_as_shown("a", "init", printed)
+    token = token_in(printed)
     promises = Promises.after_init(lab)
     _save(lab, promises, folder / "first")
 

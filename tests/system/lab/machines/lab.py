@@ -16,8 +16,9 @@ from typing import TypeVar
 
 from machines import etcd
 from machines.admins import VAULT, Admins
-from machines.machine import ROOT, Machine
+from machines.machine import PROGRAMS, ROOT, Machine
 from machines.network import ADDRESSES, system
+from machines.transcript import first_missing, shown_lines
 from machines.waiting import wait_for
 
 T = TypeVar("T")
@@ -71,13 +72,22 @@ class Lab:
     def shares(self) -> str:
         return "".join(file.read_text() for file in self.media.glob("vault/shares/share-[12]-*.txt"))
 
+    def assert_as_shown(self, name: str, beginning: str, printed: str) -> None:
+        """Checks the output that the page shows for `page(name, beginning)`. The page does not describe earlier releases."""
+        if self["a"].programs == PROGRAMS:
+            missing = first_missing(shown_lines(PAGE.read_text(), name, beginning), printed)
+            assert missing is None, f"{PAGE.name} shows the line\n{missing}\nbut `{beginning}` has printed:\n{printed}"
+
     def prepare(self) -> None:
         """Creates what `init` needs on the machine a."""
         for name in ("vault", "offsite"):
             (self.media / name).mkdir(parents=True)
         self.client.boot()
         self["a"].boot()
-        self["a"].run(page("a", "ceremony shares"))
+
+        # The lab also plays the holders, so it keeps their shares where its snapshots include them.
+        ceremony = page("offline", "ceremony shares").replace("/dev/shm", VAULT)
+        self.assert_as_shown("offline", "ceremony shares", self["a"].run(ceremony))
         self._write_answers()
 
     def create(self, init: str) -> str:
@@ -94,8 +104,9 @@ class Lab:
         for name in "bc":
             self[name].boot()
             join = f"{page(name, 'join', token)} --no-wait"
-            assert self.admins.approve(self[name].assert_refuses(join, "waits for 2 admins", self.shares), None)
-            self[name].run(join, self.shares)
+            request = self[name].assert_refuses(join, "waits for 2 admins", self.shares)
+            assert self.admins.approve(request, None)
+            self.assert_as_shown(name, "join", request + self[name].run(join, self.shares))
             self.members += name
         self.wait_until_healthy()
         self.connect_client()
@@ -111,7 +122,7 @@ class Lab:
 
     def connect_client(self) -> None:
         copy(self["a"].file("customer/web.bundle"), self.client.disk)
-        self.client.run(page("client", "connect"))
+        self.assert_as_shown("client", "connect", self.client.run(page("client", "connect")))
 
     def save(self, image: Path) -> None:
         """Takes a snapshot of all disks and of the repository at one moment."""

@@ -26,8 +26,10 @@ def hand_out_keys(lab: Lab) -> None:
 def run_while_admins_approve(lab: Lab, machine: Machine, line: str) -> str:
     running = machine.begin(line, lab.shares)
     code = wait_for("a request", lambda: REQUEST.search(running.text))[1]
-    lab["alice"].run(f"{page('alice', 'approve')} --key-passphrase-file {VAULT}/alice.password {ROOTS_PASSPHRASE} --request {code}")
-    lab["bob"].run(f"{page('bob', 'approve')} --key-passphrase-file {VAULT}/bob.password --request {code}")
+    first = lab["alice"].run(f"{page('alice', 'approve')} --key-passphrase-file {VAULT}/alice.password {ROOTS_PASSPHRASE} --request {code}")
+    second = lab["bob"].run(f"{page('bob', 'approve')} --key-passphrase-file {VAULT}/bob.password --request {code}")
+    lab.assert_as_shown("alice", "approve", first)
+    lab.assert_as_shown("bob", "approve", second)
     result = running.wait()
     assert result.code == 0, result.text
     return result.text
@@ -37,7 +39,7 @@ def test_lost_machine_is_replaced(scene: Scene) -> None:
     lab = scene.lab
     a, b, d = lab["a"], lab["b"], lab["d"]
     hand_out_keys(lab)
-    assert "survives the loss of any one machine" in b.run(page("b", "status"))
+    lab.assert_as_shown("b", "status", b.run(page("b", "status")))
     b.run("""strongroom status --json | jq -e '.limits[] | select(.name == "machines-connections") | .max > 0'""")
 
     # The logs have the caller's address, not the load balancer's.
@@ -57,9 +59,11 @@ def test_lost_machine_is_replaced(scene: Scene) -> None:
     b.wait_until_succeeds("strongroom ready")
     assert "of the machine a from" in b.run("strongroom trail list")
     b.assert_refuses("strongroom machine remove c", "no working majority")
-    assert re.search(r"(?s)must log in again.*waits for", run_while_admins_approve(lab, b, page("b", "machine remove")))
+    removal = run_while_admins_approve(lab, b, page("b", "machine remove"))
+    assert re.search(r"(?s)must log in again.*waits for", removal)
+    lab.assert_as_shown("b", "machine remove", removal)
     d.boot()
-    run_while_admins_approve(lab, d, page("d", "join", token_in(b.run(page("b", "machine invite")))))
+    lab.assert_as_shown("d", "join", run_while_admins_approve(lab, d, page("d", "join", token_in(b.run(page("b", "machine invite"))))))
     follow_removal(scene, "bcd")
     scene.settle()
 
@@ -85,7 +89,7 @@ def test_site_is_restored_elsewhere(scene: Scene) -> None:
     x.boot()
     y.boot()
 
-    x.run(f"{page('x', 'restore')} {ROOTS_PASSPHRASE} {PASSWORDS}", lab.shares)
+    lab.assert_as_shown("x", "restore", x.run(f"{page('x', 'restore')} {ROOTS_PASSPHRASE} {PASSWORDS}", lab.shares))
     lab.client.run(page("client", f"connect web.bundle --address {x.address}"))
     lab.restart("x")
     x.wait_until_succeeds("strongroom ready")

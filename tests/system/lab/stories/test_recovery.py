@@ -93,7 +93,7 @@ def test_learner_recovers_only_if_admins_give_up_a_newer_backup(lab: Lab, snapsh
 def test_new_machine_joins_the_survivor(scene: Scene) -> None:
     lab = scene.lab
     lose_majority(scene)
-    lab["c"].run(RECOVER, lab.shares)
+    lab.assert_as_shown("c", "machine recover", lab["c"].run(RECOVER, lab.shares))
     connect_to(lab, "c")
 
     lab["d"].boot()
