@@ -79,7 +79,7 @@ lint_scripts() {
     shellcheck --severity warning --external-sources tests/system/helm/{start-*,load-image,*.sh} && pyflakes3 tests/system/helm || return
     shellcheck --severity warning --external-sources --check-sourced test strongroom .ci/run tools/test/{layer,coverage}.sh tests/system/{deployment,development,runner}.sh tests/system/runbooks/{run,stories/*.sh} tests/system/custody/persons.sh tests/system/fips/cluster.sh tests/system/Strongroom.Simulation/run \
         package packaging/{libraries,outdated,container,container-index,container-start,helm/strongroom/{ceremony,files/start}} tests/system/containers/{engine,image.sh,start-docker,docker.sh,build-release-image} \
-        bench/machine-gaps tests/system/lab/build-release tests/system/debian/release.sh packaging/windows* tests/system/windows/{wine,*.sh}
+        bench/machine-gaps docs/site tests/system/lab/build-release tests/system/debian/release.sh packaging/windows* tests/system/windows/{wine,*.sh}
 }
 
 # Debian has no type information for boto3 and PyKCS11.
@@ -159,8 +159,10 @@ check_packages() {
     tests/system/debian/tar-file.sh && tests/system/debian/run.sh trixie packages.sh
 }
 
-# Copies a folder of tests/support to artifacts/, and installs the packages of its package.json there.
+# Copies a folder of tests/support to artifacts/, and installs the packages of its package.json there, in the versions of its lock file if it has one.
 install_from_npm() { # FOLDER
+    local npm_command=(install --no-package-lock)
+    [ ! -f "tests/support/$1/package-lock.json" ] || npm_command=(ci)
     cp -r "tests/support/$1" artifacts/ &&
-        (cd "artifacts/$1" && npm install --no-audit --no-fund --no-package-lock --ignore-scripts --fetch-retries=5)
+        (cd "artifacts/$1" && npm "${npm_command[@]}" --no-audit --no-fund --ignore-scripts --fetch-retries=5)
 }
