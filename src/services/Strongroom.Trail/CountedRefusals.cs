@@ -4,7 +4,7 @@ using System.Text.Json.Nodes;
 namespace Strongroom.Trail;
 
 /// <summary>
-/// The refusals of one caller that wait to be logged. One event stands only for those with the same keys, operation and error, so that a search for any of
+/// The refusals of one caller that wait to be logged. One event counts only those with the same keys, operation and error, so that a search for any of
 /// them finds it. Not thread-safe.
 /// </summary>
 public sealed class CountedRefusals

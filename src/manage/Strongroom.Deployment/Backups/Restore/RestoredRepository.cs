@@ -76,7 +76,7 @@ internal sealed class RestoredRepository(Layout layout, DeployedCluster cluster,
 
     /// <summary>Uses the command's key if it has replaced the backup's.</summary>
     /// <param name="listed">The backups in <paramref name="store"/>.</param>
-    /// <returns>What the operator must do if neither is the present key. Otherwise null.</returns>
+    /// <returns>The operator's next step if neither is the present key. Otherwise null.</returns>
     public async Task<RefusalException?> ChooseKeyAsync(RegionRecord store, ListedBackup[] listed, string? given, CancellationToken cancel)
     {
         if (!new RegionKeyFile(_regions.KeyFile(Region)).Exists)
