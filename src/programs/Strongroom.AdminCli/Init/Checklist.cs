@@ -16,7 +16,7 @@ internal sealed class Checklist(Layout layout, InitAnswers answers)
         Screen.Heading("Store these now");
         var ca = answers.Ca == InitAnswers.Elsewhere ? "" : $" and {answers.Ca}";
         Item(
-            $"Identity CAs{(ca.Length > 0 ? " and the cluster's CA" : "")}: {answers.Ceremony}{ca}. Lock the medium away. You need it again to add or restore an HSM."
+            $"Identity CAs{(ca.Length > 0 ? " and the cluster's CA" : "")}: {answers.Ceremony}{ca}. You need them to add or restore an HSM. At all other times, lock the medium away."
         );
         Item("The passphrase of the identity CAs: keep it separate from the medium.");
         Item(DescribeUnsealingSecret());

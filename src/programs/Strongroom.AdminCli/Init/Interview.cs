@@ -65,7 +65,10 @@ internal static class Interview
     {
         Screen.Line();
         AnsiConsole.Write(new Text(question.Why + "\n")); // wraps lines between words
-        var prompt = new TextPrompt<string>(Markup.Escape(question.Prompt)).Validate(text =>
+
+        // The library adds no colon after a quotation mark, unless a default or a list of choices follows.
+        var colon = usual is null && question.Choices.Length == 0 ? ":" : "";
+        var prompt = new TextPrompt<string>(Markup.Escape(question.Prompt + colon)).Validate(text =>
             question.Fault(text.Trim()) is { } fault ? ValidationResult.Error(Markup.Escape(fault)) : ValidationResult.Success()
         );
         if (usual is not null)

@@ -123,7 +123,7 @@ internal static class UserCommands
             async () => given = await users.DeleteAsync(name, newOwner, cancel),
             cancel
         );
-        Screen.Done($"deleted the {role} {name}; {newOwner} has got {given} keys and other objects");
+        Screen.Done($"deleted the {role} {name}; {newOwner} has got {given} {(given == 1 ? "key or other object" : "keys and other objects")}");
         return 0;
     }
 

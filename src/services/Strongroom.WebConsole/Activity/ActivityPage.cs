@@ -76,7 +76,7 @@ internal static class ActivityPage
         );
         return new Page(Section, Section, Join(Verification(timeline.Verification), list))
         {
-            Actions = [Form.Button("Verify the log of calls", "activity/verify")],
+            Actions = [Form.Button("Verify the trail", "activity/verify")],
             Commands = ["strongroom trail list", "strongroom trail verify", "cloudhsm-cli audit list --last", "cloudhsm-cli audit verify"],
         };
 
@@ -224,7 +224,7 @@ internal static class ActivityPage
     private static Html Verification(JsonNode? last)
     {
         var (time, count) = (Time(last.Moment("Time")), Count(last.Number("Events")));
-        return last is null ? Notice("quiet", "The log of calls has not been verified in the console yet.")
+        return last is null ? Notice("quiet", "The trail has not been verified in the console yet.")
             : last["Break"] is not null ? Notice("bad", $"<p>The verification {When(time is not null, $"on {time} ")}failed. {last.Text("Break")}.</p>")
             : last.Flag("LacksOldest")
                 ? Notice(

@@ -30,7 +30,7 @@ internal static class PolicyDifference
         var previous = found.Items("Events").Select(TimelineEvent.OfCall).Where(one => KeyOf(one) == change.Target).MaxBy(one => one.Time);
         if (previous is null || (previous.Action == "ReplaceKeyPolicy" && !IsChange(previous)))
         {
-            return Join(Hint("The previous policy was not found in the log of calls. This is the new policy:"), Code(policy));
+            return Join(Hint("The previous policy was not found in the trail. This is the new policy:"), Code(policy));
         }
 
         var author = previous.Caller.NameFor(visit.Session.Person.Account);

@@ -3,7 +3,7 @@ using Strongroom.Deployment.Servers.Trail.Reading;
 
 namespace Strongroom.WebConsole.Activity;
 
-/// <summary>An event of a log of calls or of an HSM's audit log.</summary>
+/// <summary>An event of a trail or of an HSM's audit log.</summary>
 /// <param name="User">An IAM principal's ARN, or a cluster's user.</param>
 /// <param name="Target">The key, user or cluster that it concerns.</param>
 /// <param name="Error">Empty if it succeeded.</param>

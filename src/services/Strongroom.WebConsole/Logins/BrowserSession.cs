@@ -5,7 +5,7 @@ using Strongroom.WebConsole.Clusters;
 namespace Strongroom.WebConsole.Logins;
 
 /// <summary>A browser's login. Requests of several tabs use it at the same time, so each field is replaced as a whole.</summary>
-/// <param name="method">How the person logged in, for the log of calls.</param>
+/// <param name="method">How the person logged in, for the trail.</param>
 /// <param name="began">When the person logged in.</param>
 /// <param name="life">The session ends after this time, even if it is used.</param>
 internal sealed class BrowserSession(Person person, string method, DateTimeOffset began, TimeSpan life)

@@ -46,7 +46,7 @@ internal static class Claims
 
     public static string? VerifiedAddress(JsonObject claims) => claims.Flag("email_verified") ? claims.Text("email").OrNull() : null;
 
-    /// <summary>The name in the log of calls. People can often choose their claims, so by default only a verified e-mail address replaces the subject.</summary>
+    /// <summary>The name in the trail. People can often choose their claims, so by default only a verified e-mail address replaces the subject.</summary>
     /// <param name="claim">The claim that the operator trusts for this. Null for the default.</param>
     public static string NameOf(JsonObject claims, string? claim = null)
     {

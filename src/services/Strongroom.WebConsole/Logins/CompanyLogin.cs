@@ -79,7 +79,7 @@ internal static class CompanyLogin
         return new Done("./");
     }
 
-    // Only people whom the provider has authenticated get an event, and only a few each. So strangers can't fill the log of calls.
+    // Only people whom the provider has authenticated get an event, and only a few each. So strangers can't fill the trail.
     private static async Task<RefusedException> RefuseAsync(Visit visit, string name, string cause)
     {
         if (visit.Site.Attempts.TryCount($"company {name}", ""))

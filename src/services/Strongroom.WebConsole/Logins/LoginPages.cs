@@ -120,7 +120,7 @@ internal static class LoginPages
         }
     }
 
-    /// <summary>Begins a session, which replaces the browser's previous one. A login that can't be written to the log of calls fails.</summary>
+    /// <summary>Begins a session, which replaces the browser's previous one. A login that can't be written to the trail fails.</summary>
     public static async Task<BrowserSession> BeginAsync(Visit visit, Person person, string method, TimeSpan? life = null, string? cookie = null)
     {
         var session = NewSession(visit, person, method, life ?? DefaultLifetime);

@@ -3,7 +3,7 @@ namespace Strongroom.WebConsole.Serving;
 /// <summary>A refusal that the person sees.</summary>
 /// <param name="message">The cause, in the words of the service that refused.</param>
 /// <param name="code">The service's error code. Empty if the console itself found a mistake in the form.</param>
-/// <param name="request">The request's id in the log of calls. Empty if it has none.</param>
+/// <param name="request">The request's id in the trail. Empty if it has none.</param>
 internal sealed class RefusedException(string message, string code = "", string request = "") : Exception(message)
 {
     public string Code { get; } = code;

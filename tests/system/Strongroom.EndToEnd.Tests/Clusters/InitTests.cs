@@ -45,7 +45,7 @@ public sealed class InitTests : IDisposable
         _deployment.Strongroom("init", "--answers", file).MustFail("waits for a certificate of your CA");
         Sign(Path.Combine(_deployment.Dir, "customer"));
         var done = _deployment.Strongroom("init").MustSucceed();
-        Assert.Contains("Store these now", done.Output, StringComparison.Ordinal);
+        ManualPage.AssertOutputIsAsShown("start/production.md", done.Output + _deployment.Strongroom("status").Output);
         Assert.Contains(Directory.GetFiles(_scratch["backups"], "*.backup"), backup =>
             File.ReadLines(backup).First().StartsWith("strongroom-backup 3 ", StringComparison.Ordinal)
         );
@@ -127,7 +127,7 @@ public sealed class InitTests : IDisposable
         Answer(terminal, "Folder for the admins' keys", "");
         Answer(terminal, "Applications", "shop");
         Answer(terminal, "Address of the KMS", "none");
-        Answer(terminal, "for the backups", "none");
+        Answer(terminal, "for the backups, or 'none':", "none");
         Answer(terminal, "Let only trusted keys wrap", "yes");
         Answer(terminal, "Set up the cluster? [y/N]", "y");
         Twice(terminal, "passphrase of the roots and the CA", "roots-passphrase");

@@ -19,13 +19,14 @@ public sealed class TutorialTests(TestDeployment deployment) : IClassFixture<Tes
     {
         var tutorial = ManualPage.Examples("start/tutorial.md");
         Assert.Equal("./strongroom quickstart\n", tutorial[0].Text);
-        deployment.Strongroom("quickstart").MustSucceed();
+        var quickstart = deployment.Strongroom("quickstart").MustSucceed().Output;
         deployment.WaitUntilServing();
 
-        Assert.Contains("CiphertextBlob", Run(ManualPage.Examples("../README.md", "Use it")), StringComparison.Ordinal);
+        ManualPage.AssertOutputIsAsShown("../README.md", Run(ManualPage.Examples("../README.md", "Use it")));
         Assert.Equal(64, new FileInfo(_scratch["signature"]).Length);
 
         var output = Run(tutorial.Skip(1));
+        ManualPage.AssertOutputIsAsShown("start/tutorial.md", quickstart + output);
         foreach (var result in (string[])["Verified OK\nhello\n", "Decrypt", "Sign .*demo", "/login/once"])
         {
             Assert.Matches(result, output);

@@ -5,9 +5,10 @@ import time
 
 from commands.clusters import follow_removal, lose
 from machines.admins import PASSWORDS, REQUEST, VAULT
-from machines.lab import STATUS, Lab, copy, page, token_in
+from machines.lab import PAGE, STATUS, Lab, copy, page, token_in
 from machines.machine import Machine
 from machines.network import BALANCER, OWN_ADDRESS
+from machines.transcript import first_missing
 from machines.waiting import wait_for
 from probe.probe import assert_kept
 from probe.services import Services
@@ -33,6 +34,13 @@ def run_while_admins_approve(lab: Lab, machine: Machine, line: str) -> str:
     result = running.wait()
     assert result.code == 0, result.text
     return result.text
+
+
+def test_application_gets_a_kms_key(scene: Scene) -> None:
+    [(create, use, shown)] = re.findall(r"^a\$ (aws .*)\nclient\$ (aws .*)\n(.*)", PAGE.read_text(), re.MULTILINE)
+    scene.settle()
+    scene.lab["a"].run(create)
+    assert first_missing([shown], scene.lab.client.run(use)) is None
 
 
 def test_lost_machine_is_replaced(scene: Scene) -> None:

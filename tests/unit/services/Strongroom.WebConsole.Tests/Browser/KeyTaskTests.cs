@@ -138,7 +138,7 @@ public sealed class KeyTaskTests(ServedConsole console)
         );
         await tab.FollowAsync("Overview");
         await tab.FollowAsync("Verify the log");
-        await tab.SubmitAsync("Verify the log of calls");
+        await tab.SubmitAsync("Verify the trail");
         await tab.SeeAsync("calls are unchanged");
     }
 

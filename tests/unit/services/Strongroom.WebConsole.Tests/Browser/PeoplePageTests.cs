@@ -39,7 +39,7 @@ public sealed class PeoplePageTests(ServedConsole console)
         await tab.SeeAsync("sts:AssumeRole");
 
         await tab.FollowAsync("Activity");
-        await tab.SubmitAsync("Verify the log of calls");
+        await tab.SubmitAsync("Verify the trail");
         await tab.SeeAsync("calls are unchanged");
         await tab.FillAsync(("Target", "ci+build@example"), ("From", "2020-01-01T05:30"));
         await tab.SubmitAsync("Search");
