@@ -7,6 +7,7 @@ import pytest
 from checks import traces
 from checks.findings import Findings
 from commands.clusters import BACKUPS, DISASTERS, HSMS, MACHINES, RETIREMENT, TRUST
+from commands.examples import PAGES, read_blocks, read_examples
 from commands.identities import IAM, USERS
 from commands.keys import KMS, TRANSFERS, VOLUMES
 from commands.row import Chain, read_commands
@@ -19,6 +20,9 @@ from machines.machine import ROOT
 from snapshots import Snapshots
 
 CHAINS = [IAM, USERS, ENDPOINT, DATABASES, KMS, TRANSFERS, VOLUMES, MACHINES, DISASTERS, TRUST, BACKUPS, HSMS, RETIREMENT, BY_HAND, SETUPS]
+ROWS = [row for chain in CHAINS for row in chain.rows]
+EXAMPLES = [(example, example.find_row(ROWS)) for page in PAGES for example in read_examples(page)]
+INPUT = re.compile(r"(strongroom|cloudhsm-cli|login|quorum|user) |quit$|etcd://|[A-Z_]+=")
 LEFT_TO_THE_LAB = re.findall(r"^lab-(\w+): .*? \| (.*)", (ROOT / "tests/system/custody/commands.txt").read_text(), re.MULTILINE)
 ONLY_READING = re.compile(
     r"status|ready|doctor|logs|usage|help|version|config (haproxy|prometheus)|completion \w+|trail (follow|verify)"
@@ -28,7 +32,7 @@ ONLY_READING = re.compile(
 
 @pytest.mark.always
 def test_each_command_has_a_row() -> None:
-    assert {row.command for chain in CHAINS for row in chain.rows} == {name for name in read_commands() if not ONLY_READING.fullmatch(name)}
+    assert {row.command for row in ROWS} == {name for name in read_commands() if not ONLY_READING.fullmatch(name)}
 
 
 @pytest.mark.always
@@ -39,9 +43,25 @@ def test_rows_show_what_the_table_of_persons_leaves_to_the_lab() -> None:
         if result == "reads":
             assert ONLY_READING.fullmatch(line)
             continue
-        rows = [row for chain in CHAINS for row in chain.rows if f"{line} ".startswith(f"{row.command} ")]
+        rows = [row for row in ROWS if f"{line} ".startswith(f"{row.command} ")]
         row = max(rows, key=lambda row: len(row.command))
         assert result == ("approvals" if row.needs_approval or ADMINS in row.line else "done"), line
+
+
+@pytest.mark.always
+def test_pages_show_only_output_that_a_test_compares() -> None:
+    assert EXAMPLES
+    sources = "".join(file.read_text() for file in (ROOT / "tests/system/lab").rglob("*.py"))
+    for example, row in EXAMPLES:
+        is_compared_status = example.line == "strongroom status" and f'shown_status("{example.page}")' in sources
+        assert row or is_compared_status, f"{example.page}: no test compares the output of `{example.line}`"
+
+    for page in PAGES:
+        advice = f"{page.name}: put output below its command, in a `console` block"
+        assert all(re.match(r"\w*\$ ", block) for block in read_blocks(page, "console")), advice
+        assert not re.search(r"^ *> ", page.read_text(), re.MULTILINE), advice
+        for block in read_blocks(page, "text") + read_blocks(page, ""):
+            assert all(map(INPUT.match, block.splitlines())), f"{advice}:\n{block}"
 
 
 @pytest.mark.parametrize("chain", CHAINS, ids=lambda chain: str(chain.name))
@@ -58,7 +78,10 @@ def test_commands(lab: Lab, snapshots: Snapshots, findings: Findings, chain: Cha
     secrets = {PLANTED, *scene.promises.secrets}
     for row in chain.rows:
         with findings.rule(row.command):
-            Trial(scene, row, findings).run()
+            printed = Trial(scene, row, findings).run()
+            for example, its_row in EXAMPLES:
+                if its_row is row:
+                    example.assert_matches(printed)
         secrets |= {value for name, value in lab.client.variables.items() if name.endswith("SECRET")}
 
     with findings.rule("the probe passes after a restart"):

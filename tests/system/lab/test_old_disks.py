@@ -6,6 +6,7 @@ import re
 
 import pytest
 
+from commands.examples import shown_status
 from machines import etcd
 from machines.admins import ADMINS, ALICE, ROOTS, VAULT
 from machines.lab import BACK_UP, Lab, copy, find
@@ -103,6 +104,7 @@ def test_longer_fork_stops_and_the_recovery_keeps_both_sides(lab: Lab, snapshots
 
     assert "Only a has: 2 HSM keys, 1 KMS key, 1 alias, 1 IAM user." in status
     assert "Only the cluster's store has: 42 HSM keys" in status
+    shown_status("old-disks.md").assert_matches(status)
     wait_for("the servers to stop after their HSMs", lambda: verdicts(probe(lab, ours, "abc")) == {"unavailable"})
     assert follow(lab, status, "b") == "a"
     assert_kept(lab, ours, "a", starting=STARTING)

@@ -3,11 +3,13 @@
 import json
 
 from commands.effects import Effect, changes, lacks, shows, succeeds
+from commands.examples import shown_status
 from commands.row import SETTINGS, Chain, Row, save
 from machines.admins import ADMINS, ALICE, ROOTS, VAULT
 from machines.lab import BACK_UP, REGION
 from machines.machine import Machine
 from machines.network import BALANCER
+from machines.transcript import first_missing
 from machines.waiting import wait_for
 from probe.probe import probe, verdicts
 from snapshots import Scene
@@ -43,6 +45,11 @@ def lose(scene: Scene, names: str, members: str) -> None:
 
 def name_hsm(scene: Scene, name: str) -> None:
     save(scene, HSM=scene.lab[name].hsm)
+
+
+def wait_for_documented_fault(scene: Scene) -> None:
+    shown = shown_status("monitoring.md").output
+    wait_for(f"status to print {shown}", lambda: first_missing(shown, scene.lab["a"].attempt("strongroom status").text) is None)
 
 
 def lose_majority(scene: Scene) -> None:
@@ -90,7 +97,7 @@ MACHINES = Chain(
     [
         Row("stop", succeeds("! pgrep 'strongroom|etcd'"), "--dir", on="c", seen_on="c"),
         Row("up", shows("status", r"^c .* sealed"), on="c", within=SETTINGS),
-        Row("unseal", serves, on="c", seen_on="c", within=SETTINGS),
+        Row("unseal", serves, on="c", seen_on="c", within=SETTINGS, before=wait_for_documented_fault),
         Row("machine invite", succeeds('[ -n "$JOIN_SECRET" ]'), "--valid-for never", seen_on="a", saves={"JOIN_SECRET": r"(SR1-\S+)"}),
         Row(
             "join 10.0.0.11 --zone d --token $JOIN_SECRET --no-wait",

@@ -21,6 +21,11 @@ def read_commands() -> list[str]:
     return [section.splitlines()[0] for section in sections[1:] if "\nUsage: " in section]
 
 
+def command_of(line: str) -> str:
+    """Returns an empty name if these arguments of `strongroom` don't begin with a command."""
+    return max((name for name in read_commands() if f"{line} ".startswith(f"{name} ")), key=len, default="")
+
+
 @dataclass(frozen=True)
 class Row:
     # The arguments of `strongroom`. Two shares are on its standard input.
@@ -59,7 +64,7 @@ class Row:
 
     @property
     def command(self) -> str:
-        return max((name for name in read_commands() if f"{self.line} ".startswith(f"{name} ")), key=len)
+        return command_of(self.line)
 
     @property
     def bad_line(self) -> str:

@@ -28,7 +28,8 @@ class Trial:
         self._lab, self._machine = scene.lab, scene.lab[row.on]
         self._line = f"strongroom {row.line}"
 
-    def run(self) -> None:
+    def run(self) -> str:
+        """Returns what the command has printed when it opened its request, if any, and when it first succeeded."""
         row = self._row
         if not self._machine.is_on:
             self._machine.boot()
@@ -46,12 +47,13 @@ class Trial:
         with self._findings.rule(f"{row.command} has no effect when it is refused"):
             assert not any(self._ask().values())
 
-        first = self._attempt_with_approvals() if row.needs_approval else self._attempt(self._line)
+        request, first = self._attempt_with_approvals() if row.needs_approval else ("", self._attempt(self._line))
         assert first.code == row.code, first.text
         save(self._scene, **{name: json.loads(f'"{find(pattern, first.text)}"') for name, pattern in row.saves.items()})
         self._assert_effect()
         with self._findings.rule(f"{row.command} again"):
             self._repeat()
+        return f"{request}\n{first.text}"
 
     def _forbidden_lines(self) -> Iterator[tuple[str, str]]:
         line = self._line
@@ -64,7 +66,7 @@ class Trial:
         if ADMINS in line:
             yield "with one admin", line.replace(ADMINS, ALICE)
 
-    def _attempt_with_approvals(self) -> Result:
+    def _attempt_with_approvals(self) -> tuple[str, Result]:
         member = self._machine if self._row.on in self._lab.members else self._lab[self._lab.members[0]]
         before = self._read_state()
         result = self._attempt(self._line)
@@ -74,7 +76,7 @@ class Trial:
             self._assert_refused(self._attempt(self._line), before, self._row.keeps)
             assert not any(self._ask().values())
         assert self._lab.admins.approve(result.text, member, ["bob"])
-        return self._lab.admins.attempt(self._machine, self._line, self._lab.shares * 2, member)
+        return result.text, self._lab.admins.attempt(self._machine, self._line, self._lab.shares * 2, member)
 
     def _repeat(self) -> None:
         before, records = self._read_state(), traces.read_records(self._lab)
