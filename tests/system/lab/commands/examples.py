@@ -29,7 +29,9 @@ class Example:
         """If the command has several rows, returns the first of those that share the most words with the example."""
         command = command_of(self.line.removeprefix("strongroom "))
         candidates = [row for row in rows if row.command == command]
-        return max(candidates, key=lambda row: len(set(row.line.split()) & set(self.line.split())), default=None)
+        if not candidates:
+            return None
+        return max(candidates, key=lambda row: len(set(row.line.split()) & set(self.line.split())))
 
     def assert_matches(self, printed: str) -> None:
         missing = first_missing(self.output, printed)
