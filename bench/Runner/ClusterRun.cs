@@ -63,7 +63,7 @@ internal sealed class ClusterRun(string root, string directory, LoadGenerator lo
 
             Written by `./bench/run cluster`. Programs and HSMs share {System.Environment.ProcessorCount} cores and one SQLite store, so more HSMs do not sign faster here. They do if each has its own cores. The load comes from several programs, so do not compare the figures with those of one program in [RESULTS.md](RESULTS.md).
 
-            | | P-256 signatures a second |
+            | signer | P-256 signatures a second |
             |---|---|
             | SoftHSM2, in the programs themselves | {alone} |
             | 1 HSM | {Text(signed[0])} |
@@ -72,7 +72,7 @@ internal sealed class ClusterRun(string root, string directory, LoadGenerator lo
 
             {Programs} programs of {Threads} threads each; median of {Speed.Rounds} rounds of {Speed.Seconds} s.
 
-            | while a program signs | its longest call: median | maximum | failed calls |
+            | while a program signs | longest call of a round: median, ms | maximum, ms | failed calls |
             |---|---|---|---|
             | nothing happens | {Row(nothing)} |
             | its HSM is killed (`kill -KILL`) | {Row(killed)} |
@@ -80,15 +80,15 @@ internal sealed class ClusterRun(string root, string directory, LoadGenerator lo
 
             One program of {Threads} threads. Each thread signs, waits for a millisecond and signs again; {Losses} times {Loss.Seconds} s. The HSM is lost after the first second.
 
-            | time from the acknowledgement until a program at another HSM sees | median | maximum |
+            | time from the acknowledgement until a program at another HSM sees | median, ms | maximum, ms |
             |---|---|---|
             | a new object | {Delay(appeared)} |
             | its deletion | {Delay(vanished)} |
 
-            | keys created a second, {Creating.Threads} threads | |
+            | store | keys created a second, {Creating.Threads} threads, one round |
             |---|---|
-            | store in SQLite | {Text(created)} |
-            | store in etcd, three members on this machine | {Text(CreatedOverEtcd())} |
+            | SQLite | {Text(created)} |
+            | etcd, three members on this machine | {Text(CreatedOverEtcd())} |
 
             An idle HSM uses {string.Join(
                 ", ",
@@ -190,9 +190,9 @@ internal sealed class ClusterRun(string root, string directory, LoadGenerator lo
     }
 
     private static string Row(List<Measurement> measured) =>
-        $"{Text(Results.Median(measured.Select(m => m.Max)) / 1000)} ms | {Text(measured.Max(m => m.Max) / 1000)} ms | {measured.Sum(m => m.Failures)}";
+        $"{Text(Results.Median(measured.Select(m => m.Max)) / 1000)} | {Text(measured.Max(m => m.Max) / 1000)} | {measured.Sum(m => m.Failures)}";
 
-    private static string Delay(List<double> milliseconds) => $"{Results.Median(milliseconds):N1} ms | {milliseconds.Max():N1} ms";
+    private static string Delay(List<double> milliseconds) => $"{Results.Median(milliseconds):N1} | {milliseconds.Max():N1}";
 
     private static string Variable(string name) => System.Environment.GetEnvironmentVariable(name)!;
 

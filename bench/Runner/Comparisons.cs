@@ -26,6 +26,16 @@ internal static class Comparisons
         (new("aes-gcm", 16, 16384), Soft),
     ];
 
+    private static readonly (string Name, string Title)[] Subjects =
+    [
+        (Subject.OverTls, "Strongroom, TLS"),
+        (TlsLimit, "the limit, TLS"),
+        (Ours, "Strongroom, local socket"),
+        (LocalLimit, "the limit, local socket"),
+    ];
+
+    public static readonly string[] Columns = ["work", "threads", "speed of", "relative to", "median", "lowest round", "highest round"];
+
     public static bool Include(Work work) => All.Any(comparison => comparison.Work == work);
 
     public static void MeasureLimits(string root, Work work, Results results)
@@ -41,31 +51,20 @@ internal static class Comparisons
         }
     }
 
-    public static string Table(Results results)
+    /// <summary>Returns the cells for <see cref="Columns"/>, with one row for each pair that was measured.</summary>
+    public static IEnumerable<string[]> Rows(Results results)
     {
-        var table =
-            "| work | threads | compared with | with TLS | limit with TLS | local socket | range of its rounds | limit with a local socket |\n|---|---|---|---|---|---|---|---|\n";
         foreach (var (work, peer) in All)
         {
             var theirs = peer == Soft ? results.Rounds(Soft, work).Select(round => round.PerSecond) : results.Rounds(Ours, work).Select(round => round.OpenSsl);
-            if (Ratios(Ours) is { Length: > 0 } rounds)
+            foreach (var (subject, title) in Subjects)
             {
-                var name =
-                    work.Size > 0 ? $"{work.Name} {work.Size >> 10} KiB"
-                    : work.Programs > 1 ? $"{work.Name}, {work.Programs} programs"
-                    : work.Name;
-                table +=
-                    $"| {name} | {work.Threads} | {peer} | {Median(Subject.OverTls)} | {Median(TlsLimit)} | {Median(Ours)} | {Results.Range(rounds)} | {Median(LocalLimit)} |\n";
+                var ratios = results.Rounds(subject, work).Zip(theirs, (round, speed) => round.PerSecond / speed).ToArray();
+                if (ratios.Length > 0)
+                {
+                    yield return [work.Title, $"{work.Threads}", title, peer, $"{Results.Median(ratios):F2}", $"{ratios.Min():F2}", $"{ratios.Max():F2}"];
+                }
             }
-
-            string Median(string subject) => Ratios(subject) is { Length: > 0 } ratios ? $"{Results.Median(ratios):F2}" : "";
-
-            double[] Ratios(string subject) => [.. results.Rounds(subject, work).Zip(theirs, (round, speed) => round.PerSecond / speed)];
         }
-
-        return table
-            + "\nEach ratio is the median of the rounds' ratios. "
-            + "All figures on this page are for a [local socket](../docs/use/programs.md#hsms-on-the-same-machine), except in the columns for TLS. "
-            + "A limit is the speed of a C program with only the callers' threads, the socket, the cryptography and a write to a log (`bench/load/limit.c`).\n";
     }
 }

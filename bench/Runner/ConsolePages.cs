@@ -6,7 +6,7 @@ namespace Strongroom.Bench;
 /// <summary>Measures how long the console's server takes for its pages. It does not include a browser's time to draw them.</summary>
 internal static class ConsolePages
 {
-    private const int Requests = 21;
+    public const int Requests = 21;
 
     /// <summary>Returns the rows of a table.</summary>
     /// <param name="key">The id of a key.</param>
@@ -37,7 +37,7 @@ internal static class ConsolePages
             pages.Select(page =>
             {
                 var times = Enumerable.Range(0, Requests).Select(_ => Milliseconds(http, page.Path, page.Text)).ToArray();
-                return string.Create(CultureInfo.InvariantCulture, $"| {page.Name} | {Results.Median(times):N0} ms |");
+                return string.Create(CultureInfo.InvariantCulture, $"| {page.Name} | {Results.Median(times):N0} |");
             })
         );
     }

@@ -81,7 +81,7 @@ internal sealed class KmsRun(string root, string directory, bool withMillion)
         var populations = Populations(kms, symmetric.Length);
         Directory.Delete(_folder, recursive: true);
         return Page(names, measured, populations)
-            + $"\n| page of the console, with 100,000 keys in the region | median |\n|---|---|\n{ConsolePages.Measure(symmetric[0])}\n";
+            + $"\n| page of the console, with 100,000 keys in the region | median of {ConsolePages.Requests} requests, ms |\n|---|---|\n{ConsolePages.Measure(symmetric[0])}\n";
     }
 
     private static void Keep(int round, List<KmsMeasurement> into, KmsMeasurement one)
@@ -171,7 +171,7 @@ internal sealed class KmsRun(string root, string directory, bool withMillion)
         var shares = Ratios(ours, measured[("bare", connections)]);
         var (share, speed) = (Results.Median(shares), Results.Median(Ratios(ours, vault)));
         var time = Results.Median(ours.Zip(vault, (one, other) => one.P99 / other.P99));
-        return $"| {connections} connections | {share:F2} | {Results.Range(shares)} | {speed:F2} | {time:F2} |";
+        return $"| {connections} | {share:F2} | {shares.Min():F2} | {shares.Max():F2} | {speed:F2} | {time:F2} |";
     }
 
     private static string Page(
@@ -180,45 +180,53 @@ internal sealed class KmsRun(string root, string directory, bool withMillion)
         List<(int Keys, double Made, KmsMeasurement Encrypt)> populations
     )
     {
-        var rows = works.Select(name =>
-            $"| {name} | {string.Join(" | ", Connections.Select(connections => Cell(measured[(name, connections)], measured[("bare", connections)])))} |"
-        );
+        var heads = Cells(connections => connections == 1 ? "1 connection" : $"{connections} connections");
+        var rule = string.Concat(Connections.Select(_ => "---|"));
+        var speeds = works.Select(name => $"| {name} | {Cells(connections => Text(PerSecond(measured[(name, connections)])))} |");
+        var shares = works.Select(name => $"| {name} | {Cells(connections => Share(measured[(name, connections)], measured[("bare", connections)]))} |");
         var times = works.SelectMany(name => Connections.Select(connections => $"| {name} | {connections} | {Times(measured[(name, connections)])} |"));
         return $"""
             # The KMS API
 
             Written by `./bench/run kms`. The requests use persistent TLS connections. Each is signed, authorised, executed by an HSM and logged. The load generator, the KMS and one HSM share {Environment.ProcessorCount} cores.
-            For comparison, a bare endpoint is measured alternately: Kestrel with .NET's own TLS. It only checks the signature and returns the same number of bytes. The tables call its speed the limit. The ratio to it is in brackets.
+            For comparison, a bare endpoint is measured alternately: Kestrel with .NET's own TLS. It only checks the signature and returns the same number of bytes. The tables call its speed the limit.
             Vault's transit engine takes turns with them, with TLS, one key in memory, the root token and its audit log in a file.
 
-            | requests a second | {string.Join(" | ", Connections.Select(connections => $"{connections} connection{(connections == 1 ? "" : "s")}"))} |
-            |---|{string.Concat(Connections.Select(_ => "---|"))}
-            | the limit | {string.Join(" | ", Connections.Select(connections => Text(PerSecond(measured[("bare", connections)]))))} |
-            {string.Join('\n', rows)}
+            | requests a second | {heads} |
+            |---|{rule}
+            | the limit | {Cells(connections => Text(PerSecond(measured[("bare", connections)])))} |
+            {string.Join('\n', speeds)}
+
+            | speed relative to the limit | {heads} |
+            |---|{rule}
+            {string.Join('\n', shares)}
 
             Median of {Rounds} rounds of {Seconds} s, with 10 keys. Each ratio is the median of the rounds' ratios.
 
-            | Encrypt | relative to the limit | range of the rounds | requests a second, relative to Vault | p99, relative to Vault |
-            |---|---|---|---|---|
+            | connections that call Encrypt | speed relative to the limit | lowest round | highest round | speed relative to Vault | 99th percentile relative to Vault |
+            |---|---|---|---|---|---|
             {Comparison(measured, 16)}
             {Comparison(measured, 64)}
 
-            | | connections | median | 99 % within | longest | failed |
+            | request | connections | median, ms | 99th percentile, ms | longest, ms | failed |
             |---|---|---|---|---|---|
             {string.Join('\n', times)}
 
-            | keys in the KMS | created per second | Encrypt with any of them (at most 100,000), 16 connections | 99 % within |
+            Each row of the next table is from one run. Encrypt uses 16 connections and up to 100,000 different keys.
+
+            | keys in the KMS | keys created a second | Encrypt requests a second | 99th percentile, ms |
             |---|---|---|---|
             {string.Join(
                 '\n',
-                populations.Select(row => $"| {Text(row.Keys)} | {Text(row.Made)} | {Text(row.Encrypt.PerSecond)} a second | {Milliseconds(row.Encrypt.P99)} |")
+                populations.Select(row => $"| {Text(row.Keys)} | {Text(row.Made)} | {Text(row.Encrypt.PerSecond)} | {Milliseconds(row.Encrypt.P99)} |")
             )}
 
             """;
     }
 
-    private static string Cell(List<KmsMeasurement> ours, List<KmsMeasurement> limit) =>
-        string.Create(CultureInfo.InvariantCulture, $"{PerSecond(ours):N0} ({Results.Median(Ratios(ours, limit)):N2})");
+    private static string Cells(Func<int, string> cell) => string.Join(" | ", Connections.Select(cell));
+
+    private static string Share(List<KmsMeasurement> ours, List<KmsMeasurement> limit) => $"{Results.Median(Ratios(ours, limit)):F2}";
 
     private static double[] Ratios(List<KmsMeasurement> ours, List<KmsMeasurement> theirs) =>
         [.. ours.Zip(theirs, (one, other) => one.PerSecond / other.PerSecond)];
@@ -228,7 +236,7 @@ internal sealed class KmsRun(string root, string directory, bool withMillion)
 
     private static double PerSecond(List<KmsMeasurement> rounds) => Results.Median(rounds.Select(round => round.PerSecond));
 
-    private static string Milliseconds(double microseconds) => string.Create(CultureInfo.InvariantCulture, $"{microseconds / 1000:N1} ms");
+    private static string Milliseconds(double microseconds) => string.Create(CultureInfo.InvariantCulture, $"{microseconds / 1000:N1}");
 
     private static string Text(double value) => value.ToString("N0", CultureInfo.InvariantCulture);
 }

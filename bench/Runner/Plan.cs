@@ -18,6 +18,16 @@ internal sealed record Work(string Name, int Threads, int Size = 0, int Keys = 0
 
     /// <summary>The same work through PKCS#11, for comparison. Null unless this is the work of a provider.</summary>
     public Work? Direct => Name is ByProvider or ByJce ? new Work("p256-sign", Threads) : null;
+
+    /// <summary>The name in tables.</summary>
+    public string Title =>
+        this switch
+        {
+            { Size: >= 1024 } => $"{Name} {Size >> 10} KiB",
+            { Size: > 0 } => $"{Name} {Size} B",
+            { Programs: > 1 } => $"{Name}, {Programs} programs",
+            _ => Name,
+        };
 }
 
 /// <summary>The measurements, with their duration and number of rounds.</summary>

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text;
 using Spectre.Console;
 
 namespace Strongroom.Bench;
@@ -10,108 +9,120 @@ internal static class Report
     // With fewer keys, their memory is too small compared with the rest of the process.
     private const int EnoughForMemory = 100_000;
 
+    // This many columns fit into 80 characters.
+    private const int TerminalColumns = 5;
+
     private static readonly string[] Columns =
     [
         "work",
         "threads",
-        "bytes",
+        "calls a second",
+        "median, µs",
+        "99th percentile, µs",
+        "longest, µs",
+        "client's CPU time, µs",
+        "HSM's CPU time, µs",
+        "share of the cores",
+        "failed",
+    ];
+
+    private static readonly string[] SearchColumns =
+    [
         "keys",
-        "a second",
-        "p50 µs",
-        "p99 µs",
-        "max µs",
-        "CPU µs client",
-        "CPU µs HSM",
-        "of the cores",
-        "of openssl",
-        "of PKCS#11",
-        "SoftHSM2",
-        "failures",
+        "searches a second",
+        "median, µs",
+        "99th percentile, µs",
+        "99 % in the HSM within, µs",
+        "within 50 µs in the HSM, %",
+        "start of the HSM, s",
     ];
 
     public static void Print(Results results)
     {
-        // This table fits into 80 columns. RESULTS.md has all columns.
-        var table = new Table().Border(TableBorder.Simple).AddColumns("work", "threads", "a second", "p50 / p99 / max µs", "CPU µs app / HSM", "of openssl");
+        var table = new Table().Border(TableBorder.Simple).AddColumns(Columns[..TerminalColumns]);
         foreach (var row in Rows(results))
         {
-            var work =
-                row[2].Length > 0 ? $"{row[0]} {row[2]} B"
-                : row[3].Length > 0 ? $"{row[0]} of {row[3]}"
-                : row[0];
-            table.AddRow(new[] { work, row[1], row[4], $"{row[5]} / {row[6]} / {row[7]}", $"{row[8]} / {row[9]}", row[11] }.Select(Markup.Escape).ToArray());
+            table.AddRow(row.Take(TerminalColumns).Select(Markup.Escape).ToArray());
         }
 
         AnsiConsole.Write(table);
-        var derived = new Table().Border(TableBorder.Simple).AddColumns("figure", "measured");
-        foreach (var (name, measured) in DerivedFigures(results))
-        {
-            derived.AddRow(Markup.Escape(name), measured);
-        }
-
-        AnsiConsole.Write(derived);
-        Console.WriteLine(Comparisons.Table(results));
-        if (results.AuditCost is { } cost)
-        {
-            AnsiConsole.MarkupLineInterpolated($"{DurableLine(cost)}");
-        }
+        Console.WriteLine("bench/RESULTS.md has all figures.");
     }
 
     /// <summary>bench/RESULTS.md.</summary>
-    public static string Markdown(Results results)
+    public static string Markdown(Results results) =>
+        string.Join("\n\n", Introduction(results).Concat(Ratios(results)).Concat(Calls(results)).Concat(Searches(results))) + "\n";
+
+    private static IEnumerable<string> Introduction(Results results)
     {
-        var text = new StringBuilder();
-        void Line(string line) => text.Append(line).Append('\n');
-        Line("# What was measured");
-        Line("");
-        Line(
-            $"Written by `./bench/run`. Client, HSM and load generator share {Environment.ProcessorCount} cores. The figures are medians of {results.Plan.Rounds} rounds of {results.Plan.Seconds} s each. The maximum is that of all rounds."
-        );
-        Line(
-            $"`openssl speed -multi 2` made {results.OpenSslOf("p256-sign"):N0} P-256 and {results.OpenSslOf("rsa2048-sign"):N0} RSA-2048 signatures a second. Other programs share the machine, so it ran before each measurement of signatures. Each comparison with it is the median of these pairs. [NOTES.md](NOTES.md) explains where the time is spent."
-        );
-        Line("");
-        Line(Comparisons.Table(results));
-        Line("| figure | measured |");
-        Line("|---|---|");
-        foreach (var (name, measured) in DerivedFigures(results))
+        var plan = results.Plan;
+        yield return "# One program and one HSM";
+        yield return plan.Rounds == 1
+            ? $"Written by `./bench/run --quick`. The figures are from one round of {plan.Seconds} s, so they are too rough for ratios."
+            : $"Written by `./bench/run`. The figures are medians of {plan.Rounds} rounds of {plan.Seconds} s. The longest time is that of all rounds.";
+        yield return $"Client, HSM and load generator share {Environment.ProcessorCount} cores. "
+            + "The client uses a [local socket](../docs/use/programs.md#hsms-on-the-same-machine), unless a row names TLS. "
+            + "[NOTES.md](NOTES.md) explains where the time is spent.";
+    }
+
+    private static IEnumerable<string> Ratios(Results results)
+    {
+        if (results.Plan.Rounds == 1)
         {
-            Line($"| {name} | {measured} |");
+            yield break;
         }
 
+        yield return "## Ratios";
+        yield return "Other programs share the machine, so each round measures Strongroom and its peers in turn. "
+            + "The limit is a C program with only the callers' threads, the socket, the cryptography and a write to a log (`bench/load/limit.c`).";
+        yield return TableOf(Comparisons.Columns, Comparisons.Rows(results));
+        yield return TableOf(["work", "threads", "comparison", "ratio"], OtherRatios(results));
+        if (results.BesideOpenSsl(new Work("p256-sign", 1), m => m.P50 - MicrosecondsOfOpenSsl(m)) is { } overhead)
+        {
+            yield return $"With 1 thread, a call of p256-sign takes {overhead:F0} µs longer than the signature itself.";
+        }
+    }
+
+    private static IEnumerable<string> Calls(Results results)
+    {
+        yield return "## Calls";
+        yield return TableOf(Columns, Rows(results));
         if (results.AuditCost is { } cost)
         {
-            Line("");
-            Line(DurableLine(cost));
+            yield return "With the audit log's setting `durable`, each reply waits for an fsync. "
+                + $"16 threads then made {Text(cost.Durable)} P-256 signatures a second, with {Text(cost.Events)} events and {Text(cost.Syncs)} fsyncs.";
         }
 
-        Line("");
-        Line($"| {string.Join(" | ", Columns)} |");
-        Line($"|{string.Concat(Enumerable.Repeat("---|", Columns.Length))}");
-        foreach (var row in Rows(results))
+        var (p256, rsa) = (results.OpenSslOf("p256-sign"), results.OpenSslOf("rsa2048-sign"));
+        yield return "## Peers";
+        yield return $"`openssl speed -multi 2` made {Text(p256)} P-256 and {Text(rsa)} RSA-2048 signatures a second.";
+        if (RowsWithSoftHsm(results).ToArray() is { Length: > 0 } rows)
         {
-            Line($"| {string.Join(" | ", row)} |");
+            yield return TableOf(["work", "threads", "Strongroom, calls a second", "SoftHSM2, calls a second"], rows);
         }
+    }
 
-        if (results.Populations.Count > 0)
+    private static IEnumerable<string> Searches(Results results)
+    {
+        yield return "## Searches";
+        yield return "A user who sees 1 % of the keys searches by label, with one thread. The start of the HSM is measured once.";
+        yield return TableOf(SearchColumns, results.Populations.Select(SearchRow));
+        foreach (var population in results.Populations)
         {
-            Line("");
-            Line(
-                "Searches by label, one at a time, for a user who sees 1 % of the keys. The last three columns were measured after a start with that many keys."
-            );
-            Line("");
-            Line("| keys | a second | p50 µs | p99 µs | 99 % within, in the HSM | within 50 µs, in the HSM | ready | bytes a key | SoftHSM2, all its own |");
-            Line("|---|---|---|---|---|---|---|---|---|");
-            foreach (var p in results.Populations)
+            if (population.SoftHsmPerSecond is { } soft)
             {
-                Line(
-                    $"| {Text(p.Keys)} | {Text(p.Find.PerSecond)} | {Text(p.Find.P50)} | {Text(p.Find.P99)} | {Text(p.P99Class)} µs | {p.Within50:P2} | {p.Ready.ToString("F1", CultureInfo.InvariantCulture)} s | {(p.Keys < EnoughForMemory ? "" : Text(p.BytesAKey))} | {(p.SoftHsmPerSecond is { } soft ? Text(soft) : "")} |"
-                );
+                yield return $"In one round, SoftHSM2 made {Text(soft)} searches a second for a user who sees all {Text(population.Keys)} keys.";
+            }
+
+            if (population.Keys >= EnoughForMemory)
+            {
+                yield return $"After a start with {Text(population.Keys)} keys, the HSM used {Text(population.BytesAKey)} bytes of memory for each key.";
             }
         }
-
-        return text.ToString();
     }
+
+    private static string[] SearchRow(Population p) =>
+        [Text(p.Keys), Text(p.Find.PerSecond), Text(p.Find.P50), Text(p.Find.P99), Text(p.P99Class), $"{100 * p.Within50:F2}", $"{p.Ready:F1}"];
 
     private static IEnumerable<string[]> Rows(Results results)
     {
@@ -124,10 +135,8 @@ internal static class Report
 
             yield return
             [
-                work.Name,
+                work.Title,
                 Text(work.Threads),
-                Blank(work.Size),
-                Blank(work.Keys),
                 Text(ours.PerSecond),
                 Text(ours.P50),
                 Text(ours.P99),
@@ -135,32 +144,44 @@ internal static class Report
                 ours.ClientCpu.ToString("F1", CultureInfo.InvariantCulture),
                 ours.HsmCpu.ToString("F1", CultureInfo.InvariantCulture),
                 Ratio(ours.PerSecond * (ours.ClientCpu + ours.HsmCpu) / 1e6 / Environment.ProcessorCount),
-                results.BesideOpenSsl(work, ShareOfOpenSsl) is { } share ? Ratio(share) : "",
-                work.Direct is { } direct && results.Of("Strongroom", direct) is { } alone ? Ratio(ours.PerSecond / alone.PerSecond) : "",
-                results.Of("SoftHSM2", work) is { } soft ? Text(soft.PerSecond) : "",
                 Text(ours.Failures),
             ];
         }
     }
 
-    private static IEnumerable<(string Name, string Measured)> DerivedFigures(Results results)
+    private static IEnumerable<string[]> RowsWithSoftHsm(Results results)
     {
-        if (results.BesideOpenSsl(new Work("rsa2048-sign", 16), ShareOfOpenSsl) is { } share)
+        foreach (var work in results.Plan.Works)
         {
-            yield return ("rsa2048-sign, 16 threads: speed relative to openssl speed", Ratio(share));
-        }
-
-        foreach (var threads in (int[])[16, 64])
-        {
-            if (results.BesideOpenSsl(new Work("p256-sign", threads), m => m.HsmCpu / MicrosecondsOfOpenSsl(m)) is { } ratio)
+            if (results.Of("Strongroom", work) is { } ours && results.Of("SoftHSM2", work) is { } soft)
             {
-                yield return ($"p256-sign, {threads} threads: the HSM's CPU time relative to libcrypto's own", Ratio(ratio));
+                yield return [work.Title, Text(work.Threads), Text(ours.PerSecond), Text(soft.PerSecond)];
+            }
+        }
+    }
+
+    private static IEnumerable<string[]> OtherRatios(Results results)
+    {
+        foreach (var work in results.Plan.Works)
+        {
+            if (results.BesideOpenSsl(work, ShareOfOpenSsl) is { } share)
+            {
+                yield return RatioRow(work, "speed relative to openssl speed", share);
+            }
+
+            if (work.Direct is { } direct && results.Of("Strongroom", work) is { } ours && results.Of("Strongroom", direct) is { } alone)
+            {
+                yield return RatioRow(work, "speed relative to PKCS#11", ours.PerSecond / alone.PerSecond);
             }
         }
 
-        if (results.BesideOpenSsl(new Work("p256-sign", 1), m => m.P50 - MicrosecondsOfOpenSsl(m)) is { } overhead)
+        var signing = new Work("p256-sign", 16);
+        foreach (var work in new[] { signing, signing with { Threads = 64 } })
         {
-            yield return ("p256-sign, 1 thread: time on top of the signature", $"{overhead:F0} µs");
+            if (results.BesideOpenSsl(work, m => m.HsmCpu / MicrosecondsOfOpenSsl(m)) is { } ratio)
+            {
+                yield return RatioRow(work, "the HSM's CPU time relative to libcrypto's own", ratio);
+            }
         }
 
         if (
@@ -168,17 +189,22 @@ internal static class Report
             && results.Of("Strongroom", new Work("aes-gcm", 16, 16384)) is { } gcm
         )
         {
-            yield return ("aes-gcm 16 KiB: speed relative to an echo of the same frames", Ratio(gcm.PerSecond / echo.PerSecond));
+            yield return RatioRow(gcm.Work, "speed relative to an echo of the same frames", gcm.PerSecond / echo.PerSecond);
         }
 
         if (results.AuditCost is { } cost)
         {
-            yield return ("p256-sign, 16 threads: speed relative to the same without the audit log", Ratio(cost.With / cost.Without));
+            yield return RatioRow(signing, "speed relative to the same without the audit log", cost.With / cost.Without);
+            yield return RatioRow(signing, "speed with `durable` relative to the default", cost.Durable / cost.With);
         }
     }
 
-    private static string DurableLine(AuditCost cost) =>
-        $"With `durable`, each reply waiting for an fsync: {Text(cost.Durable)} p256-sign a second at 16 threads, {Ratio(cost.Durable / cost.With)} of the default; {Text(cost.Events)} events and {Text(cost.Syncs)} fsyncs a second.";
+    private static string[] RatioRow(Work work, string comparison, double ratio) => [work.Title, Text(work.Threads), comparison, Ratio(ratio)];
+
+    private static string TableOf(string[] columns, IEnumerable<string[]> rows) =>
+        string.Join('\n', rows.Select(Line).Prepend("|" + string.Concat(columns.Select(_ => "---|"))).Prepend(Line(columns)));
+
+    private static string Line(string[] cells) => $"| {string.Join(" | ", cells)} |";
 
     private static double ShareOfOpenSsl(Measurement round) => round.PerSecond / round.OpenSsl;
 
@@ -186,8 +212,6 @@ internal static class Report
     private static double MicrosecondsOfOpenSsl(Measurement round) => 2e6 / round.OpenSsl;
 
     private static string Text(double value) => value.ToString("N0", CultureInfo.InvariantCulture);
-
-    private static string Blank(int value) => value == 0 ? "" : Text(value);
 
     private static string Ratio(double value) => value.ToString("F2", CultureInfo.InvariantCulture);
 }

@@ -43,8 +43,6 @@ internal sealed class Results(Plan plan)
             );
     }
 
-    public static string Range(double[] ratios) => $"{ratios.Min():F2} to {ratios.Max():F2}";
-
     public static double Median(IEnumerable<double> values)
     {
         var sorted = values.Order().ToArray();

@@ -74,7 +74,7 @@ internal sealed class XksRun(string root, string directory)
                 rows.Add(
                     string.Create(
                         CultureInfo.InvariantCulture,
-                        $"| {name} | {connections} | {Results.Median(rounds.Select(round => round.PerSecond)):N0} | {Results.Median(rounds.Select(round => round.P50)) / 1000:N1} ms | {Results.Median(rounds.Select(round => round.P99)) / 1000:N1} ms | {rounds.Max(round => round.Max) / 1000:N1} ms | {rounds.Sum(round => round.Failures)} |"
+                        $"| {name} | {connections} | {Results.Median(rounds.Select(round => round.PerSecond)):N0} | {Results.Median(rounds.Select(round => round.P50)) / 1000:N1} | {Results.Median(rounds.Select(round => round.P99)) / 1000:N1} | {rounds.Max(round => round.Max) / 1000:N1} | {rounds.Sum(round => round.Failures)} |"
                     )
                 );
             }
@@ -86,7 +86,7 @@ internal sealed class XksRun(string root, string directory)
 
             Written by `./bench/run xks`. The requests are like those of AWS KMS, with {DataSize} bytes each. They use persistent TLS connections, and each is signed. The load generator, the proxy and one HSM share {Environment.ProcessorCount} cores. AWS KMS waits 250 ms for a response, and requires 1,800 requests per second.
 
-            | request | connections | a second | median | 99 % within | longest | failed |
+            | request | connections | requests a second | median, ms | 99th percentile, ms | longest, ms | failed |
             |---|---|---|---|---|---|---|
             {string.Join('\n', rows)}
 
