@@ -1,4 +1,4 @@
-"""The requests of products that Debian has no package of. docs/use-cases/kmip.md names the source of each sequence."""
+"""The requests of products that Debian has no package of. docs/reference/kmip.md names the source of each sequence."""
 import os
 import ssl
 import time
