@@ -59,7 +59,8 @@ internal static class SharesCommand
         Screen.Line(
             "Give each share to its holder, and delete it from the folder. Print transcript.txt and have it signed. Keep share-set.json, which is public."
         );
-        Screen.Line("Next, create a cluster that uses the set. The holders must then enter their shares once:");
+        Screen.Line("Next, copy share-set.json to the first machine, and run `strongroom init` there. The holders must then enter their shares once.");
+        Screen.Line("To create a cluster step by step instead, begin with:");
         Screen.Command(OwnCommand.Of("cluster create", "--root-of-trust", threshold > 1 ? "shares" : "tpm2", "--share-set", folder));
         return 0;
     }

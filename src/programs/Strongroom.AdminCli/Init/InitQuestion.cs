@@ -23,4 +23,31 @@ internal sealed record InitQuestion(string Member, string Why, string Prompt, Fu
 
     /// <summary>Returns whether the question must be answered. This can depend on earlier answers.</summary>
     public Func<InitAnswers, bool> Applies { get; init; } = _ => true;
+
+    /// <summary>Returns the file that <c>init</c> will read because of an answer. Returns null if there is none.</summary>
+    public Func<string, string?> InputFile { get; init; } = _ => null;
+
+    /// <summary>Like <see cref="Fault"/>, but also opens the answer's file. A saved answer is not checked so, because its medium may be locked away.</summary>
+    public string? FindFaultOfTyped(string text)
+    {
+        if (Fault(text) is { } fault)
+        {
+            return fault;
+        }
+
+        if (InputFile(text) is not { } file)
+        {
+            return null;
+        }
+
+        try
+        {
+            File.OpenRead(file).Dispose();
+            return null;
+        }
+        catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            return $"The user {Environment.UserName} can't read {file}. Check the path and its permissions, and answer again. {unreadable.Message}";
+        }
+    }
 }

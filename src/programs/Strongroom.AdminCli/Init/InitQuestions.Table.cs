@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text.RegularExpressions;
 using Strongroom.AdminCli.Clusters;
+using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Hsms;
 
@@ -64,6 +65,7 @@ internal static partial class InitQuestions
             IsOptional = true,
             Default = _ => InitAnswers.None,
             Fault = text => text == InitAnswers.None || File.Exists(text) ? null : $"{text} is not a file.",
+            InputFile = text => text == InitAnswers.None ? null : text,
         },
         new(
             "fips_config",
@@ -75,6 +77,7 @@ internal static partial class InitQuestions
         {
             Applies = answers => answers.FipsModule is not (null or InitAnswers.None),
             Fault = text => File.Exists(text) ? null : $"{text} is not a file.",
+            InputFile = text => text,
         },
         new(
             "root_of_trust",
@@ -108,6 +111,7 @@ internal static partial class InitQuestions
         {
             Applies = answers => RootsOfTrust.IsExternal(answers.RootOfTrust),
             Fault = text => text == InitAnswers.None || File.Exists(text) ? null : $"{text} is not a file.",
+            InputFile = text => text == InitAnswers.None ? null : text,
         },
         new(
             "share_set",
@@ -118,6 +122,7 @@ internal static partial class InitQuestions
         )
         {
             Applies = answers => answers.RootOfTrust is not ("passphrase" or "file"),
+            InputFile = RootOfTrustFiles.SetFileAt,
         },
         new(
             "hsms",
@@ -198,6 +203,7 @@ internal static partial class InitQuestions
         {
             Applies = IsS3,
             Fault = text => File.Exists(text) ? null : $"There is no file {text}.",
+            InputFile = text => text,
         },
         new(
             "s3_endpoint",

@@ -69,7 +69,7 @@ internal static class Interview
         // The library adds no colon after a quotation mark, unless a default or a list of choices follows.
         var colon = usual is null && question.Choices.Length == 0 ? ":" : "";
         var prompt = new TextPrompt<string>(Markup.Escape(question.Prompt + colon)).Validate(text =>
-            question.Fault(text.Trim()) is { } fault ? ValidationResult.Error(Markup.Escape(fault)) : ValidationResult.Success()
+            question.FindFaultOfTyped(text.Trim()) is { } fault ? ValidationResult.Error(Markup.Escape(fault)) : ValidationResult.Success()
         );
         if (usual is not null)
         {

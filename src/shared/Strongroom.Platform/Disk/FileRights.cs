@@ -10,7 +10,8 @@ internal static partial class FileRights
 {
     private const string Acl = "system.posix_acl_access";
     private const int MaxAclBytes = 1 << 16;
-    private const uint SameUser = uint.MaxValue;
+    private const uint Unchanged = uint.MaxValue;
+    private const UnixFileMode OfOwner = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
     private const UnixFileMode Special = UnixFileMode.SetUser | UnixFileMode.SetGroup | UnixFileMode.StickyBit;
 
     // From statx(2). The layout is the same on every architecture.
@@ -37,9 +38,13 @@ internal static partial class FileRights
         var descriptor = (int)draft.DangerousGetHandle();
         Span<byte> status = stackalloc byte[StatusBytes];
         Require(statx(WorkingDirectory, path, 0, UserAndGroup, status) == 0, path);
-        var hasOwner = fchown(descriptor, BitConverter.ToUInt32(status[UserOffset..]), BitConverter.ToUInt32(status[GroupOffset..])) == 0;
+        var (user, group) = (BitConverter.ToUInt32(status[UserOffset..]), BitConverter.ToUInt32(status[GroupOffset..]));
+
+        // Only members can give a file to a group. Nobody loses access if the group of a private file changes.
+        var isPrivate = (mode & ~OfOwner) == UnixFileMode.None;
+        var hasOwner = fchown(descriptor, user, group) == 0 || (isPrivate && fchown(descriptor, user, Unchanged) == 0);
         Require(hasOwner || mode.HasFlag(UnixFileMode.OtherRead), path);
-        if (!hasOwner && fchown(descriptor, SameUser, BitConverter.ToUInt32(status[GroupOffset..])) != 0)
+        if (!hasOwner && fchown(descriptor, Unchanged, group) != 0)
         {
             mode &= ~UnixFileMode.GroupWrite; // The draft has another group.
         }

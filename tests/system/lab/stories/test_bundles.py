@@ -132,6 +132,15 @@ def test_repeated_connect_keeps_the_access_to_every_file(scene: Scene) -> None:
     assert client.run("stat -c %u:%a daily/env daily/endpoint/env").split() == ["0:600"] * 2
 
 
+def test_user_updates_a_bundle_unless_others_would_lose_access(scene: Scene) -> None:
+    client = scene.lab.client
+    client.run("install -d -o 1001 own")
+    for owner, mode, hsms in (("1001:2000", 640, 3), ("1001:0", 600, 3), ("1001:0", 640, 1), ("0:2000", 660, 1)):
+        client.run(f"jq '.hsms |= .[:1]' web.bundle >own/web.bundle && chown {owner} own/web.bundle && chmod {mode} own/web.bundle")
+        client.attempt(f"setpriv --reuid 1001 --regid 2000 --clear-groups strongroom connect own/web.bundle --dir own/{owner.replace(':', '-')}-{mode}")
+        assert client.run("jq '.hsms | length' own/web.bundle; stat -c %a own/web.bundle").split() == [str(hsms), str(mode)], (owner, mode)
+
+
 def test_repeated_connect_keeps_edits_and_never_goes_back(scene: Scene) -> None:
     lab, a, client = scene.lab, scene.lab["a"], scene.lab.client
     configuration, cas = "daily/client/strongroom-pkcs11.json", "daily/client/endpoint-ca.crt"

@@ -53,7 +53,11 @@ internal sealed class ShareFiles(string folder, ShareSet set, DateTimeOffset now
     public void Finish()
     {
         var description = Encoding.UTF8.GetBytes(set.ToJson());
-        StateFile.Write(Path.Combine(folder, ShareSet.FileName), description);
+        var setFile = Path.Combine(folder, ShareSet.FileName);
+        StateFile.Write(setFile, description);
+
+        // A copy keeps this mode, and the service's user must be able to read that copy.
+        File.SetUnixFileMode(setFile, File.GetUnixFileMode(setFile) | UnixFileMode.GroupRead | UnixFileMode.OtherRead);
         var blank = new string('_', 24);
         var transcript = $"""
             Strongroom share ceremony

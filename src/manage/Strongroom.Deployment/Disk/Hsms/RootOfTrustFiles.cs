@@ -74,9 +74,11 @@ public static class RootOfTrustFiles
 
     internal static string? VariablesFileOf(string stateDirectory) => Read(stateDirectory, file => file["external"]?["key"]?["variablesFile"]);
 
+    /// <summary>Returns the path of a share-set.json, which users can also name by its folder.</summary>
+    public static string SetFileAt(string path) => Directory.Exists(path) ? Path.Combine(path, "share-set.json") : path;
+
     /// <summary>Returns the id in a share-set.json, or null if it can't be read. The path can also name its folder.</summary>
-    internal static string? ReadSetId(string path) =>
-        ReadFile(Directory.Exists(path) ? Path.Combine(path, "share-set.json") : path, file => file["id"]?.GetValue<string>());
+    internal static string? ReadSetId(string path) => ReadFile(SetFileAt(path), file => file["id"]?.GetValue<string>());
 
     internal static void ShredRootKey(string stateDirectory) => Array.ForEach(Directory.GetFiles(stateDirectory, "root.*"), PrivateFile.Shred);
 

@@ -118,6 +118,10 @@ public sealed class ShareTests
             ["share-1-ana.txt"],
             Directory.GetFiles(folder.File("out")).Where(file => File.ReadAllText(file).Contains("share1-", StringComparison.Ordinal)).Select(Path.GetFileName)
         );
+        Assert.Equal(
+            ["share-set.json"],
+            Directory.GetFiles(folder.File("out")).Where(file => File.GetUnixFileMode(file).HasFlag(UnixFileMode.OtherRead)).Select(Path.GetFileName)
+        );
         Assert.Contains(
             Run("sha256sum", folder.File("out/share-set.json"))[..64],
             File.ReadAllText(folder.File("out/transcript.txt")),
