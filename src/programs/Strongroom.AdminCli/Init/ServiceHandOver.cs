@@ -70,6 +70,7 @@ internal sealed class ServiceHandOver(Layout layout, string service)
         if (before is null)
         {
             Screen.Line($"The HSMs were started before the service. They enter its sandbox at their next start: systemctl restart {service}");
+            Screen.Line("Restart one machine at a time. If shares or a passphrase unseal its HSMs, they stay sealed until you run `strongroom unseal`.");
         }
 
         if (!IsOfInit)
