@@ -78,9 +78,9 @@ public sealed class PrintedCommandsTests : IDisposable
         var environmentOfNew = Only(Run(accept, "admin-password"));
         Assert.Contains("kept", Run(environmentOfNew + AsUser + "list").MustSucceed().Output, StringComparison.Ordinal);
 
-        // docs/operate/repair.md describes how to bring back one deleted key from the restored HSM.
+        // docs/reference/backup-format.md describes how to bring back one deleted key from the restored HSM.
         Run(environment + AsUser + "delete --filter attr.label=kept").MustSucceed();
-        var rescue = Assert.Single(ManualPage.Examples("operate/repair.md", "Copy an extractable key as its owner")).Text;
+        var rescue = Assert.Single(ManualPage.Examples("reference/backup-format.md", "Copy an extractable key as its owner")).Text;
         rescue = rescue
             .Replace("app:PASSWORD", "app:user-password", StringComparison.Ordinal)
             .Replace("/srv/strongroom", _deployment.Dir, StringComparison.Ordinal)
