@@ -1,18 +1,32 @@
 #!/usr/bin/python3
-"""pages.py HEADING NUMBER prints a code block of a runbook's entry. Without arguments, it lists all blocks, and at least one for each entry."""
+"""Reads the blocks of commands in the runbooks. A `text` block directly below one shows its output.
+
+pages.py                      lists all blocks, and at least one for each entry
+pages.py HEADING NUMBER       prints a block's commands
+pages.py HEADING NUMBER FILE  fails if FILE lacks the output that the page shows
+"""
 import re
 import sys
 from pathlib import Path
+from textwrap import dedent
 
-pages = Path(__file__).resolve().parents[3] / "docs" / "operate"
+repository = Path(__file__).resolve().parents[3]
+sys.path.insert(0, str(repository / "tests/system/lab"))
+from machines.transcript import first_missing
+
+BLOCK = re.compile(r"^ *```\w*\n(.*?)^ *```$(?:\n *```text\n(.*?)^ *```$)?", re.M | re.S)
 entries = {
-    entry.partition("\n")[0]: re.findall(r"^ *```\w*\n(.*?)^ *```$", entry, re.M | re.S)
+    entry.partition("\n")[0]: BLOCK.findall(entry)
     for page in ("routine.md", "cluster-key.md", "incidents.md", "repair.md")
-    for entry in (pages / page).read_text("utf-8").split("\n## ")[1:]
+    for entry in (repository / "docs/operate" / page).read_text("utf-8").split("\n## ")[1:]
     if page != "repair.md" or "tests/system/runbooks" in entry
 }
 if sys.argv[1:]:
-    print(entries[sys.argv[1]][int(sys.argv[2]) - 1], end="")
+    commands, shown = map(dedent, entries[sys.argv[1]][int(sys.argv[2]) - 1])
+    if not sys.argv[3:]:
+        print(commands, end="")
+    elif (missing := first_missing(shown.splitlines(), Path(sys.argv[3]).read_text("utf-8"))) is not None:
+        sys.exit(f"The page shows a line that the commands did not print: {missing}")
 else:
     for heading, blocks in entries.items():
         for number in range(max(1, len(blocks))):

@@ -20,12 +20,14 @@ trap 'echo "failed in line $LINENO of ${BASH_SOURCE[0]##*/}: $BASH_COMMAND" >&2'
 
 entry() { heading=$1 && echo "== $1 ($SECONDS s)"; }
 
-# Runs blocks of the entry. Only folders and addresses differ from the page. The last block's output is in the file `out`.
+# Runs blocks of the entry, approves their requests, and compares their output with the page.
+# Only folders and addresses differ from the page. The last block's output is in the file `out`.
 block() { # NUMBER…
     local number commands
     for number; do
         commands=$("$tools/pages.py" "$heading" "$number" | sed -E "s,/(media|mnt|dev|etc/default)/,$work/,g; s, /srv/, $work/srv/,g; s,10\.0\.0,$network,g") || return
         typed 'strongroom() { approved strongroom "$@"; }; cloudhsm-cli() { approved cloudhsm-cli "$@"; };' "$commands" || return
+        "$tools/pages.py" "$heading" "$number" out || return
         echo "$heading $number" >>"${RUN_BLOCKS:-/dev/null}"
     done
 }

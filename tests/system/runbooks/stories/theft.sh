@@ -7,12 +7,14 @@ set_up shares
 entry "An HSM's disk is stolen"
 stolen=$(hsm hsm) epoch=$(hsm epoch)
 HSM=$stolen block 1 2
+strongroom app bundle --out replaced.bundle
+strongroom approve --key vault/admins/alice.key --update-from replaced.bundle </dev/null
+HSM=$stolen block 3 4
 lacks "$stolen"
 [ "$(hsm epoch)" -gt "$epoch" ]
 keys_work
 follow_hsm() { edit_json vault/admins/cluster.bundle ".hsms = [\"$(hsm address):2223\"]"; }
 admins_can_approve() { approved strongroom iam key create --user "$1" >/dev/null; } # IAM-USER
-follow_hsm
 admins_can_approve admin
 
 entry "A share leaks"
@@ -29,13 +31,15 @@ tls_key() { openssl s_client -connect "$1:2223" </dev/null 2>/dev/null | openssl
 epoch=$(hsm epoch) address=$(hsm address)
 old_hash=$(tls_key "$address" | openssl pkey -pubin -outform DER | sha256sum | cut -c 1-64)
 grep -qi "$old_hash" srv/a/client/*.json
+cp vault/admins/cluster.bundle idle.bundle # The admins' own bundle learns the next key when they approve.
 block 1 2
 [ "$(hsm epoch)" -gt "$epoch" ]
 new_hash=$(grep -oE -m 1 '[0-9a-f]{64}' out)
 HASH=$new_hash ADDRESS=$address block 3
-refused "is stale" strongroom connect vault/admins/cluster.bundle --dir updated
+refused "is stale" strongroom connect idle.bundle --dir updated
 strongroom app bundle --out new.bundle
-strongroom connect vault/admins/cluster.bundle --dir updated --update-from new.bundle
+strongroom connect idle.bundle --dir updated --update-from new.bundle
+strongroom approve --key vault/admins/alice.key --update-from new.bundle </dev/null
 diff <(tls_key "$address") <(openssl x509 -in next.crt -noout -pubkey)
 cat srv/a/client/*.json >out
 lacks "$old_hash"
