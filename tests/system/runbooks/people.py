@@ -9,6 +9,7 @@ import re
 import select
 import subprocess
 import sys
+import termios
 from pathlib import Path
 
 SILENCE_SECONDS = int(os.environ.get("STORY_PATIENCE", "300"))
@@ -58,6 +59,8 @@ while select.select([terminal], [], [], SILENCE_SECONDS)[0]:
     line = (line + text).rpartition("\n")[2]
     for prompt, answer in ANSWERS.items():
         if found := re.search(f"(?:{prompt})$", line):
+            if re.search("[Pp]assword|[Pp]assphrase|Share|The same", found[0]) and termios.tcgetattr(terminal)[3] & termios.ECHO:
+                sys.exit(f"The terminal would show the answer to: {line}")
             os.write(terminal, answer(*found.groups()).encode() + b"\r")
             line = ""
 sys.exit(f"Nothing happened after: {line}")

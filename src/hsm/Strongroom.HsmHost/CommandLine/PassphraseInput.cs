@@ -117,6 +117,7 @@ internal static class PassphraseInput
 
     private static int FromTerminal(byte[] bytes, string prompt)
     {
+        _ = Console.KeyAvailable; // turns off the echo before the prompt appears
         Console.Error.Write(prompt);
         var length = 0;
         var starts = new Stack<int>();

@@ -126,6 +126,7 @@ internal static class SecretInput
 
     private static byte[] Type(string prompt)
     {
+        _ = Console.KeyAvailable; // turns off the echo before the prompt appears
         Console.Error.Write(prompt + ": ");
         var typed = new char[MaxSecretLength / 4];
         var length = 0;

@@ -17,6 +17,11 @@ internal sealed class Prompt(TextReader input, TextWriter questions, bool isTerm
     /// <summary>Asks for a password. The returned bytes (UTF-8) are pinned, and the caller must clear them.</summary>
     public byte[] Password(string question)
     {
+        if (isTerminal)
+        {
+            _ = Console.KeyAvailable; // turns off the echo before the prompt appears
+        }
+
         questions.Write($"{question}: ");
         var letters = isTerminal ? ReadHidden() : ReadFromPipe(question);
         try
