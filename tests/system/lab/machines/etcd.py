@@ -10,10 +10,11 @@ from typing import Any
 
 from machines.machine import Machine
 
-# These records change without a command: heads, the anchors of logs, locks, the last uses of keys, issuers' keys, and the requests that wait for admins.
+# These records change without a command: heads, the anchors of logs, locks, the last uses of keys, issuers' keys, the servers' versions,
+# and the requests that wait for admins.
 BOOKKEEPING = re.compile(
     r"/writers/|/records(/head|/audit/.*|/module/.*|/deployment-head/.*|/deployment/settings/approve-rights|/kms/(holders|renewals)/.*|/uses/.*)?$"
-    r"|/records/deployment/issuer-keys/"
+    r"|/records/deployment/(issuer-keys|servers)/"
 )
 
 
