@@ -7,7 +7,7 @@ in_app() { kubectl --namespace "$APP_NAMESPACE" exec app --container app -- "$@"
 
 # No image with AWS's clients can be pulled, so the pod gets this machine's /usr.
 start_clients() {
-    local mounts=("usr:/usr" "calls:$work/calls" "tests:$repository/tests/system" "dotnet:$(dirname "$(readlink -f "$(command -v dotnet)")")"
+    local key_id mounts=("usr:/usr" "calls:$work/calls" "tests:$repository/tests/system" "dotnet:$(dirname "$(readlink -f "$(command -v dotnet)")")"
         "signer:$repository/artifacts/bin/Strongroom.Lab.Client/release")
     kubectl delete namespace "$APP_NAMESPACE" --ignore-not-found
     kubectl create namespace "$APP_NAMESPACE"
@@ -22,9 +22,10 @@ start_clients() {
         | .spec.containers[0].env += [{name: "AWS_EC2_METADATA_DISABLED", value: "true"}]' --args "${mounts[@]}" >pod.json
     mv pod.json pod.yaml
     follow "Connect an application" '[34]'
-    in_app pkcs11-tool --module /hsm/libstrongroom_pkcs11.so --login --pin env:STRONGROOM_PIN --keypairgen --key-type EC:prime256v1 --label "signer-$run" --id "$run"
+    key_id=$(openssl rand -hex 3) # A restored cluster still has the key of the earlier clients.
+    in_app pkcs11-tool --module /hsm/libstrongroom_pkcs11.so --login --pin env:STRONGROOM_PIN --keypairgen --key-type EC:prime256v1 --label "signer-$key_id" --id "$key_id"
     rm -f "${call_logs[@]}"
-    in_app sh -c "setsid --fork python3 -B /tests/helm/calls.py signer-$run >/calls/output 2>&1"
+    in_app sh -c "setsid --fork python3 -B /tests/helm/calls.py signer-$key_id >/calls/output 2>&1"
     eventually ls "${call_logs[@]}" || fail "The clients have not started: $(cat calls/output)"
     no_call_failed
 }
