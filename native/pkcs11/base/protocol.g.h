@@ -629,7 +629,7 @@ typedef struct sr_store_member {
     bool up; /* whether it answers this HSM */
 } sr_store_member;
 
-/* The newest mark of a server's log of calls. */
+/* The newest mark of a server's trail. */
 typedef struct sr_trail_anchor {
     sr_bytes log; /* trail-… */
     sr_bytes machine; /* for people */

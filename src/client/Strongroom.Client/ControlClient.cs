@@ -240,11 +240,11 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
     public Task ApproveWithPasswordsAsync(string id, WireAdminWord[] words, string answer, CancellationToken cancel = default) =>
         CallAsync<ApproveWithPasswordsRequest, ApproveWithPasswordsReply>(new(id, words, answer), cancel);
 
-    /// <summary>Adds a mark to the cluster's chain for a log of calls, and returns the signed value.</summary>
+    /// <summary>Adds a mark to the cluster's chain for a trail, and returns the signed value.</summary>
     public Task<AnchorTrailReply> AnchorTrailAsync(AnchorTrailRequest request, CancellationToken cancel = default) =>
         CallAsync<AnchorTrailRequest, AnchorTrailReply>(request, cancel);
 
-    /// <summary>Lists the newest mark of each log of calls.</summary>
+    /// <summary>Lists the newest mark of each trail.</summary>
     public Task<ListTrailsReply> ListTrailsAsync(CancellationToken cancel = default) => CallAsync<ListTrailsRequest, ListTrailsReply>(new(), cancel);
 
     /// <summary>Returns the times at which the former HSMs left the cluster.</summary>

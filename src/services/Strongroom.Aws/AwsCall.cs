@@ -24,7 +24,7 @@ public sealed record AwsCall(string Operation, JsonObject Input, Caller Caller, 
     /// </summary>
     public Action? Proof { get; init; }
 
-    /// <summary>ARNs of the resources that the request concerns, for an API's log of calls.</summary>
+    /// <summary>ARNs of the resources that the request concerns, for an API's trail.</summary>
     public IList<string> Resources { get; } = [];
 
     /// <summary>Adds an ARN to <see cref="Resources"/>.</summary>

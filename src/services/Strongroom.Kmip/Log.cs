@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Strongroom.Kmip;
 
-/// <summary>Log messages of the KMIP server; event ids 2400 to 2499. Requests are in the KMS's log of calls.</summary>
+/// <summary>Log messages of the KMIP server; event ids 2400 to 2499. Requests are in the KMS's trail.</summary>
 internal static partial class Log
 {
     [LoggerMessage(2400, LogLevel.Error, "A connection failed")]

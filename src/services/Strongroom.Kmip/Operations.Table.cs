@@ -80,7 +80,7 @@ public static class Operations
         [Operation.SetAttribute] = (20, Changes, [UniqueIdentifier, NewAttribute]),
     };
 
-    /// <summary>The names of all operations in the log of calls.</summary>
+    /// <summary>The names of all operations in the trail.</summary>
     public static IEnumerable<string> EventNames => Table.Keys.Select(EventName);
 
     public static string EventName(Operation operation) => $"Kmip{operation}";

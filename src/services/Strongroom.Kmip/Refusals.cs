@@ -1,6 +1,6 @@
 namespace Strongroom.Kmip;
 
-/// <summary>KMIP's errors. They have the type of the KMS's errors, so transactions and the log of calls treat both alike.</summary>
+/// <summary>KMIP's errors. They have the type of the KMS's errors, so transactions and the trail treat both alike.</summary>
 public static class Refusals
 {
     // A message can quote the request, and libkmip reads at most 8 KiB.

@@ -162,7 +162,7 @@ internal sealed class KmsApi
         }
 
         _wasDiskFull = _log.IsDiskFull;
-        _trouble = $"the log of calls can't be written: {failed.Message}";
+        _trouble = $"the trail can't be written: {failed.Message}";
         return KmsErrors.Internal(_trouble);
     }
 }

@@ -101,7 +101,7 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
 
     public bool LogsItself => true;
 
-    /// <summary>The machine's log of calls. Null: the KMS has a log of its own in its folder.</summary>
+    /// <summary>The machine's trail. Null: the KMS has a log of its own in its folder.</summary>
     public Aws.Logging.CallLog? Calls { get; set; }
 
     /// <summary>The versions of keys, for Vault's clients.</summary>

@@ -43,13 +43,13 @@ public sealed record KmsSetup(string Folder, HsmClientOptions Hsms)
     /// <summary>How many calls per second an account can make, by operation. * applies to every other operation.</summary>
     public IReadOnlyDictionary<string, double> Quotas { get; init; } = new Dictionary<string, double>();
 
-    /// <summary>The size in bytes after which the log of calls continues in another file.</summary>
+    /// <summary>The size in bytes after which the trail continues in another file.</summary>
     public long TrailPart { get; init; } = Aws.Logging.CallLog.PartBytes;
 
     /// <summary>Measures waiting periods; see <see cref="PassedTime"/>.</summary>
     public BootClock BootClock { get; init; } = BootClock.System;
 
-    /// <summary>The folder of the log of calls, unless the server gets its machine's log.</summary>
+    /// <summary>The folder of the trail, unless the server gets its machine's log.</summary>
     public string Trail => TrailIn(Folder);
 
     public static string TrailIn(string folder) => Path.Combine(folder, "trail");

@@ -1,6 +1,6 @@
 namespace Strongroom.Trail;
 
-/// <summary>The files of one log of calls in the backup repository, as they were listed at one time.</summary>
+/// <summary>The files of one trail in the backup repository, as they were listed at one time.</summary>
 public interface ITrailArchive
 {
     /// <summary>Where the files are, for messages.</summary>

@@ -3,7 +3,7 @@ using Strongroom.Audit;
 
 namespace Strongroom.Trail;
 
-/// <summary>Finds the periods in which a log of calls lacks events. Neighbouring parts with the same cause form one gap.</summary>
+/// <summary>Finds the periods in which a trail lacks events. Neighbouring parts with the same cause form one gap.</summary>
 internal sealed class TrailGaps(TrailSource log, DateTimeOffset expiredBefore)
 {
     private readonly PartCopies[] _parts = log.Parts;
@@ -96,8 +96,8 @@ internal sealed class TrailGaps(TrailSource log, DateTimeOffset expiredBefore)
             GapCause.Damaged => (found, $"{failure!.Message}. Run `strongroom trail verify`"),
             GapCause.Unreachable => (found, failure!.Message),
             GapCause.Deleted when until < expiredBefore => (GapCause.Expired, "they were deleted when their retention had ended"),
-            _ when log.Outage is { } outage => (GapCause.Unreachable, $"they are not on this machine, and the store for backups can't be read: {outage}"),
-            GapCause.UsesDeleted => (found, "they were deleted to make room, and no store for backups has their whole file"),
+            _ when log.Outage is { } outage => (GapCause.Unreachable, $"they are not on this machine, and the backup repository can't be read: {outage}"),
+            GapCause.UsesDeleted => (found, "they were deleted to make room, and no backup repository has their whole file"),
             _ => (found, "they were deleted before their retention had ended. Run `strongroom trail verify`"),
         };
         var mark = log.Newest?.Mark;

@@ -4,7 +4,7 @@ using Strongroom.Files;
 
 namespace Strongroom.Trail;
 
-/// <summary>Writes the log of calls. The kernel has an event before the caller gets the answer. So the event survives if this process stops.</summary>
+/// <summary>Writes the trail. The kernel has an event before the caller gets the answer. So the event survives if this process stops.</summary>
 public sealed class TrailLog : IDisposable
 {
     private const long RoomStep = 1 << 20;

@@ -20,7 +20,7 @@ public enum PartForm
     Gone,
 }
 
-/// <summary>A part of a log of calls. Each day has one or more, numbered from 1. docs/reference/kms-formats.md describes their files.</summary>
+/// <summary>A part of a trail. Each day has one or more, numbered from 1. docs/reference/kms-formats.md describes their files.</summary>
 public sealed record TrailPart(string Folder, DateOnly Day, int Number, PartForm Form)
 {
     private static readonly string[] Endings = [".jsonl", ".jsonl.gz", ".changes.gz", ".marks"];

@@ -1,6 +1,6 @@
 namespace Strongroom.Trail;
 
-/// <summary>Space that is reserved in the log of calls for the event of one call. Dispose it when the call has ended.</summary>
+/// <summary>Space that is reserved in the trail for the event of one call. Dispose it when the call has ended.</summary>
 public sealed class TrailPlace(TrailLog log, long bytes) : IDisposable
 {
     private long _bytes = bytes;

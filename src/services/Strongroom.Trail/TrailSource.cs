@@ -2,7 +2,7 @@ using Strongroom.Audit;
 
 namespace Strongroom.Trail;
 
-/// <summary>One log of calls as readers see it: its local folder together with its files in the repository. It serves one answer. Not thread-safe.</summary>
+/// <summary>One trail as readers see it: its local folder together with its files in the repository. It serves one answer. Not thread-safe.</summary>
 public sealed class TrailSource(string folder, ITrailArchive? archive = null)
 {
     private PartCopies[]? _parts;

@@ -1,6 +1,6 @@
 namespace Strongroom.Trail;
 
-/// <summary>The result of verifying one log of calls.</summary>
+/// <summary>The result of verifying one trail.</summary>
 public sealed record TrailVerdict
 {
     /// <summary>The number of events before the <see cref="Break"/> that the hash chain confirms.</summary>

@@ -3,7 +3,7 @@ using System.Text;
 
 namespace Strongroom.Trail;
 
-/// <summary>Verifies a log of calls: its hash chain, its marks and their signatures, and its indexes. It needs only the files.</summary>
+/// <summary>Verifies a trail: its hash chain, its marks and their signatures, and its indexes. It needs only the files.</summary>
 public sealed class TrailVerifier
 {
     private readonly TrailChain _chain = new();

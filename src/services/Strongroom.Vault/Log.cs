@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 namespace Strongroom.Vault;
 
 /// <summary>
-/// Log messages of the interface for Vault clients; event ids 1400 to 1499. The KMS's log of calls contains which user has used which key.
+/// Log messages of the interface for Vault clients; event ids 1400 to 1499. The KMS's trail contains which user has used which key.
 /// </summary>
 internal static partial class Log
 {

@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 
 namespace Strongroom.Audit;
 
-/// <summary>The chain with which HSMs anchor a server's log of calls. Its signed value is an <see cref="AuditHead"/> that names the log in place of an HSM.</summary>
+/// <summary>The chain with which HSMs anchor a server's trail. Its signed value is an <see cref="AuditHead"/> that names the log in place of an HSM.</summary>
 public static class TrailLink
 {
     /// <summary>No HSM's id begins with it, so a head of such a log can't pass for one of an HSM's log.</summary>

@@ -32,7 +32,7 @@ public sealed partial record ForwardSettings
     [JsonPropertyName("ca")]
     public string? Ca { get; set; }
 
-    /// <summary>Whether the receiver also gets the servers' log of calls.</summary>
+    /// <summary>Whether the receiver also gets the servers' trail.</summary>
     [JsonPropertyName("calls")]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Calls { get; set; }

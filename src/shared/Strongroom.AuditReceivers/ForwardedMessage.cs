@@ -14,7 +14,7 @@ public enum Severity
     Informational = 6,
 }
 
-/// <summary>An event or a signed head, from an HSM's audit log or from a server's log of calls.</summary>
+/// <summary>An event or a signed head, from an HSM's audit log or from a server's trail.</summary>
 /// <param name="Source">The id of the HSM, or the name of the server's machine.</param>
 /// <param name="Reboot">The number of the HSM's start; 0 for a server.</param>
 /// <param name="Json">An object with all fields.</param>

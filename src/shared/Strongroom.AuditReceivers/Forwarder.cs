@@ -4,7 +4,7 @@ using Strongroom.Files;
 namespace Strongroom.AuditReceivers;
 
 /// <summary>
-/// Sends the audit log or the log of calls to one receiver, in order and at least once. It reads the log's files, so it never delays a call. One loop runs
+/// Sends the audit log or the trail to one receiver, in order and at least once. It reads the log's files, so it never delays a call. One loop runs
 /// the steps, and any thread can read the properties.
 /// </summary>
 /// <param name="name">The receiver's name.</param>

@@ -1283,7 +1283,7 @@ public readonly record struct WireStoreMember(string Name, bool Up)
     }
 }
 
-/// <summary>The newest mark of a server's log of calls.</summary>
+/// <summary>The newest mark of a server's trail.</summary>
 /// <param name="Log">trail-…</param>
 /// <param name="Machine">for people</param>
 /// <param name="Hsm">the HSM that has signed the mark</param>
@@ -9763,7 +9763,7 @@ public readonly record struct OpenRequestReply(WirePendingRequest[] Requests) : 
     }
 }
 
-/// <summary>Adds a mark to the cluster's hash chain for a log of calls, and signs the new value. Repeating the newest mark changes nothing.</summary>
+/// <summary>Adds a mark to the cluster's hash chain for a trail, and signs the new value. Repeating the newest mark changes nothing.</summary>
 /// <param name="Log">trail-…</param>
 /// <param name="Machine">for people</param>
 /// <param name="Mark">SHA-256 of the mark</param>
@@ -9817,7 +9817,7 @@ public readonly record struct AnchorTrailReply(string Cause, ReadOnlyMemory<byte
     }
 }
 
-/// <summary>Lists the newest mark of each log of calls.</summary>
+/// <summary>Lists the newest mark of each trail.</summary>
 public readonly record struct ListTrailsRequest() : IWireRequest<ListTrailsRequest, ListTrailsReply>
 {
     public const int FieldCount = 0;

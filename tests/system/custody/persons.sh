@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# persons.sh DIR SCRATCH: tries the table "What each person can do" of docs/security/threat-model.md, and then looks for each act in the log of calls.
+# persons.sh DIR SCRATCH: tries the table "What each person can do" of docs/security/threat-model.md, and then looks for each act in the trail.
 set -Eeuo pipefail
 here=$(dirname "$(realpath "$0")")
 # shellcheck source=/dev/null

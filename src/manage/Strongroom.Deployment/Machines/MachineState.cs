@@ -8,7 +8,7 @@ namespace Strongroom.Deployment.Machines;
 /// <param name="Apis">ok, failing or none.</param>
 /// <param name="Trust">See <see cref="MemberFiles.LoadedTrust"/>.</param>
 /// <param name="IsBusy">Whether it is restarting or defragmenting its member of etcd.</param>
-/// <param name="OffSiteBackup">When it made its newest backup that is whole in the store for backups. Null if there is none.</param>
+/// <param name="OffSiteBackup">When it made its newest backup that is whole in the backup repository. Null if there is none.</param>
 public sealed record MachineState(string Version, string Hsm, string Apis, string Trust, bool IsBusy, DateTimeOffset? OffSiteBackup, bool AreBackupsFailing)
 {
     public const string Active = "active",

@@ -40,7 +40,7 @@ internal static class EvidencePage
         <ul>
         <li><b>log</b>: the HSMs' signed audit logs prove it. An entry is named by its HSM and its number.</li>
         <li><b>observed</b>: the state when the evidence was collected. The entries show how this state came about.</li>
-        <li><b>kms-log</b>: the KMS's log of calls, which has a hash chain but no signatures. The entries show the HSM's part of the call.</li>
+        <li><b>kms-log</b>: the KMS's trail, which has a hash chain but no signatures. The entries show the HSM's part of the call.</li>
         </ul>
         <p>Get the root certificate <code>owner-root.crt</code> from the people who hold the ceremony's roots. Then run these commands in this folder.
         They need no network.</p>

@@ -75,7 +75,7 @@ internal static class KmsStatements
             history
                 .KmsServers.Where(server => kms is null || (kms.IsShared && server != kms.Server && !logs.Any(log => log.Verdict.Servers.Contains(server))))
                 .Order(StringComparer.Ordinal)
-                .Select(server => $"The KMS server {server} has used the cluster, and its log of calls is not on this machine. Collect evidence there too.")
+                .Select(server => $"The KMS server {server} has used the cluster, and its trail is not on this machine. Collect evidence there too.")
         );
         if (kms is null)
         {
@@ -130,11 +130,11 @@ internal static class KmsStatements
         var oldest = verdict.Break is null ? TimeOf(Parse(TrailSearch.ReadOldest(log) ?? "")) : null;
         if (verdict.Break is { } broken)
         {
-            gaps.Add($"The log of calls is not intact: {broken}. Its calls are left out. Choose a later --since.");
+            gaps.Add($"The trail is not intact: {broken}. Its calls are left out. Choose a later --since.");
         }
 
         return new(
-            $"The log of calls of {(server is null ? "the console" : $"the KMS server {server}")} is {(verdict.Break is null ? "intact" : "broken")}. It confirms {verdict.Calls} calls"
+            $"The trail of {(server is null ? "the console" : $"the KMS server {server}")} is {(verdict.Break is null ? "intact" : "broken")}. It confirms {verdict.Calls} calls"
                 + (oldest is { } time ? $" since {Period.Text(time)}" : "")
                 + $", of which HSMs have signed {verdict.Calls - verdict.Unsigned}."
                 + (verdict.UsesDeletedUntil is { } until ? $" Uses of keys and KMIP objects until {Period.Text(until)} were deleted to make room." : ""),
@@ -167,7 +167,7 @@ internal static class KmsStatements
             .Where(entry => !times.Any(log => log.Oldest - MaxDelay <= entry.Event.Time && entry.Event.Time <= log.Newest + MaxDelay))
             .Select(entry => (entry.Event.Time, Request: RequestOf(entry.Event.Detail)))
             .Where(call => call.Request.Length > 0 && !logs.Any(log => Has(log.Source, call.Request)))
-            .Select(call => $"The KMS generated a key at {Period.Text(call.Time)}, but its log of calls does not cover that time. Choose a later --since.")
+            .Select(call => $"The KMS generated a key at {Period.Text(call.Time)}, but its trail does not cover that time. Choose a later --since.")
             .FirstOrDefault();
 
         static bool Has(TrailSource log, string request) =>

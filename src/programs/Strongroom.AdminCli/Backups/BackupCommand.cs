@@ -15,7 +15,7 @@ internal static class BackupCommand
     private static readonly Option<string?> Region = new("--region")
     {
         Description =
-            "store the backup with those of the CloudHSM API in this region, so that API clients can create clusters from it; waits until it is in the region's store",
+            "store the backup with those of the CloudHSM API in this region, so that API clients can create clusters from it; waits until it is in the backup repository",
         HelpName = "REGION",
     };
 

@@ -34,7 +34,7 @@ internal static class BackupTestCommand
     public static Command Create() =>
         CommandLineOptions.Command(
             "test",
-            "Restore the newest backup from the region's store into a temporary HSM, open all its keys, and use a key of the cluster and of its KMS. Needs the same secrets and admins as a real restore. Does not change the running cluster. Keeps a proof for `strongroom evidence`.",
+            "Restore the newest backup from the backup repository into a temporary HSM, open all its keys, and use a key of the cluster and of its KMS. Needs the same secrets and admins as a real restore. Does not change the running cluster. Keeps a proof for `strongroom evidence`.",
             "strongroom backup test --as alice --as bob --user web",
             RunAsync,
             [

@@ -55,7 +55,7 @@ internal static class RestoreCommand
 
     private static readonly Option<bool> WithoutKms = new("--without-kms")
     {
-        Description = "restore only the cluster, without the KMS and the store for backups, for example to copy keys from it",
+        Description = "restore only the cluster, without the KMS and the backup repository, for example to copy keys from it",
     };
     private static readonly Option<bool> WithoutRegionStore = new("--without-region-store")
     {

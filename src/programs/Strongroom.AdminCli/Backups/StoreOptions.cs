@@ -4,7 +4,7 @@ using Strongroom.Deployment.Servers.Endpoint;
 
 namespace Strongroom.AdminCli.Backups;
 
-/// <summary>The options that name a store for backups.</summary>
+/// <summary>The options that name a backup repository.</summary>
 internal static class StoreOptions
 {
     public static readonly Option<string?> From = new("--from")

@@ -57,7 +57,7 @@ internal static class StoredBackupCommands
         RegionRecord[] stores = StoreOptions.Find(parsed) is { } given ? [given] : [.. regions.Stored.Select(region => regions.Read(region)!).Distinct()];
         if (stores is [])
         {
-            throw new RefusalException($"{parsed.Layout().Root} has no store for backups.", "Name a store with --from.");
+            throw new RefusalException($"{parsed.Layout().Root} has no backup repository.", "Name one with --from.");
         }
 
         var listed = new List<ListedBackup>();

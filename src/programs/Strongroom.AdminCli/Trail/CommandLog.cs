@@ -148,7 +148,7 @@ internal sealed partial class CommandLog : IDisposable
         {
             if (_event["errorCode"] is null)
             {
-                Screen.Warning($"This command is not in the log of calls: {failed.Message}");
+                Screen.Warning($"This command is not in the trail: {failed.Message}");
             }
         }
     }

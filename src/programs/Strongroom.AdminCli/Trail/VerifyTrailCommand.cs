@@ -58,7 +58,7 @@ internal static class VerifyTrailCommand
             var folder =
                 parsed.GetValue(Folder) is { } given && TrailPart.In(given) is not []
                     ? Path.GetFullPath(given)
-                    : throw new RefusalException("--path must name a folder with a log of calls.");
+                    : throw new RefusalException("--path must name a folder with a trail.");
             var trust = ReadTrust(parsed) with { Since = since, ExpiredBefore = now - (retention ?? TimeSpan.FromDays(TrailKeeping.DefaultDays)) };
             var copy = new TrailSource(folder);
             return Report(
@@ -134,7 +134,7 @@ internal static class VerifyTrailCommand
         if (broken is not null || missing is not null)
         {
             throw new RefusalException(
-                broken is null ? missing! : $"The log of calls is not intact: {broken.Break}. The {broken.Calls} calls before that are intact.",
+                broken is null ? missing! : $"The trail is not intact: {broken.Break}. The {broken.Calls} calls before that are intact.",
                 broken is null && gaps.Any(gap => gap.Cause == GapCause.Unreachable)
                     ? "These calls may still exist. Run `strongroom status`, repair what it reports, and verify again."
                     : "To verify only later days, add --since."

@@ -5,7 +5,7 @@ using Strongroom.Trail;
 
 namespace Strongroom.Aws.Logging;
 
-/// <summary>This machine's log of calls, which all its servers write. Each method throws <see cref="IOException"/> if the log can't be written.</summary>
+/// <summary>This machine's trail, which all its servers write. Each method throws <see cref="IOException"/> if the log can't be written.</summary>
 /// <param name="prepare">Returns the log's folder. It is called until the log has opened.</param>
 public sealed class CallLog(Func<string> prepare, TimeProvider time) : IDisposable
 {

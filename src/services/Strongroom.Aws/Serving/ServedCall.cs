@@ -7,7 +7,7 @@ using Strongroom.Trail;
 namespace Strongroom.Aws.Serving;
 
 /// <summary>
-/// One call as the metrics and the log of calls describe it. The server fills in the properties while it answers. API, operation and error come from tables,
+/// One call as the metrics and the trail describe it. The server fills in the properties while it answers. API, operation and error come from tables,
 /// so that clients can't create metrics without limit.
 /// </summary>
 /// <param name="api">kms, cloudhsm, sts, iam, xks, vault or kmip; unknown until a server of several APIs knows</param>
@@ -67,7 +67,7 @@ public sealed class ServedCall(string api)
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
         {
-            throw new AwsException(AwsException.Unavailable, $"The log of calls can't be written: {failed.Message}");
+            throw new AwsException(AwsException.Unavailable, $"The trail can't be written: {failed.Message}");
         }
     }
 

@@ -7,10 +7,10 @@ internal sealed class StsException(string code, int status, string message) : Ex
 
     public int Status { get; } = status;
 
-    /// <summary>The message for the log of calls, if it differs from the caller's.</summary>
+    /// <summary>The message for the trail, if it differs from the caller's.</summary>
     public string? Logged { get; private init; }
 
     /// <summary>Returns a refusal whose cause strangers must not learn.</summary>
     public static StsException WithHiddenCause(string code, int status, string message, string cause) =>
-        new(code, status, $"{message}. The log of calls has the cause.") { Logged = $"{message}: {cause}" };
+        new(code, status, $"{message}. The trail has the cause.") { Logged = $"{message}: {cause}" };
 }

@@ -77,7 +77,7 @@ internal sealed class PolicyOperations(RecordStore records, KeyAccess access, Ke
             ["KeyId"] = key.Arn,
             ["Policy"] = wanted.Policy,
             ["Statement"] = statement,
-            ["IsReplaced"] = call.Input.ContainsKey("Approval"), // for the log of calls, which omits the approval
+            ["IsReplaced"] = call.Input.ContainsKey("Approval"), // for the trail, which omits the approval
         };
     }
 

@@ -23,7 +23,7 @@ internal sealed class KmsHealth(RecordStore records, KmsState state, KeyFleet fl
             return new Trouble("the KMS can't read its records", away.Message);
         }
 
-        return FindTroubleOfTrail() is { } cause ? new Trouble("the log of calls can't be written", cause) : await fleet.FindTroubleAsync(cancel);
+        return FindTroubleOfTrail() is { } cause ? new Trouble("the trail can't be written", cause) : await fleet.FindTroubleAsync(cancel);
     }
 
     /// <summary>Returns the custom key stores whose keys can't be used, and the causes. Stores that somebody has disconnected are not included.</summary>

@@ -11,7 +11,7 @@ using Strongroom.Kms.Trail;
 namespace Strongroom.Kms.BackgroundWork;
 
 /// <summary>
-/// Does the work that is due by the clock: rotations, the expiry of imported material, deletions, and old files of the log of calls.
+/// Does the work that is due by the clock: rotations, the expiry of imported material, deletions, and old files of the trail.
 /// If some work fails, the records still show that it is due. It is tried again a minute later.
 /// </summary>
 internal sealed class KmsWork(
@@ -56,7 +56,7 @@ internal sealed class KmsWork(
 
     public Task AnswerRequestsAsync(CancellationToken stop) => Background.RepeatAfterPauseAsync(LookForRequest, TimeProvider.System, AnswerRequestAsync, stop);
 
-    /// <summary>Runs after all earlier calls have ended. Two runs at once would compress the same file of the log of calls.</summary>
+    /// <summary>Runs after all earlier calls have ended. Two runs at once would compress the same file of the trail.</summary>
     public Task DoDueAsync(CancellationToken cancel)
     {
         lock (_starting)

@@ -1,7 +1,7 @@
 namespace Strongroom.Kms.CustomKeyStores;
 
 /// <summary>
-/// Credentials of proxies that an earlier release wrote to the log of calls. The log can't be changed, so the operator must replace the credentials.
+/// Credentials of proxies that an earlier release wrote to the trail. The log can't be changed, so the operator must replace the credentials.
 /// </summary>
 internal static class LoggedSecrets
 {
@@ -14,6 +14,6 @@ internal static class LoggedSecrets
         ];
         return found.Length == 0
             ? null
-            : $"replace the proxy credential of {string.Join(", ", found)}, at the proxy and with `aws kms update-custom-key-store`: an earlier release wrote it into the log of calls";
+            : $"replace the proxy credential of {string.Join(", ", found)}, at the proxy and with `aws kms update-custom-key-store`: an earlier release wrote it into the trail";
     }
 }

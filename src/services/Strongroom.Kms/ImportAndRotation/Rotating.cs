@@ -17,7 +17,7 @@ internal sealed class Rotating(KeyChange changes, KeyFleet fleet, OwnEvents even
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
         {
-            throw KmsErrors.Internal($"the log of calls can't be written: {failed.Message}");
+            throw KmsErrors.Internal($"the trail can't be written: {failed.Message}");
         }
     }
 

@@ -2,7 +2,7 @@ using Strongroom.Kmip;
 
 namespace Strongroom.Kms.Kmip;
 
-/// <summary>Runs KMIP's requests as calls of the KMS, with its quotas and its log of calls.</summary>
+/// <summary>Runs KMIP's requests as calls of the KMS, with its quotas and its trail.</summary>
 internal sealed class KmipApi(RecordStore records, KmipOperations operations, MissingObjects missing, TimeProvider time)
 {
     private const string NoAccount = "000000000000";

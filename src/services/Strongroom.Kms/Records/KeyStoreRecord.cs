@@ -73,7 +73,7 @@ internal sealed record ProxySettings(
     string? VpcOwner = null
 )
 {
-    /// <summary>False if the secret was set by a release that wrote it to the log of calls.</summary>
+    /// <summary>False if the secret was set by a release that wrote it to the trail.</summary>
     public bool IsUnlogged { get; init; }
 
     public override string ToString() => Endpoint + Path;

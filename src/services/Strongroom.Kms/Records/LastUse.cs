@@ -3,7 +3,7 @@ namespace Strongroom.Kms.Records;
 /// <summary>The last successful use of a key.</summary>
 /// <param name="Operation">The operation, for example Encrypt.</param>
 /// <param name="Request">The id of the request.</param>
-/// <param name="Event">The id of the event in the log of calls.</param>
+/// <param name="Event">The id of the event in the trail.</param>
 internal sealed record LastUse(string Operation, DateTimeOffset Time, string Request, string Event)
 {
     public int Format { get; init; } = RecordJson.Format;

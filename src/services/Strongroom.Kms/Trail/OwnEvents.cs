@@ -58,7 +58,7 @@ internal sealed class OwnEvents(TrailLog log, TimeProvider time)
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
         {
-            throw new AwsException(RightsApproval.Refused, $"New credentials and rights are refused while the log of calls can't be written: {failed.Message}");
+            throw new AwsException(RightsApproval.Refused, $"New credentials and rights are refused while the trail can't be written: {failed.Message}");
         }
     }
 

@@ -13,9 +13,9 @@ internal static class ServersHelp
         [DeploymentHealth.Metric] = "The findings of strongroom status by code, severity, the machine that has them (of), and the alert that they raise.",
         ["strongroom_server_up"] = "1 if a server can do its work: kms, kmip, xks (external key store proxy), vault (Vault's clients).",
         ["strongroom_key_stores_failing"] = "Custom key stores of the KMS whose keys can't be used, although nobody has disconnected them.",
-        ["strongroom_backup_failing"] = "1 if a cluster's backups are overdue, do not reach their region's store, or lack the KMS.",
+        ["strongroom_backup_failing"] = "1 if a cluster's backups are overdue, do not reach the backup repository, or lack the KMS.",
         ["strongroom_complete_backup_timestamp_seconds"] =
-            "When the newest backup was made that is in its region's store and contains the KMS, in seconds since 1970; 0 if there is none.",
+            "When the newest backup was made that is in the backup repository and contains the KMS, in seconds since 1970; 0 if there is none.",
         [MetricsServer.CertificateMetric] = "When a certificate that the deployment depends on expires, in seconds since 1970. 0 if it can't be read.",
         ["strongroom_calls_total"] =
             "Calls by API, operation and result: ok, refused (the client's fault), failed (the server's fault) or left (the client did not wait).",

@@ -106,11 +106,11 @@ public sealed partial class MonitoringTests(QuickstartDeployment deployment) : I
         File.CreateSymbolicLink(trail, "nowhere"); // The servers would create a missing folder again.
         try
         {
-            const string Cause = "KMS: not serving: the log of calls can't be written";
+            const string Cause = "KMS: not serving: the trail can't be written";
             Finished status = null!;
             Waiting.Until(() => (status = deployment.Strongroom("status")).Output.Contains(Cause, StringComparison.Ordinal), $"status shows '{Cause}'");
             Assert.Equal(1, status.ExitCode);
-            Waiting.Until(() => Get("/healthz") == "503 the log of calls can't be written\n", "the load balancer was told");
+            Waiting.Until(() => Get("/healthz") == "503 the trail can't be written\n", "the load balancer was told");
             deployment.WaitForText("status", "[trail-cut]");
         }
         finally

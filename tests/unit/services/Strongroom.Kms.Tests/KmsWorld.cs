@@ -306,7 +306,7 @@ public sealed class KmsWorld : IAsyncLifetime
         return (await CallAsync("CreateKey", input)).Ok["KeyMetadata"]!["KeyId"]!.GetValue<string>();
     }
 
-    /// <summary>Returns the events in the log of calls that contain a text, such as a key's id.</summary>
+    /// <summary>Returns the events in the trail that contain a text, such as a key's id.</summary>
     internal JsonNode[] EventsOf(string text) =>
         [
             .. _others

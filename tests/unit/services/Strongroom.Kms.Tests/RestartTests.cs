@@ -25,12 +25,12 @@ public sealed class RestartTests : IAsyncLifetime
         var today = DateOnly.FromDateTime(_world.Clock.GetUtcNow().UtcDateTime);
         string[] links = [.. Enumerable.Range(0, 2).Select(day => Path.Combine(_world.Folder, "kms", "trail", $"{today.AddDays(day):yyyy-MM-dd}.0001.jsonl"))];
         Array.ForEach(links, link => File.CreateSymbolicLink(link, Path.Combine(_world.Folder, "nowhere", "file")));
-        Assert.Equal("the log of calls can't be written", (await FindTroubleAsync())?.Reason);
-        Assert.Contains("the log of calls can't be written", (await _world.CallAsync("ListKeys")).Message, StringComparison.Ordinal);
-        Assert.Contains("the log of calls can't be written", (await _world.CallAsync("CreateKey")).Message, StringComparison.Ordinal);
+        Assert.Equal("the trail can't be written", (await FindTroubleAsync())?.Reason);
+        Assert.Contains("the trail can't be written", (await _world.CallAsync("ListKeys")).Message, StringComparison.Ordinal);
+        Assert.Contains("the trail can't be written", (await _world.CallAsync("CreateKey")).Message, StringComparison.Ordinal);
         var (serves, text) = _world.Kms.Status;
         Assert.False(serves);
-        Assert.StartsWith("the log of calls can't be written", text, StringComparison.Ordinal);
+        Assert.StartsWith("the trail can't be written", text, StringComparison.Ordinal);
         Array.ForEach(links, File.Delete);
         Assert.Null(await FindTroubleAsync());
         Assert.Empty((await _world.CallAsync("ListKeys")).Ok["Keys"]!.AsArray());

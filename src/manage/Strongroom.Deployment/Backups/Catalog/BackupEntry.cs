@@ -102,13 +102,13 @@ public sealed record BackupEntry(
     /// <summary>Whether it was made only because of changes since the last backup. Newer backups soon replace it.</summary>
     public bool IsExtra { get; init; }
 
-    /// <summary>Whether it was made by another deployment that shares the region's store.</summary>
+    /// <summary>Whether it was made by another deployment that shares the backup repository.</summary>
     public bool IsForeign { get; init; }
 
     /// <summary>Whether a command or a person put its file into the region's folder.</summary>
     public bool IsFound { get; init; }
 
-    /// <summary>Whether its file had arrived in the region's store, and was no longer there at the last check.</summary>
+    /// <summary>Whether its file had arrived in the backup repository, and was no longer there at the last check.</summary>
     public bool IsMissing { get; init; }
 
     /// <summary>Its newest commit. Null if that is not known.</summary>

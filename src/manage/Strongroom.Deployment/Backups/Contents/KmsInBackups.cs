@@ -16,7 +16,7 @@ namespace Strongroom.Deployment.Backups.Contents;
 
 /// <summary>
 /// The KMS's part in the backups of the cluster that makes its keys. It always contains the KMS's records, which include the deployment's users and secrets.
-/// On a machine with a KMS server, it also contains that server's identity and addresses. It does not contain the log of calls.
+/// On a machine with a KMS server, it also contains that server's identity and addresses. It does not contain the trail.
 /// </summary>
 public sealed class KmsInBackups(Layout layout)
 {

@@ -43,7 +43,7 @@ public interface IBackupFiles
     /// <summary>Copies a backup to the file of another backup record.</summary>
     Task<WrittenBackup> CopyBackupAsync(BackupEntry source, BackupEntry copy, CancellationToken cancel);
 
-    /// <summary>Deletes the backup's file, in DIR and in the region's store.</summary>
+    /// <summary>Deletes the backup's file, in DIR and in the backup repository.</summary>
     Task DeleteBackupAsync(BackupEntry backup, CancellationToken cancel);
 
     /// <summary>Deletes copies of root keys whose HSMs no longer exist and that open no backup.</summary>

@@ -132,7 +132,7 @@ public sealed class ManualBackups(Layout layout)
     }
 
     /// <summary>
-    /// Writes a backup for a region, and waits until it is in the region's store, if there is one. The servers move it there as they move automatic backups, so
+    /// Writes a backup for a region, and waits until it is in the backup repository, if there is one. The servers move it there as they move automatic backups, so
     /// this also shows that automatic backups arrive.
     /// </summary>
     /// <returns>The backup, with its final location.</returns>

@@ -1,6 +1,6 @@
 namespace Strongroom.Deployment.Backups.Repositories;
 
-/// <summary>A store for backups outside DIR. Several deployments can share it. If an operation fails, it throws an <see cref="IOException"/>.</summary>
+/// <summary>A backup repository outside DIR. Several deployments can share it. If an operation fails, it throws an <see cref="IOException"/>.</summary>
 internal interface IRegionStore : IDisposable
 {
     /// <param name="withVersions">Whether to include overwritten and hidden content, if the store keeps it and lets the caller list it.</param>

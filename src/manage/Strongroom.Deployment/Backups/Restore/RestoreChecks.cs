@@ -40,7 +40,7 @@ internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEn
         if (_options.WithoutRegionStore && isLoaded && earlier is { Backup: { WithoutKms: false, WithoutRegionStore: false } })
         {
             throw new RefusalException(
-                $"{_cluster} was already restored into {layout.Root} with its store for backups.",
+                $"{_cluster} was already restored into {layout.Root} with its backup repository.",
                 "For a trial, stop that deployment, and restore into another --dir."
             );
         }

@@ -26,7 +26,7 @@ internal sealed class NewestBackup(Layout layout, BackupEntry entry, string? reg
     public RegionRecord? Store => region is null ? null : _regions.Read(region);
 
     /// <summary>Waits briefly for a backup that has just been made.</summary>
-    /// <exception cref="RefusalException">There is none, or the newest one is not in the region's store.</exception>
+    /// <exception cref="RefusalException">There is none, or the newest one is not in the backup repository.</exception>
     public static async Task<NewestBackup> FindAsync(Layout layout, DeployedCluster cluster, TimeProvider time, CancellationToken cancel)
     {
         var regions = new RegionFiles(layout);

@@ -9,7 +9,7 @@ using Strongroom.Deployment.Servers.Endpoint;
 namespace Strongroom.Deployment.Disk.Backups;
 
 /// <summary>
-/// DIR/regions/REGION: the region's backups while they are being written, the location of the region's store, and the key that all deployments share that use
+/// DIR/regions/REGION: the region's backups while they are being written, the location of the backup repository, and the key that all deployments share that use
 /// this store.
 /// </summary>
 public sealed class RegionFiles(Layout layout)

@@ -7,7 +7,7 @@ using Strongroom.Aws.Logging;
 namespace Strongroom.Deployment.Disk.Servers;
 
 /// <summary>
-/// Brings the events of commands into the log of calls, also if the servers are stopped. A command writes its event into a file before it acts, and again
+/// Brings the events of commands into the trail, also if the servers are stopped. A command writes its event into a file before it acts, and again
 /// with its outcome. It locks the file meanwhile. So if it is killed, the log says that its outcome is unknown.
 /// </summary>
 public sealed class CommandEvents(Layout layout)

@@ -4,7 +4,7 @@ using Strongroom.AuditReceivers;
 
 namespace Strongroom.Deployment.Disk.Servers;
 
-/// <summary>Says who receives the log of calls, and how much of it one receiver has.</summary>
+/// <summary>Says who receives the trail, and how much of it one receiver has.</summary>
 internal sealed class ForwardingFiles(string folder, string name)
 {
     private readonly string _position = Path.Combine(folder, $"forwarded-{name}");

@@ -12,7 +12,7 @@ using Strongroom.Wire;
 namespace Strongroom.Deployment.Disk.Servers;
 
 /// <summary>
-/// DIR/kms: the KMS's own records, a link to the log of calls, and its identity. The identity is an instance key, encrypted under a root key of its own. The cluster's
+/// DIR/kms: the KMS's own records, a link to the trail, and its identity. The identity is an instance key, encrypted under a root key of its own. The cluster's
 /// admins have enrolled it. It lets this server use KMS keys, and nothing else.
 /// </summary>
 public sealed class KmsFiles(Layout layout) : IServerIdentity

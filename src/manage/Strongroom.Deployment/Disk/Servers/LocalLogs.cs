@@ -9,7 +9,7 @@ namespace Strongroom.Deployment.Disk.Servers;
 /// <summary>Lists and reads the files of this machine's logs, while their writers can append to them or delete them.</summary>
 internal static class LocalLogs
 {
-    /// <summary>Lists a log of calls in the order in which a reader needs its files. A file that can grow has the length up to which it is final.</summary>
+    /// <summary>Lists a trail in the order in which a reader needs its files. A file that can grow has the length up to which it is final.</summary>
     public static List<(string, long?)> ListCallFiles(string folder)
     {
         List<(string, long?)> files = [.. Directory.GetFiles(folder, "*.crt").Select(file => (file, (long?)null))];

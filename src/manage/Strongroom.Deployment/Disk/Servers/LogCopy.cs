@@ -40,7 +40,7 @@ internal sealed class LogCopy(string folder)
     /// <summary>Returns the names of the parts that have their uses of keys here.</summary>
     public IEnumerable<string> ListUnthinnedParts() => TrailPart.In(folder).Where(part => part.Form <= PartForm.Compressed).Select(part => part.Name);
 
-    /// <summary>Deletes the oldest parts of a log of calls while the copy is too large. A part goes only after it was read back from the repository.</summary>
+    /// <summary>Deletes the oldest parts of a trail while the copy is too large. A part goes only after it was read back from the repository.</summary>
     public void Trim(ITrailArchive archive, long maxBytes)
     {
         var parts = TrailPart.In(folder);

@@ -1,6 +1,6 @@
 namespace Strongroom.Deployment.Disk.Servers;
 
-/// <summary>The folders of a cluster's logs, in a store for backups that is a folder itself.</summary>
+/// <summary>The folders of a cluster's logs, in a backup repository that is a folder itself.</summary>
 internal sealed class ShippedLogFolders(string repository, string cluster)
 {
     /// <summary>Whether a missing folder only means that nothing was sent yet.</summary>

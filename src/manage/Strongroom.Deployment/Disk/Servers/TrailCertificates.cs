@@ -6,7 +6,7 @@ using Strongroom.Trail;
 
 namespace Strongroom.Deployment.Disk.Servers;
 
-/// <summary>The certificates with which readers verify the signatures in a log of calls.</summary>
+/// <summary>The certificates with which readers verify the signatures in a trail.</summary>
 /// <param name="hsms">This machine's HSMs that sign the log.</param>
 internal sealed class TrailCertificates(Layout layout, HsmRecord[] hsms)
 {

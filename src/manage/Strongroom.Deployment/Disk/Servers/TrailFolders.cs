@@ -21,7 +21,7 @@ public sealed class TrailFolders(Layout layout)
     /// <summary>The unsigned log that the console had until 0.5.0.</summary>
     public string OfConsole => Path.Combine(layout.Root, "console", "trail");
 
-    /// <summary>Has a folder for each log that was fetched from the store for backups.</summary>
+    /// <summary>Has a folder for each log that was fetched from the backup repository.</summary>
     public string Copies => Path.Combine(layout.Root, "other-logs");
 
     /// <summary>The events of commands, until the servers have added them to the log.</summary>

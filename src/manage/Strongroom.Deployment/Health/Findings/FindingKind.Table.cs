@@ -179,7 +179,7 @@ public sealed partial record FindingKind
             "Read the cause with `strongroom logs`, and correct the receiver's settings. The warning ends after a day, or at a restart."
         );
     public static FindingKind TrailJobFailing { get; } =
-        Warning("trail-job-failing", "The log of calls can't be signed, stored or forwarded.", "Remove the cause. The servers then continue by themselves.");
+        Warning("trail-job-failing", "The trail can't be signed, stored or forwarded.", "Remove the cause. The servers then continue by themselves.");
     public static FindingKind RecordsAtRisk { get; } =
         Warning(
             "records-at-risk",
@@ -189,7 +189,7 @@ public sealed partial record FindingKind
     public static FindingKind TrailCut { get; } =
         Warning(
             "trail-cut",
-            "Somebody has deleted or shortened the newest file of the log of calls.",
+            "Somebody has deleted or shortened the newest file of the trail.",
             "Run `strongroom trail verify`, and find out who did it. The warning ends after a day, or when the servers restart."
         );
 

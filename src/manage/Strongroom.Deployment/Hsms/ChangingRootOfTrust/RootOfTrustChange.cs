@@ -142,7 +142,7 @@ public sealed class RootOfTrustChange(Layout layout, IHsmCommands commands, IPro
         }
 
         progress.Line(
-            $"Earlier backups open only with the earlier passphrase, shares or root.key. This includes the automatic ones in {layout.Regions} and in the region's store."
+            $"Earlier backups open only with the earlier passphrase, shares or root.key. This includes the automatic ones in {layout.Regions} and in the backup repository."
         );
         progress.Line(
             "If that secret has leaked, also replace the keys in those backups, the cluster's TLS key, the KMS's metadata key and the HSM's identity: docs/operate/roots-of-trust.md"

@@ -68,7 +68,7 @@ internal sealed class RecoveryLoss(Layout layout, MachineList list, IProgress<Pr
 
     private async Task<(string Text, string Remedy)?> FindBackupAsync(BackupPosition copy, Predicate<ListedBackup> counts, CancellationToken cancel)
     {
-        const string Repair = "Repair the store for backups, and repeat the command.";
+        const string Repair = "Repair the backup repository, and repeat the command.";
         var regions = new RegionFiles(layout);
         try
         {

@@ -58,7 +58,7 @@ public static class ControlRequests
     /// <summary>Returns the text of a <see cref="MarkSignature"/>. Returns null if no HSM can sign now.</summary>
     public static ControlRequest<TrailMark, string?> SignMark { get; } = new(nameof(SignMark));
 
-    /// <summary>Says that the log of calls has its last mark.</summary>
+    /// <summary>Says that the trail has its last mark.</summary>
     public static ControlRequest<string, bool> EndTrail { get; } = new(nameof(EndTrail));
 
     /// <summary>Takes the time at which a part of the log was written.</summary>
@@ -113,7 +113,7 @@ public static class ControlRequests
 /// <param name="Limits">The limits of the console and of the port for other machines, if they serve.</param>
 public sealed record ControlState(string[] Outages, ReportedFinding[] Findings, string? Trouble, LimitUse[]? Limits = null);
 
-/// <param name="Name">The machine's name in the log of calls.</param>
+/// <param name="Name">The machine's name in the trail.</param>
 /// <param name="HsmAddress">The address of its first HSM.</param>
 public sealed record MachineFacts(string Name, string? HsmAddress);
 

@@ -3,7 +3,7 @@ namespace Strongroom.Deployment.Servers.Kms;
 /// <summary>kms.json: the cluster that makes and uses the keys of this deployment's KMS, and the KMS's settings.</summary>
 /// <param name="Cluster">The cluster's id, cluster-….</param>
 /// <param name="Server">The name by which the cluster's admins know this server.</param>
-/// <param name="TrailGigabytes">The size up to which the log of calls keeps the uses of keys, in GiB. Null for 16 GiB.</param>
+/// <param name="TrailGigabytes">The size up to which the trail keeps the uses of keys, in GiB. Null for 16 GiB.</param>
 /// <param name="ProxyAddresses">The IP addresses and ports of external key store proxies, by host name, if they differ from DNS and port 443. Null if there are
 /// none.</param>
 /// <param name="ProxyAuthorities">A PEM file with the CAs that certify external key store proxies. Null for the machine's own CAs.</param>
@@ -24,7 +24,7 @@ public sealed record KmsRecord(
     /// <summary>Whether the KMS's records are in the cluster's etcd, where the KMS servers on other machines use them too.</summary>
     public bool IsShared { get; init; }
 
-    /// <summary>The days for which the log of calls keeps management events. Null for 400.</summary>
+    /// <summary>The days for which the trail keeps management events. Null for 400.</summary>
     public int? TrailDays { get; init; }
 
     /// <summary>A PEM file with the client certificate for external key store proxies that ask for one. Null if there is none.</summary>

@@ -7,7 +7,7 @@ using Strongroom.Files;
 
 namespace Strongroom.CloudHsmApi.Backups.Schedule;
 
-/// <summary>Moves backups to their region's store, and adds the backups that other deployments have put there to the API's records.</summary>
+/// <summary>Moves backups to the backup repository, and adds the backups that other deployments have put there to the API's records.</summary>
 /// <param name="files">Moves and finds the backups.</param>
 /// <param name="account">The account that owns backups of other deployments.</param>
 /// <param name="log">Receives why a backup can't be used.</param>

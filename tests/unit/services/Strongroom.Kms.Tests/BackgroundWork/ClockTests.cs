@@ -64,7 +64,7 @@ public sealed class ClockTests : IAsyncLifetime
         Assert.Equal(["AUTOMATIC"], (await RotationsAsync(rotating)).Select(rotation => rotation!["RotationType"]!.GetValue<string>()));
         Assert.Equal("Disabled", await StateAsync(kept));
 
-        // The log of calls has each of these changes once, and nothing for the key that was kept.
+        // The trail has each of these changes once, and nothing for the key that was kept.
         Assert.Equal(["DeleteKey"], OwnEvents(ending));
         Assert.Equal(["DeleteExpiredKeyMaterial"], OwnEvents(imported));
         Assert.Equal(["RotateKey"], OwnEvents(rotating));

@@ -7,7 +7,7 @@ using Strongroom.Trail;
 
 namespace Strongroom.Kms.Tests.Trail;
 
-/// <summary>Verification, retention and search of a signed log of calls. Every tenth event is a management event.</summary>
+/// <summary>Verification, retention and search of a signed trail. Every tenth event is a management event.</summary>
 public sealed class SignedTrailTests : IDisposable
 {
     private const int PerDay = 30;

@@ -8,7 +8,7 @@ using Strongroom.Kms.Trail;
 
 namespace Strongroom.Kms.Tests.Trail;
 
-/// <summary>The log of calls records the details of each request.</summary>
+/// <summary>The trail records the details of each request.</summary>
 public sealed class TrailEventTests
 {
     private const string Secret = "5ecre7",

@@ -3,7 +3,7 @@ using Strongroom.Trail;
 
 namespace Strongroom.Kms.Tests.Trail;
 
-/// <summary>The files of the log of calls: their parts and their chain.</summary>
+/// <summary>The files of the trail: their parts and their chain.</summary>
 public sealed class TrailTests : IDisposable
 {
     private const int MaxPart = 1000;

@@ -6,7 +6,7 @@ namespace Strongroom.Deployment.Health.Status.OfMachines;
 
 /// <summary>The state of all machines of a cluster, as one of them sees it.</summary>
 /// <param name="SpareMachines">How many more machines can fail without stopping the service, whichever they are. Negative if it has stopped.</param>
-/// <param name="OffSiteBackup">When any of them made the newest backup that is whole in the store for backups.</param>
+/// <param name="OffSiteBackup">When any of them made the newest backup that is whole in the backup repository.</param>
 /// <param name="Alarm">Why etcd refuses writes; null if it does not.</param>
 public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines, DateTimeOffset? OffSiteBackup, string? Alarm)
 {

@@ -9,7 +9,7 @@ using Strongroom.Deployment.Disk.Servers;
 namespace Strongroom.Deployment.Servers.Trail.Archiving;
 
 /// <summary>
-/// A cluster's logs in the store for backups. logs/CLUSTER has a folder for each HSM and each log of calls, with the pieces of its finished files. The many
+/// A cluster's logs in the backup repository. logs/CLUSTER has a folder for each HSM and each trail, with the pieces of its finished files. The many
 /// pieces of a growing file are in a folder below, so that listings stay short. Each folder has an empty file FOLDER.folder beside it. A piece is a nonce,
 /// its compressed content under AES-256-GCM, and the tag. The key comes from the region's key. Failures are IOExceptions.
 /// </summary>

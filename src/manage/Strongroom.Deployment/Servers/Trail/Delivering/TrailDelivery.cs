@@ -9,7 +9,7 @@ using Strongroom.Trail;
 namespace Strongroom.Deployment.Servers.Trail.Delivering;
 
 /// <summary>
-/// The control plane's work for this machine's log of calls: it has marks signed, and sends the log to the store and to receivers. Each job has its own loop,
+/// The control plane's work for this machine's trail: it has marks signed, and sends the log to the store and to receivers. Each job has its own loop,
 /// so that a slow store or receiver does not delay the others.
 /// </summary>
 /// <param name="time">The clock of the log. Pauses use the real one.</param>
@@ -36,7 +36,7 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
     /// <summary>The loops, for <see cref="Aws.Serving.WatchedLoops"/>.</summary>
     public (string Name, Func<CancellationToken, Task> Run)[] Loops =>
         [
-            ("linking the log of calls", LinkAsync),
+            ("linking the trail", LinkAsync),
             ("expiring logs in the store", ExpireAsync),
             ("sending logs to the store", ShipAsync),
             ("fetching other logs", FetchAsync),
@@ -81,8 +81,7 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
         return signature?.Text;
     }
 
-    private Task LinkAsync(CancellationToken stop) =>
-        _jobs.RepeatAsync("linking the log of calls", Second / 2, cancel => Task.Run(_folders.Link, cancel), stop);
+    private Task LinkAsync(CancellationToken stop) => _jobs.RepeatAsync("linking the trail", Second / 2, cancel => Task.Run(_folders.Link, cancel), stop);
 
     // The first test spares the HSM a call for each file.
     private bool IsExpired(DateTimeOffset written) => IsOver(written, _folders.Retention) && _retention.Find() is { } limits && IsOver(written, limits.Age);
@@ -92,7 +91,7 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
 
     private Task ExpireAsync(CancellationToken stop)
     {
-        const string Job = "expiring logs in the store for backups";
+        const string Job = "expiring logs in the backup repository";
         var timer = new PollTimer(TimeSpan.FromMinutes(1));
         return Background.RepeatAfterPauseAsync(ShipEvery, TimeProvider.System, StepAsync, stop);
 
@@ -109,7 +108,7 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
 
     private Task CopyFormerAsync(CancellationToken stop)
     {
-        const string Job = "copying logs from the former store for backups";
+        const string Job = "copying logs from the former backup repository";
         var (former, retry) = (new FormerLogs(layout), new PollTimer(TimeSpan.Zero));
         return Background.RepeatAfterPauseAsync(2 * Second, TimeProvider.System, StepAsync, stop);
 
@@ -128,7 +127,7 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
 
     private async Task ShipAsync(CancellationToken stop)
     {
-        const string Job = "sending logs to the store for backups";
+        const string Job = "sending logs to the backup repository";
         var (sent, timer) = (0L, new PollTimer(TimeSpan.Zero));
         await Background.RepeatAsync(Second / 2, TimeProvider.System, StepAsync, stop);
 
@@ -153,7 +152,7 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
             if (withAuditLogs)
             {
                 // The servers can damage the trail. That must not keep the audit logs from the repository.
-                await _jobs.TryAsync("sending audit logs to the store for backups", _shipping.SendAuditLogsAsync, cancel);
+                await _jobs.TryAsync("sending audit logs to the backup repository", _shipping.SendAuditLogsAsync, cancel);
                 await _jobs.TryAsync("measuring the logs", limit => Task.Run(_shipping.Forecast, limit), cancel);
             }
         }

@@ -4,7 +4,7 @@ using Strongroom.Deployment.Health.Findings;
 
 namespace Strongroom.Deployment.Servers.Trail.Delivering;
 
-/// <summary>Runs steps of the background work for the log of calls, and remembers their failures. Thread-safe.</summary>
+/// <summary>Runs steps of the background work for the trail, and remembers their failures. Thread-safe.</summary>
 internal sealed class TrailJobs(ILogger log)
 {
     // The last failure of each job that fails now.

@@ -6,7 +6,7 @@ using Strongroom.Deployment.Health.Findings;
 
 namespace Strongroom.Deployment.Servers.Trail.Delivering;
 
-/// <summary>Runs a forwarder for each receiver of the log of calls. One loop changes them, and any thread can read the findings.</summary>
+/// <summary>Runs a forwarder for each receiver of the trail. One loop changes them, and any thread can read the findings.</summary>
 internal sealed class TrailReceivers(Layout layout, ILogger log, TimeProvider time)
 {
     private readonly ConcurrentDictionary<(ForwardSettings Settings, string Folder), Forwarder> _running = [];
@@ -49,7 +49,7 @@ internal sealed class TrailReceivers(Layout layout, ILogger log, TimeProvider ti
 
         if (forwarder.IsRejecting)
         {
-            yield return new(FindingKind.ReceiverRejecting.Code, forwarder.Name, $"the receiver {forwarder.Name} has rejected records of the log of calls");
+            yield return new(FindingKind.ReceiverRejecting.Code, forwarder.Name, $"the receiver {forwarder.Name} has rejected records of the trail");
         }
     }
 

@@ -9,7 +9,7 @@ using Strongroom.Trail;
 
 namespace Strongroom.Deployment.Servers.Trail.Delivering;
 
-/// <summary>The servers' background work for this machine's log of calls: they mark, compress and delete its parts.</summary>
+/// <summary>The servers' background work for this machine's trail: they mark, compress and delete its parts.</summary>
 /// <param name="time">The clock of the log. Pauses use the real one.</param>
 public sealed class TrailService(Layout layout, CallLog calls, ControlPlaneClient control, ILogger log, TimeProvider time)
 {
@@ -28,7 +28,7 @@ public sealed class TrailService(Layout layout, CallLog calls, ControlPlaneClien
     public bool IsClosed => _isClosed;
 
     /// <summary>The loops, for <see cref="Aws.Serving.WatchedLoops"/>.</summary>
-    public (string Name, Func<CancellationToken, Task> Run)[] Loops => [("signing the log of calls", SignAsync), ("compressing the log of calls", KeepAsync)];
+    public (string Name, Func<CancellationToken, Task> Run)[] Loops => [("signing the trail", SignAsync), ("compressing the trail", KeepAsync)];
 
     /// <summary>The jobs that fail now, and a cut of the log within the last day.</summary>
     public ReportedFinding[] Findings =>
@@ -42,10 +42,10 @@ public sealed class TrailService(Layout layout, CallLog calls, ControlPlaneClien
     private async Task SignAsync(CancellationToken stop)
     {
         var (commands, marker, looked) = (new CommandEvents(layout), default(TrailMarker), default(DateTimeOffset?));
-        await _jobs.RepeatAsync("signing the log of calls", Second / 2, cancel => StepAsync(isLast: false, cancel), stop);
+        await _jobs.RepeatAsync("signing the trail", Second / 2, cancel => StepAsync(isLast: false, cancel), stop);
         using var limit = new CancellationTokenSource(Second);
-        await _jobs.TryAsync("signing the log of calls", cancel => StepAsync(isLast: true, cancel), limit.Token);
-        await _jobs.TryAsync("ending the log of calls", cancel => control.AskAsync(ControlRequests.EndTrail, cancel), CancellationToken.None);
+        await _jobs.TryAsync("signing the trail", cancel => StepAsync(isLast: true, cancel), limit.Token);
+        await _jobs.TryAsync("ending the trail", cancel => control.AskAsync(ControlRequests.EndTrail, cancel), CancellationToken.None);
 
         async Task StepAsync(bool isLast, CancellationToken cancel)
         {
@@ -86,7 +86,7 @@ public sealed class TrailService(Layout layout, CallLog calls, ControlPlaneClien
             IsTooLarge = bytes => control.Ask(ControlRequests.IsTrailTooLarge, bytes),
             ListStored = () => control.Ask(ControlRequests.ListStoredParts),
         };
-        return _jobs.RepeatAsync("compressing the log of calls", 3 * Second, cancel => Task.Run(() => keeping.Run(_folders.MaxBytes, cancel), cancel), stop);
+        return _jobs.RepeatAsync("compressing the trail", 3 * Second, cancel => Task.Run(() => keeping.Run(_folders.MaxBytes, cancel), cancel), stop);
     }
 
     // The control plane knows the approved retention, and whether that much time has really passed.

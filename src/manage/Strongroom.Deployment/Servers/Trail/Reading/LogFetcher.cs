@@ -3,7 +3,7 @@ using Strongroom.Deployment.Servers.Trail.Archiving;
 
 namespace Strongroom.Deployment.Servers.Trail.Reading;
 
-/// <summary>Copies a log from the store for backups to this machine. It downloads only what is new.</summary>
+/// <summary>Copies a log from the backup repository to this machine. It downloads only what is new.</summary>
 internal sealed class LogFetcher(LogStore store, string copies)
 {
     /// <summary>

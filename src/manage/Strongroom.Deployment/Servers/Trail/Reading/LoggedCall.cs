@@ -45,7 +45,7 @@ public sealed record LoggedCall(
 
     /// <exception cref="RefusalException">The line is not an event.</exception>
     public static LoggedCall Parse(string line) =>
-        TryParse(line) ?? throw new RefusalException("A line of the log of calls is damaged.", "`strongroom trail verify` shows where.");
+        TryParse(line) ?? throw new RefusalException("A line of the trail is damaged.", "`strongroom trail verify` shows where.");
 
     /// <summary>Returns null if the line is not an event.</summary>
     public static LoggedCall? TryParse(string line)

@@ -6,13 +6,13 @@ using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Servers.Trail.Reading;
 
-/// <summary>Compares the end of each log of calls with the cluster's anchor, and names the calls that can be missing after it.</summary>
+/// <summary>Compares the end of each trail with the cluster's anchor, and names the calls that can be missing after it.</summary>
 /// <param name="anchors">Null if no HSM can tell.</param>
 /// <param name="down">The HSMs on other machines that don't serve, or whose servers have failed.</param>
 internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors, string[] down)
 {
     private const string NoRepository =
-        "machines exchange their logs through the store for backups, and there is none. Choose one with `strongroom backup region store`";
+        "machines exchange their logs through the backup repository, and there is none. Choose one with `strongroom backup region store`";
 
     // A machine sends a mark just after it was signed. So a sudden loss can take this many marks with it.
     private const ulong MaxUnsentMarks = 2;
@@ -120,11 +120,11 @@ internal sealed class TrailEnds(TrailListing listing, WireTrailAnchor[]? anchors
 
         if (failure is null && !anchor.IsMember && head?.Sequence + MaxUnsentMarks >= anchor.Sequence)
         {
-            return Gap(GapCause.UnknownEnd, "the machine has left the cluster before it sent them to the store for backups");
+            return Gap(GapCause.UnknownEnd, "the machine has left the cluster before it sent them to the backup repository");
         }
 
         var canArrive = anchor.IsMember || listing.FindFailure(anchor.Log) is not null;
-        return Gap(canArrive ? GapCause.Unreachable : GapCause.Lost, failure ?? "the store for backups does not have them");
+        return Gap(canArrive ? GapCause.Unreachable : GapCause.Lost, failure ?? "the backup repository does not have them");
 
         LogGap Gap(GapCause cause, string reason) =>
             LogGap.Of(

@@ -10,7 +10,7 @@ public sealed record TrueCaller(string Arn, string AssumedBy)
     /// <summary>The caller with whole ARNs, which contain the accounts.</summary>
     public string FullName => Join(arn => arn);
 
-    /// <param name="call">An event of the log of calls.</param>
+    /// <param name="call">An event of the trail.</param>
     public static TrueCaller Of(JsonNode call)
     {
         var identity = call["userIdentity"] as JsonObject;

@@ -8,7 +8,7 @@ using Strongroom.Trail;
 
 namespace Strongroom.Manage.Tests.Deployment.Backups;
 
-/// <summary>A log of calls on its way through the store for backups to another machine.</summary>
+/// <summary>A trail on its way through the store for backups to another machine.</summary>
 public sealed class LogExchangeTests : IDisposable
 {
     private const string Source = "trail-a";
