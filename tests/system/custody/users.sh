@@ -136,7 +136,8 @@ killed() { # USER ARGUMENTS
 
 without_launcher() { # the servers must never fall back to the owner
     kill "$launcher" && wait "$launcher"
-    eventually refused "unit does not run" strongroom status && ! decrypts first.json && launch && eventually decrypts first.json
+    eventually refused "unit does not run" strongroom status && refused "unit does not run" strongroom up &&
+        ! decrypts first.json && launch && eventually decrypts first.json
 }
 
 ended_login() { # a search must not succeed with only the public keys
@@ -192,7 +193,7 @@ check "renewed and new certificates" certificates
 check "users, tokens and KMIP clients" identities
 check "each call of these servers is logged" every_call
 check "the console" pages
-check "metrics, doctor and the log of calls" monitoring
+check "metrics, doctor and the trail" monitoring
 check "killed servers return" killed $servers "serve --part servers"
 check "a killed control plane returns with new servers" killed $owner serve
 check "the servers wait for their launcher" without_launcher
