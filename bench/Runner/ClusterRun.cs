@@ -51,7 +51,7 @@ internal sealed class ClusterRun(string root, string directory, LoadGenerator lo
             signed.Add(SignaturesPerSecond($"{List().Count} HSMs", [_subject]));
         }
 
-        var idle = IdleShares();
+        var idlePercent = IdleShares().Max().ToString("P2", CultureInfo.InvariantCulture);
         var members = List();
         Progress.Say("changes seen at another HSM");
         var (appeared, vanished) = Visibility.MeasureAsync(Variable("STRONGROOM_PKCS11_CONFIG"), _subject.Pin, members[0], members[1]).Result;
@@ -61,7 +61,7 @@ internal sealed class ClusterRun(string root, string directory, LoadGenerator lo
         return $"""
             # A cluster of several HSMs
 
-            Written by `./bench/run cluster`. Programs and HSMs share {System.Environment.ProcessorCount} cores and one SQLite store, so more HSMs do not sign faster here. They do if each has its own cores. The load comes from several programs, so do not compare the figures with those of one program in [RESULTS.md](RESULTS.md).
+            Written by `./bench/run cluster`. Programs and HSMs share {System.Environment.ProcessorCount} cores and one SQLite store, so more HSMs do not sign faster here. HSMs on separate cores were not measured. The load comes from several programs, so do not compare the figures with those of one program in [RESULTS.md](RESULTS.md).
 
             | signer | P-256 signatures a second |
             |---|---|
@@ -90,10 +90,7 @@ internal sealed class ClusterRun(string root, string directory, LoadGenerator lo
             | SQLite | {Text(created)} |
             | etcd, three members on this machine | {Text(CreatedOverEtcd())} |
 
-            An idle HSM uses {string.Join(
-                ", ",
-                idle.Select(share => share.ToString("P2", CultureInfo.InvariantCulture))
-            )} of a core ({Hsms} HSMs for {Idle.TotalSeconds} s).
+            In one run of {Idle.TotalSeconds} s, each of {Hsms} idle HSMs used at most {idlePercent} of a core.
 
             """;
     }
