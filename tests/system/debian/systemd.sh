@@ -89,7 +89,7 @@ one_user() { # the unit and the folder as earlier releases had them
 }
 
 upgrade() {
-    local package tree=$scratch/later line before load
+    local package tree=$scratch/later steps line before load
     until_true typing "$other" "strongroom unseal --dir $dir" && until_true says "$second is active" state || return
     mkdir -p "$scratch/packages"
     for package in strongroom-pkcs11 strongroom-client strongroom; do # a later version of each package, with the same files
@@ -97,6 +97,8 @@ upgrade() {
             dpkg-deb --root-owner-group -Znone --build "$tree" "$scratch/packages/$package.deb" >/dev/null || return
     done
     put "$scratch/packages" || return
+    steps=$(for step in {1..5}; do commands operate/upgrading "How to upgrade" "$step" || exit; done) || return
+    inside install -d -o strongroom -g strongroom /media/offsite
     inside rm -f /tmp/enough /tmp/failed
     inside bash -c 'while [ ! -e /tmp/enough ]; do /usr/local/bin/sign >/tmp/signed 2>&1 || cp /tmp/signed /tmp/failed; date +%s%N >>/tmp/times; done' &
     load=$!
@@ -109,7 +111,7 @@ upgrade() {
         else
             typing "$secret" "$line"
         fi || { inside touch /tmp/enough; wait $load; return 1; }
-    done < <(commands operate/upgrading "How to upgrade" 1)
+    done <<<"$steps"
     inside touch /tmp/enough
     wait $load
     inside wc -l /tmp/times
