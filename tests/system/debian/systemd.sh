@@ -98,7 +98,7 @@ upgrade() {
     done
     put "$scratch/packages" || return
     steps=$(for step in {1..5}; do commands operate/upgrading "How to upgrade" "$step" || exit; done) || return
-    inside install -d -o strongroom -g strongroom /media/offsite
+    inside install -d -o strongroom -g strongroom /mnt/usb
     inside rm -f /tmp/enough /tmp/failed
     inside bash -c 'while [ ! -e /tmp/enough ]; do /usr/local/bin/sign >/tmp/signed 2>&1 || cp /tmp/signed /tmp/failed; date +%s%N >>/tmp/times; done' &
     load=$!
