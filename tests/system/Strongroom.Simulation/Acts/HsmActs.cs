@@ -68,7 +68,7 @@ internal static class HsmActs
         {
             site.Model.LeftSealed.Remove(hsm);
 
-            // An HSM that is down while all HSMs that it knows are replaced can't start: docs/operate/hsms.md.
+            // An HSM that is down while all HSMs that it knows are replaced can't start: docs/reference/clusters.md.
             site.Model.Expendable.UnionWith(site.Model.LeftSealed);
         }
     }
@@ -84,7 +84,7 @@ internal static class HsmActs
     // The HSMs without which another one of this machine still serves.
     private static IEnumerable<HsmRecord> Spare(Site site) => site.Hsms.Where(hsm => site.UnsealedHsms.Any(other => other.Hsm != hsm.Hsm));
 
-    // An HSM can't return if all HSMs that it knows were replaced while it was away: docs/operate/hsms.md.
+    // An HSM can't return if all HSMs that it knows were replaced while it was away: docs/reference/clusters.md.
     private static IEnumerable<HsmRecord> Removable(Site site) => site.IsAnyAway ? [] : Spare(site);
 
     private static Plan Remove(Site site, string hsm)
