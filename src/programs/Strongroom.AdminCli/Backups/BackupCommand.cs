@@ -6,6 +6,7 @@ using Strongroom.Deployment.Backups.Creation;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Disk.Setup;
 
 namespace Strongroom.AdminCli.Backups;
 
@@ -106,9 +107,9 @@ internal static class BackupCommand
             trial = ["--without-region-store"];
         }
 
-        Screen.Command(
-            OwnCommand.Of("restore", ["--dir", layout.Root + "-restored", "--backup", file, .. key, "--ceremony", hsm.Ceremony ?? layout.Ceremony, .. trial])
-        );
+        // A machine that has joined never had the identity CAs, so it does not know their folder.
+        var identityCas = hsm.Ceremony ?? (new CeremonyRoots(layout.Ceremony).Exist ? layout.Ceremony : "FOLDER-OF-IDENTITY-CAS");
+        Screen.Command(OwnCommand.Of("restore", ["--dir", layout.Root + "-restored", "--backup", file, .. key, "--ceremony", identityCas, .. trial]));
         foreach (var option in trial)
         {
             Screen.Line($"For a real restore, leave out {option}.");

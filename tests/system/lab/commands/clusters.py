@@ -178,6 +178,13 @@ BACKUPS = Chain(
     [
         Row("backup --out /media/cluster.backup", succeeds("test -s /media/cluster.backup"), "--out /proc/missing/x", seen_on="a"),
         Row(
+            "backup --out /media/joined.backup",
+            succeeds('test -s /media/joined.backup && test "$CAS" = FOLDER-OF-IDENTITY-CAS'),
+            on="b",
+            seen_on="b",
+            saves={"CAS": r"--ceremony (\S+)"},
+        ),
+        Row(
             f"backup --region {REGION}",
             succeeds('strongroom backup list | grep "${MADE:?}"'),
             "--region 'two words'",
