@@ -12,6 +12,9 @@ MachineCas.Defer();
 
 // Without this, the OpenSSL of RHEL 9 refuses the SHA-1 mechanisms that the HSM lists. The cluster's mode decides whether they are allowed.
 NativeEnvironment.Set("OPENSSL_ENABLE_SHA1_SIGNATURES", "1");
+
+// Without this, tpm2-tss prints several lines for each refusal, also for expected ones.
+NativeEnvironment.Set("TSS2_LOG", Environment.GetEnvironmentVariable("TSS2_LOG") ?? "all+none");
 KeypadMode.LeaveUnchanged();
 return await RunAsync(args, isStep: false);
 

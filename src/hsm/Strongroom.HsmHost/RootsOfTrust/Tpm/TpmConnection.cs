@@ -164,7 +164,6 @@ internal sealed unsafe partial class TpmConnection : IDisposable
             throw new TpmException($"{_device} is not a TPM. Write {DefaultDevice}, or swtpm:path=SOCKET for a simulator");
         }
 
-        _ = setenv("TSS2_LOG", "all+none", 0); // Otherwise tpm2-tss prints several lines for each refusal, also for expected ones.
         Must(Tss2_TctiLdr_Initialize(_device, out _tcti));
         Must(Esys_Initialize(out _context, _tcti, 0));
     }

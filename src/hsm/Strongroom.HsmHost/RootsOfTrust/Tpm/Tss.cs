@@ -15,9 +15,6 @@ internal static unsafe partial class Tss
     private const string Marshalling = "libtss2-mu.so.0";
     private const string Loader = "libtss2-tctildr.so.0";
 
-    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
-    public static partial int setenv(string name, string value, int overwrite);
-
     [LibraryImport(Loader, StringMarshalling = StringMarshalling.Utf8)]
     public static partial uint Tss2_TctiLdr_Initialize(string configuration, out nint tcti);
 
