@@ -3,7 +3,7 @@ namespace Strongroom.Architecture.Tests;
 /// <summary>setenv can free the list of variables while another thread's getenv reads it. So a program sets variables before it starts threads.</summary>
 public sealed class NativeEnvironmentTests
 {
-    // KeyProcess sets a device's variables in a helper process, which serves no client. Each program calls MachineCas at its start.
+    // The programs call KeyProcess and MachineCas before they start threads.
     [Theory]
     [InlineData("setenv(", "KeyProcess.cs NativeEnvironment.cs")]
     [InlineData("NativeEnvironment.Set(", "MachineCas.cs Program.cs")]

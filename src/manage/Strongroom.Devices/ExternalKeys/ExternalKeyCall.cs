@@ -28,12 +28,11 @@ public static class ExternalKeyCall
     public static async Task AnswerAsync(string[] arguments, Stream input, CancellationToken cancel)
     {
         await using var output = KeyProcess.Isolate();
-        using var given = new MemoryStream();
-        await input.CopyToAsync(given, cancel);
+        var given = ReadAll(input);
         var (status, answer) = ((byte)0, Array.Empty<byte>());
         try
         {
-            answer = await RunAsync(arguments, given.ToArray(), cancel);
+            answer = await RunAsync(arguments, given, cancel);
         }
         catch (Exception failed)
             when (failed
@@ -52,6 +51,14 @@ public static class ExternalKeyCall
         }
 
         await output.WriteAsync((byte[])[status, (byte)(answer.Length >> 8), (byte)answer.Length, .. answer], cancel);
+    }
+
+    // An asynchronous read would start the thread pool before KeyProcess.SetVariables is called.
+    private static byte[] ReadAll(Stream input)
+    {
+        using var copy = new MemoryStream();
+        input.CopyTo(copy);
+        return copy.ToArray();
     }
 
     private static Task<byte[]> RunAsync(string[] arguments, byte[] input, CancellationToken cancel)

@@ -25,7 +25,7 @@ internal static partial class KeyProcess
         return new FileStream(new SafeFileHandle(output, ownsHandle: true), FileAccess.Write, bufferSize: 0);
     }
 
-    /// <summary>Sets variables for native code, which does not see those that .NET sets.</summary>
+    /// <summary>Sets variables for native code, which does not see those that .NET sets. Call this before the process starts a thread.</summary>
     public static void SetVariables(Dictionary<string, string> variables)
     {
         foreach (var (name, value) in variables)
