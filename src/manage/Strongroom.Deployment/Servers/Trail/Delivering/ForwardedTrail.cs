@@ -7,7 +7,7 @@ using Strongroom.Trail;
 
 namespace Strongroom.Deployment.Servers.Trail.Delivering;
 
-/// <summary>The trail for one receiver, with its signed heads. A record tells the receiver about calls that can't be read.</summary>
+/// <summary>The trail for one receiver, with its signed heads. If calls can't be read, the receiver gets a record that reports the gap.</summary>
 internal sealed class ForwardedTrail(string folder, string machine, string receiver, TimeProvider time) : IForwardedLog
 {
     private const int MaxBatchBytes = 1 << 20;
