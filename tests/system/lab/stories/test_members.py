@@ -117,9 +117,8 @@ def test_faults_of_another_machine_stop_changes(scene: Scene) -> None:
     lab = scene.lab
     a, b, c = lab["a"], lab["b"], lab["c"]
 
-    # The disk has room for a moment whenever a server deletes a file. The command then only asks for approvals, and its repetition checks again.
     harms.fill_disk(scene, b)
-    a.wait_until_refuses("strongroom machine remove c --no-wait", "disk of b is full")
+    a.assert_refuses("strongroom machine remove c --no-wait", "disk of b is full")
     harms.free_disk(scene, b)
     lab.wait_until_healthy()
 
