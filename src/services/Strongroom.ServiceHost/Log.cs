@@ -14,10 +14,10 @@ internal static partial class Log
     [LoggerMessage(1013, LogLevel.Error, "no automatic backups are made: {Cause}; trying again in {Seconds} s")]
     public static partial void NoAutomaticBackups(this ILogger log, string cause, double seconds);
 
-    [LoggerMessage(1020, LogLevel.Warning, "this machine's files are not up to date with the deployment's records: {Cause}; trying again in {Seconds} s")]
+    [LoggerMessage(1020, LogLevel.Warning, "this machine's files are not up to date with the shared records: {Cause}; trying again in {Seconds} s")]
     public static partial void RecordsNotFollowed(this ILogger log, string cause, double seconds);
 
-    [LoggerMessage(1021, LogLevel.Warning, "a change of the deployment's records was not answered: {Cause}")]
+    [LoggerMessage(1021, LogLevel.Warning, "a change of the shared records was not answered: {Cause}")]
     public static partial void CommitNotAnswered(this ILogger log, string cause);
 
     [LoggerMessage(1022, LogLevel.Warning, "a request to the control plane was not answered: {Cause}")]
@@ -26,7 +26,7 @@ internal static partial class Log
     [LoggerMessage(1023, LogLevel.Warning, "DIR/env is not up to date yet: {Cause}")]
     public static partial void EnvironmentNotWritten(this ILogger log, string cause);
 
-    [LoggerMessage(1030, LogLevel.Information, "{Setting} has got the deployment's value")]
+    [LoggerMessage(1030, LogLevel.Information, "{Setting} has got the cluster's value")]
     public static partial void SettingFollowed(this ILogger log, string setting);
 
     [LoggerMessage(1031, LogLevel.Warning, "a setting is not the same on all machines: {Cause}")]

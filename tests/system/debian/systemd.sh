@@ -161,7 +161,7 @@ END_OF_FILE
     # A service that lacks the setting is reported, and init repairs it.
     inside rm /etc/systemd/system/strongroom@b.service.d/folders.conf && inside systemctl daemon-reload && inside systemctl restart strongroom@b || return
     inside strongroom unseal --dir "$home" <<<"$secret" && refuses "has not reached" inside strongroom backup --dir "$home" --region xx-central-1 || return
-    refuses "do not reach the store" inside strongroom status --dir "$home" && inside $init </dev/null && until_true inside strongroom status --dir "$home"
+    refuses "do not reach the repository" inside strongroom status --dir "$home" && inside $init </dev/null && until_true inside strongroom status --dir "$home"
 }
 
 makes_no_links() { # in the servers' sandbox of the second service

@@ -416,7 +416,7 @@ public static class Refusals
     public static readonly Cause KeyAddressWrong = new(Rv.ArgumentsBad, "this is not the key address of a cluster, or it was changed");
     public static readonly Cause KeyAddressOld = new(
         Rv.PinExpired,
-        "the key address has expired, or was not made by this cluster: create a new address in the receiving deployment, and send the key again"
+        "the key address has expired, or was not made by this cluster: create a new address in the receiving cluster, and send the key again"
     );
     public static readonly Cause KeyPartnerName = new(
         Rv.ArgumentsBad,

@@ -18,7 +18,7 @@ internal static class RegionCommand
     };
     private static readonly Option<string?> OwnRegion = new("--region")
     {
-        Description = "the region that gets this store as its own (default: set or replace the deployment's store, which all regions without their own use)",
+        Description = "the region that gets this repository as its own (default: set or replace the repository that all regions without their own use)",
         HelpName = "REGION",
     };
     private static readonly Option<string> Store = new("--store")
@@ -30,7 +30,7 @@ internal static class RegionCommand
     private static readonly Option<string> Key = new("--key")
     {
         Description =
-            "key file that protects the keys of the backups; created if it is missing and the store has no backups that need another. All deployments that share the store need the same file",
+            "key file that protects the keys of the backups; created if it is missing and the repository has no backups that need another. All deployments that share the repository need the same file",
         HelpName = "FILE",
         Required = true,
     };
@@ -55,14 +55,14 @@ internal static class RegionCommand
             {
                 CommandLineOptions.Command(
                     "store",
-                    "Choose where backups are stored. It first writes and reads a probe. Existing backups are copied there. Deployments with the same location and key see each other's backups.",
+                    "Choose the backup repository. It first writes and reads a probe. Existing backups are copied there. Deployments with the same location and key see each other's backups.",
                     "strongroom backup region store --store /mnt/backups --key region.key",
                     StoreAsync,
                     [CommandLineOptions.Directory, OwnRegion, Store, Key, .. StoreOptions.S3, .. StoreOptions.Uploads, .. CommandApprovals.Options]
                 ),
                 CommandLineOptions.Command(
                     "expire",
-                    "Let the backups of a lost deployment expire, after you have confirmed it. Backups of a deployment that still uses the store stay.",
+                    "Let the backups of a lost deployment expire, after you have confirmed it. Backups of a deployment that still uses the repository stay.",
                     "strongroom backup region expire --region xx-central-1 --cluster cluster-abcdefghijk",
                     ExpireAsync,
                     [CommandLineOptions.Directory, Region, Cluster, KeepDays, IncludingLast, Yes, .. CommandApprovals.Options]
@@ -103,7 +103,7 @@ internal static class RegionCommand
             var change = new RegionStoreChange(layout);
             using var approvals = new CommandApprovals(parsed);
             approvals.ClusterId = approvals.AreChosen ? change.FindApprovingCluster() : null;
-            await approvals.RunProcedureAsync("to approve this store", _ => change.RunAsync(region, record, key, cancel), answer: "", cancel);
+            await approvals.RunProcedureAsync("to approve this repository", _ => change.RunAsync(region, record, key, cancel), answer: "", cancel);
             Screen.Done($"{region} has its backups in {record.Store}");
         }
         finally
@@ -127,7 +127,7 @@ internal static class RegionCommand
 
         if (IsInside(key, record.Store))
         {
-            Screen.Progress.Warning($"{key} is in the store, so anyone who can read the store can read the keys. Move it elsewhere.");
+            Screen.Progress.Warning($"{key} is in the repository, so anyone who can read the repository can read the keys. Move it elsewhere.");
         }
 
         if (IsInside(record.Store, layout.Root))

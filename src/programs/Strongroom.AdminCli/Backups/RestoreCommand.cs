@@ -20,7 +20,7 @@ internal static class RestoreCommand
 {
     private static readonly Option<string?> Backup = new("--backup")
     {
-        Description = "the backup's file. With --from, the id of a backup in the store (default: the newest that is whole)",
+        Description = "the backup's file. With --from, the id of a backup in the repository (default: the newest that is whole)",
         HelpName = "FILE|ID",
     };
     private static readonly Option<string?> Key = new("--key")
@@ -30,7 +30,7 @@ internal static class RestoreCommand
     };
     private static readonly Option<string?> Cluster = new("--cluster")
     {
-        Description = "with --from: the cluster, if the store has backups of several",
+        Description = "with --from: the cluster, if the repository has backups of several",
         HelpName = "CLUSTER",
     };
     private static readonly Option<bool> DryRun = new("--dry-run") { Description = "with --from: only show the plan" };
@@ -69,7 +69,7 @@ internal static class RestoreCommand
     public static Command Create() =>
         CommandLineOptions.Command(
             "restore",
-            "Restore a cluster and its KMS into a new HSM, from a file or from the newest whole backup in a store. With --as, the admins also accept it. If DIR still has that cluster's KMS, it is moved aside. The HSM's own program asks for the backup's passphrase or shares, or reads them from a pipe. Repeat the command to go on after a break.",
+            "Restore a cluster and its KMS into a new HSM, from a file or from the newest whole backup in a backup repository. With --as, the admins also accept it. If DIR still has that cluster's KMS, it is moved aside. The HSM's own program asks for the backup's passphrase or shares, or reads them from a pipe. Repeat the command to go on after a break.",
             "strongroom restore --dir /srv/strongroom --backup /media/vault/cluster.backup --ceremony /media/vault/roots",
             (parsed, cancel) => RunAsync(parsed, pod: null, cancel),
             [
@@ -226,7 +226,7 @@ internal static class RestoreCommand
             || parsed.CommandResult.Children.OfType<OptionResult>().Any(given => !given.Implicit && !usable.Contains(given.Option))
         )
         {
-            throw new RefusalException("Option '--backup' is required, unless '--from' names a store.", $"See: {OwnCommand.Of("restore --help")}");
+            throw new RefusalException("Option '--backup' is required, unless '--from' names a backup repository.", $"See: {OwnCommand.Of("restore --help")}");
         }
     }
 

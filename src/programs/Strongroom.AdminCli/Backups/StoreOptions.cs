@@ -9,7 +9,7 @@ internal static class StoreOptions
 {
     public static readonly Option<string?> From = new("--from")
     {
-        Description = "the store with the backups: a folder, or an S3 location",
+        Description = "the backup repository: a folder, or an S3 location",
         HelpName = "FOLDER|s3://BUCKET/PREFIX",
     };
 

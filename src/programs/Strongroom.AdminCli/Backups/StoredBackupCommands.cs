@@ -37,7 +37,7 @@ internal static class StoredBackupCommands
         [
             CommandLineOptions.Command(
                 "list",
-                "List the backups in a store, the newest of each cluster first. Without --from, it lists the deployment's stores. It needs no key, and reads only the backups' cards. Exits with 1 if no backup is whole.",
+                "List the backups in a backup repository, the newest of each cluster first. Without --from, it lists the deployment's repositories. It needs no key, and reads only the backups' cards. Exits with 1 if no backup is whole.",
                 "strongroom backup list --from s3://vault/site --s3-credentials credentials",
                 ListAsync,
                 [CommandLineOptions.Directory, StoreOptions.From, .. StoreOptions.S3, CommandLineOptions.Json]
@@ -96,7 +96,7 @@ internal static class StoredBackupCommands
         if (kept + keptLogs > 0)
         {
             throw new RefusalException(
-                kept > 0 ? $"The store keeps {kept} of the backups that are due." : $"The store keeps expired files of {keptLogs} of the logs.",
+                kept > 0 ? $"The repository keeps {kept} of the backups that are due." : $"The repository keeps expired files of {keptLogs} of the logs.",
                 "Use credentials that allow s3:DeleteObject and s3:DeleteObjectVersion."
             );
         }

@@ -71,7 +71,7 @@ internal static class CeremonyCommand
     private static Command MakeRoots =>
         CommandLineOptions.Command(
             "create",
-            "Create the owner's and the manufacturer's root CA. Keep their keys on an offline medium.",
+            "Create the two identity CAs: the owner's and the manufacturer's. Keep their keys on an offline medium.",
             "strongroom ceremony create --out /media/vault/roots --organisation 'Example Ltd'",
             MakeRootsAsync,
             Out,
@@ -110,10 +110,10 @@ internal static class CeremonyCommand
         var folder = Path.GetFullPath(parsed.GetValue(Out)!);
         var passphrase = parsed.GetValue(NoPassphrase)
             ? []
-            : SecretInput.Read(parsed.GetValue(PassphraseFile), "Passphrase for the roots' keys", confirm: true);
+            : SecretInput.Read(parsed.GetValue(PassphraseFile), "Passphrase for the identity CAs", confirm: true);
         new CeremonyRoots(folder).Create(parsed.GetValue(Organisation)!, passphrase, TimeProvider.System.GetUtcNow());
         CryptographicOperations.ZeroMemory(passphrase);
-        Screen.Done($"made the owner's and the manufacturer's root in {folder}");
+        Screen.Done($"created the two identity CAs in {folder}");
         Screen.Line("Next, create a cluster whose HSM is certified under them:");
         Screen.Command(OwnCommand.Of("cluster create", "--root-of-trust", "passphrase", "--ceremony", folder));
         return Task.FromResult(0);
@@ -123,7 +123,7 @@ internal static class CeremonyCommand
     {
         var folder = Path.GetFullPath(parsed.GetValue(Folder)!);
         var roots = new CeremonyRoots(folder);
-        var passphrase = roots.AreEncrypted ? roots.Choose(SecretInput.ReadExisting(parsed.GetValue(PassphraseFile), "Passphrase of the roots' keys")) : [];
+        var passphrase = roots.AreEncrypted ? roots.Choose(SecretInput.ReadExisting(parsed.GetValue(PassphraseFile), "Passphrase of the identity CAs")) : [];
         switch (parsed.GetValue(Hsm), parsed.GetValue(Request), parsed.GetValue(IdentityOut))
         {
             case ({ } state, null, null):
@@ -158,11 +158,11 @@ internal static class CeremonyCommand
         var customer = parsed.GetValue(CustomerCa) is { } ca ? new CustomerAuthority(Path.GetFullPath(ca)) : null;
         var passphrase = new AuthorityPassphrase(Path.GetFullPath(parsed.GetValue(Folder)!), customer);
         passphrase.RequireKeys();
-        var present = SecretInput.ReadExisting(parsed.GetValue(PassphraseFile), "Passphrase of the roots' keys");
+        var present = SecretInput.ReadExisting(parsed.GetValue(PassphraseFile), "Passphrase of the identity CAs");
         byte[] next = [];
         try
         {
-            next = SecretInput.Read(parsed.GetValue(NewPassphraseFile), "New passphrase of the roots' keys", confirm: true);
+            next = SecretInput.Read(parsed.GetValue(NewPassphraseFile), "New passphrase of the identity CAs", confirm: true);
             passphrase.Change(present, next, Screen.Progress);
         }
         finally

@@ -3,7 +3,7 @@ using Strongroom.Deployment.Disk.Setup;
 
 namespace Strongroom.AdminCli.Ceremony;
 
-/// <summary>The options for commands that create an HSM: the folder of the roots that certify the HSM, and the passphrase of the roots' keys.</summary>
+/// <summary>The options for commands that create an HSM: the folder of the roots that certify the HSM, and the passphrase of the identity CAs.</summary>
 internal static class RootsOption
 {
     private static readonly Option<string?> Folder = new("--ceremony")
@@ -99,12 +99,12 @@ internal static class RootsOption
     }
 
     /// <summary>
-    /// Returns the passphrase of the roots' keys, or an empty array if they are not encrypted. Checks the passphrase before anything is created.
+    /// Returns the passphrase of the identity CAs, or an empty array if they are not encrypted. Checks the passphrase before anything is created.
     /// </summary>
     public static byte[] ReadPassphrase(ParseResult parsed, string folder)
     {
         var roots = new CeremonyRoots(folder);
-        var passphrase = roots.AreEncrypted ? roots.Choose(SecretInput.ReadExisting(parsed.GetValue(PassphraseFile), "Passphrase of the roots' keys")) : [];
+        var passphrase = roots.AreEncrypted ? roots.Choose(SecretInput.ReadExisting(parsed.GetValue(PassphraseFile), "Passphrase of the identity CAs")) : [];
         try
         {
             roots.Check(passphrase);

@@ -25,7 +25,7 @@ internal static partial class InitQuestions
         new(
             "ceremony",
             "Two identity CAs certify every HSM. Keep them on a removable medium: anyone who has them can certify an HSM as one of yours.",
-            "Folder for the roots",
+            "Folder for the identity CAs",
             answers => answers.Ceremony,
             (answers, text) => answers with { Ceremony = Path.GetFullPath(text) }
         )

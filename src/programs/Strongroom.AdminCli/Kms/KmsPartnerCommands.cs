@@ -32,24 +32,24 @@ internal static class KmsPartnerCommands
     };
     private static readonly Option<string> Address = new("--address")
     {
-        Description = "what `kms partner address` wrote in the other deployment",
+        Description = "what `kms partner address` wrote in the other cluster",
         HelpName = "FILE",
         Required = true,
     };
     private static readonly Option<string?> Account = new("--account")
     {
-        Description = "the account in the other deployment that may receive the key (default: its first account)",
+        Description = "the account in the other cluster that may receive the key (default: its first account)",
         HelpName = "NUMBER",
     };
     private static readonly Option<string> Name = new("--name")
     {
-        Description = "your name for the other deployment",
+        Description = "your name for the other cluster",
         HelpName = "NAME",
         Required = true,
     };
     private static readonly Option<string> Known = new("--name")
     {
-        Description = "the other deployment, as `kms partner list` names it",
+        Description = "the other cluster, as `kms partner list` names it",
         HelpName = "NAME",
         Required = true,
     };
@@ -63,32 +63,32 @@ internal static class KmsPartnerCommands
     public static IEnumerable<Command> Create() =>
         [
             ExampleHelp.Add(
-                new Command("partner", "Manage the other deployments with which this one exchanges multi-Region keys.")
+                new Command("partner", "Manage the other clusters with which this one exchanges multi-Region keys.")
                 {
                     CommandLineOptions.Command(
                         "address",
-                        "Write the file that another deployment needs to send keys here.",
+                        "Write the file that another cluster needs to send keys here.",
                         "strongroom kms partner address --file here.address",
                         WriteAddressAsync,
                         [.. Actor.Options, NewFile]
                     ),
                     CommandLineOptions.Command(
                         "add",
-                        "Allow keys to be exchanged with another deployment.",
+                        "Allow keys to be exchanged with another cluster.",
                         "strongroom kms partner add --name paris --address paris.address",
                         AddAsync,
                         [.. CommandApprovals.LoginOptions, Name, Address]
                     ),
                     CommandLineOptions.Command(
                         "list",
-                        "List the other deployments, and show this deployment's public key.",
+                        "List the other clusters, and show this cluster's public key.",
                         "strongroom kms partner list",
                         ListAsync,
                         [.. Actor.Options, CommandLineOptions.Json]
                     ),
                     CommandLineOptions.Command(
                         "remove",
-                        "Stop exchanging keys with a deployment. Keys that were already sent stay there.",
+                        "Stop exchanging keys with a cluster. Keys that were already sent stay there.",
                         "strongroom kms partner remove --name paris",
                         RemoveAsync,
                         [.. CommandApprovals.LoginOptions, Known]
@@ -98,7 +98,7 @@ internal static class KmsPartnerCommands
             ),
             CommandLineOptions.Command(
                 "send-key",
-                "Encrypt a multi-Region key for another deployment.",
+                "Encrypt a multi-Region key for another cluster.",
                 "strongroom kms send-key --key mrk-1234abcd12ab34cd56ef1234567890ab --address paris.address --file key.parcel",
                 SendAsync,
                 Key,
@@ -108,7 +108,7 @@ internal static class KmsPartnerCommands
             ),
             CommandLineOptions.Command(
                 "receive-key",
-                "Import a multi-Region key that another deployment has encrypted for this one.",
+                "Import a multi-Region key that another cluster has encrypted for this one.",
                 "AWS_REGION=eu-west-3 strongroom kms receive-key --file key.parcel",
                 ReceiveAsync,
                 Parcel
@@ -122,8 +122,8 @@ internal static class KmsPartnerCommands
         var (address, until) = await admin.MakeKeyAddressAsync(cancel);
         Write(file, AddressLabel, address.Span);
         Screen.Done($"{file} is valid until {until.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture)}; it is not secret");
-        Screen.Line($"This deployment signs with the key {Convert.ToHexStringLower((await admin.ListKeyPartnersAsync(cancel)).Own.Span)}.");
-        Screen.Line("Next, in the other deployment:");
+        Screen.Line($"This cluster signs with the key {Convert.ToHexStringLower((await admin.ListKeyPartnersAsync(cancel)).Own.Span)}.");
+        Screen.Line("Next, in the other cluster:");
         Screen.Command($"strongroom kms partner add --name NAME --address {file}");
         return 0;
     }
@@ -192,8 +192,8 @@ internal static class KmsPartnerCommands
 
         var answer = await AskAsync("SendKey", request, cancel);
         Write(file, ParcelLabel, Convert.FromBase64String(answer["Parcel"]!.GetValue<string>()));
-        Screen.Done($"{answer["KeyId"]} is in {file}, which only the other deployment's HSMs can decrypt");
-        Screen.Line("Next, in the other deployment, for any region but the primary's:");
+        Screen.Done($"{answer["KeyId"]} is in {file}, which only the other cluster's HSMs can decrypt");
+        Screen.Line("Next, in the other cluster, for any region but the primary's:");
         Screen.Command($"AWS_REGION=REGION strongroom kms receive-key --file {file}");
         return 0;
     }
@@ -202,7 +202,7 @@ internal static class KmsPartnerCommands
     {
         var parcel = await ReadAsync(parsed.GetValue(Parcel)!, ParcelLabel, cancel);
         var answer = await AskAsync("ReceiveKey", new JsonObject { ["Parcel"] = Convert.ToBase64String(parcel) }, cancel);
-        Screen.Done($"this deployment has {answer["KeyMetadata"]!["Arn"]}");
+        Screen.Done($"this cluster has {answer["KeyMetadata"]!["Arn"]}");
         return 0;
     }
 

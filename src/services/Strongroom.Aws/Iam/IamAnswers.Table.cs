@@ -105,7 +105,7 @@ internal sealed class IamAnswers(AwsCall call, IdentityCall found, DeploymentRec
             // A script would delete a key that is in use at another machine.
             throw new AwsException(
                 "InvalidAction",
-                "This deployment has several machines, and each knows only the calls that it has answered. Run on each machine: strongroom iam key list"
+                "The cluster has several machines, and each knows only the calls that it has answered. Run on each machine: strongroom iam key list"
             );
         }
 

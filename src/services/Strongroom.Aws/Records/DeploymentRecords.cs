@@ -85,7 +85,7 @@ public sealed class DeploymentRecords(string folder)
             }
         }
 
-        throw new IdentityException("Nothing was changed: for a minute, other changes of the deployment's records came first. Repeat the command.");
+        throw new IdentityException("Nothing was changed: for a minute, other changes of the shared records came first. Repeat the command.");
     }
 
     /// <summary>Changes only this machine's file. This is for the <see cref="IRecordKeeper"/>.</summary>
@@ -157,8 +157,8 @@ public sealed class DeploymentRecords(string folder)
         if (Look().Local is { Home: RecordHome.SharedKms } local)
         {
             var need = local.Committed.Folders.Any()
-                ? "This deployment has several machines, and this one can't use their common records"
-                : "This machine has no copy of the deployment's records yet";
+                ? "The cluster has several machines, and this one can't use their common records"
+                : "This machine has no copy of the shared records yet";
             throw new IdentityException($"{need}: {cause.TrimEnd('.')}. Nothing was changed. " + "Use another machine, or run: strongroom status");
         }
     }

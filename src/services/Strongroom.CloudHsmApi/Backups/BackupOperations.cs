@@ -73,7 +73,7 @@ internal sealed class BackupOperations(ApiFile records, IBackupFiles files, Back
         {
             throw new AwsException(
                 AwsException.Unavailable,
-                $"This machine keeps the backup, but could not withdraw the notice of its deletion from the store: {cause} The servers keep trying."
+                $"This machine keeps the backup, but could not withdraw the notice of its deletion from the repository: {cause} The servers keep trying."
             );
         }
 

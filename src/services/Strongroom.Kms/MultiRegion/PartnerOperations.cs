@@ -146,7 +146,7 @@ internal sealed class PartnerOperations(RecordStore records, KmsState state, Key
         ];
         if (here.FirstOrDefault(other => other.IsPrimary) is { } primary)
         {
-            throw new AwsException("AlreadyExistsException", $"Key {primary.Arn} is this deployment's own: ReplicateKey brings it to other regions.");
+            throw new AwsException("AlreadyExistsException", $"Key {primary.Arn} is this cluster's own: ReplicateKey brings it to other regions.");
         }
 
         if (here.FirstOrDefault(other => other.Account != key.Account) is { } foreign)
@@ -159,7 +159,7 @@ internal sealed class PartnerOperations(RecordStore records, KmsState state, Key
         {
             throw new AwsException(
                 "KMSInvalidStateException",
-                $"The key's primary is now in {moved.Region}, where this deployment has the replica {moved.Arn}: delete the replica, or move the primary to another region (UpdatePrimaryRegion), and send the key again."
+                $"The key's primary is now in {moved.Region}, where this cluster has the replica {moved.Arn}: delete the replica, or move the primary to another region (UpdatePrimaryRegion), and send the key again."
             );
         }
 

@@ -91,7 +91,7 @@ public sealed class DrillTests : IDisposable
         _old.Strongroom("region", "store", "--region", "xx-central-1", "--store", _safe["store"], "--key", _safe["region.key"]).MustSucceed();
         Directory.Move(_safe["store"], _safe["unmounted"]);
         _old.Strongroom(backup).MustFail("has not reached");
-        _old.Strongroom("status").MustFail("do not reach the store");
+        _old.Strongroom("status").MustFail("do not reach the repository");
         Directory.Move(_safe["unmounted"], _safe["store"]);
         _old.Strongroom(backup).MustSucceed();
         Assert.True(Directory.GetFiles(_safe["store"], "*.backup").Length >= 2);

@@ -110,7 +110,7 @@ public sealed class InitTests : IDisposable
         using (var interrupted = new PseudoTerminal(command, new Dictionary<string, string>()))
         {
             Answer(interrupted, "Name of your organisation", "Example Ltd");
-            Answer(interrupted, "Folder for the roots", $"{vault}/roots");
+            Answer(interrupted, "Folder for the identity CAs", $"{vault}/roots");
             interrupted.Await("Folder for the CA");
             interrupted.Interrupt();
             interrupted.Await("run it again");
@@ -130,7 +130,7 @@ public sealed class InitTests : IDisposable
         Answer(terminal, "for the backups, or 'none':", "none");
         Answer(terminal, "Let only trusted keys wrap", "yes");
         Answer(terminal, "Set up the cluster? [y/N]", "y");
-        Twice(terminal, "passphrase of the roots and the CA", "roots-passphrase");
+        Twice(terminal, "passphrase of the identity CAs and the cluster's CA", "roots-passphrase");
         Answer(terminal, "New passphrase:", "hsm-passphrase");
         Answer(terminal, "The same again:", "hsm-passphrase");
         Answer(terminal, "Passphrase:", "hsm-passphrase");

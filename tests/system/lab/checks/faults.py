@@ -68,7 +68,7 @@ FAULTS = [
         shell("mv /media/offsite /media/away"),
         "/media/offsite",
         shell("rm -rf /media/offsite && mv /media/away /media/offsite"),
-        "Repair the store|store is mounted",
+        "Repair the repository|repository is mounted",
         noticed_within=90,
     ),
     Fault("damaged-backups", "backup-lost", harms.damage_backups, "damaged|another size", noticed_within=90),

@@ -142,7 +142,7 @@ public sealed class BackupCheck
         {
             yield return new(
                 BackupProblemKind.NotStored,
-                $"backups of {_cluster.Cluster} do not reach the store {_regions.Read(fault.Region)?.Store}: {fault.Cause}",
+                $"backups of {_cluster.Cluster} do not reach the repository {_regions.Read(fault.Region)?.Store}: {fault.Cause}",
                 true
             );
         }
@@ -154,7 +154,7 @@ public sealed class BackupCheck
 
         if (_own.FirstOrDefault(backup => _regions.IsWaiting(backup) && HadTime(backup.Restored ?? backup.Created)) is { } late)
         {
-            yield return new(BackupProblemKind.NotStored, $"{late.Backup} of {_cluster.Cluster} has not reached the store {_store} for over an hour", true);
+            yield return new(BackupProblemKind.NotStored, $"{late.Backup} of {_cluster.Cluster} has not reached the repository {_store} for over an hour", true);
         }
 
         var missing = _own.Count(backup => backup.IsMissing);
@@ -162,24 +162,24 @@ public sealed class BackupCheck
         {
             yield return new(
                 BackupProblemKind.Missing,
-                $"backups of {_cluster.Cluster} are not copied from the former store {RegionFiles.ReadFile(former)?.Store} yet. `strongroom logs` says why",
+                $"backups of {_cluster.Cluster} are not copied from the former repository {RegionFiles.ReadFile(former)?.Store} yet. `strongroom logs` says why",
                 true
             );
         }
         else if (_own.LastOrDefault() is { IsMissing: true } newest)
         {
-            yield return new(BackupProblemKind.Missing, $"{newest.Backup}, the newest backup of {_cluster.Cluster}, is no longer in the store {_store}", true);
+            yield return new(BackupProblemKind.Missing, $"{newest.Backup}, the newest backup of {_cluster.Cluster}, is no longer in the repository {_store}", true);
         }
         else if (missing > 0)
         {
-            yield return new(BackupProblemKind.Missing, $"the store {_store} no longer has {missing} of the older backups of {_cluster.Cluster}", false);
+            yield return new(BackupProblemKind.Missing, $"the repository {_store} no longer has {missing} of the older backups of {_cluster.Cluster}", false);
         }
 
         if (_own.LastOrDefault(backup => !_regions.IsWaiting(backup)) is { Damage: { } damage, IsMissing: false } damaged)
         {
             yield return new(
                 BackupProblemKind.Damaged,
-                $"{damaged.Backup}, the newest backup of {_cluster.Cluster}, is damaged in the store {_store}: {damage}",
+                $"{damaged.Backup}, the newest backup of {_cluster.Cluster}, is damaged in the repository {_store}: {damage}",
                 true
             );
         }
@@ -187,7 +187,7 @@ public sealed class BackupCheck
         {
             yield return new(
                 BackupProblemKind.Damaged,
-                $"the store {_store} has damaged {older.Length} of the older backups of {_cluster.Cluster}, such as {last.Backup}",
+                $"the repository {_store} has damaged {older.Length} of the older backups of {_cluster.Cluster}, such as {last.Backup}",
                 false
             );
         }

@@ -40,7 +40,7 @@ public static class BackupFindings
     /// <summary>Says what to do if backups do not reach a store.</summary>
     /// <param name="retry">The command that tries again.</param>
     public static string ToReachStore(string retry) =>
-        $"Repair the store, or choose another with `strongroom backup region store`. `strongroom doctor` checks whether a service may use it. Then run:\n{retry}";
+        $"Repair the repository, or choose another with `strongroom backup region store`. `strongroom doctor` checks whether a service may use it. Then run:\n{retry}";
 
     private static IEnumerable<Finding> FindingsOf(string directory, BackupStatus status)
     {
@@ -77,9 +77,9 @@ public static class BackupFindings
         {
             BackupProblemKind.Unreadable => $"The state of the backups of {cluster} can't be read.",
             BackupProblemKind.Overdue => $"{cluster} has no recent backup.",
-            BackupProblemKind.NotStored => $"The backups of {cluster} do not reach their store.",
-            BackupProblemKind.Missing => $"Backups of {cluster} have disappeared from their store.",
-            BackupProblemKind.Damaged => $"Backups of {cluster} are damaged in their store.",
+            BackupProblemKind.NotStored => $"The backups of {cluster} do not reach their repository.",
+            BackupProblemKind.Missing => $"Backups of {cluster} have disappeared from their repository.",
+            BackupProblemKind.Damaged => $"Backups of {cluster} are damaged in their repository.",
             BackupProblemKind.Outranked => $"A restore of {cluster} would not choose its newest backup.",
             BackupProblemKind.UnusableKeys => $"The newest backup of {cluster} has unusable keys.",
             BackupProblemKind.Scheduled => $"Backups of {cluster} will be deleted early.",
@@ -94,11 +94,11 @@ public static class BackupFindings
         {
             BackupProblemKind.Unreadable => "Put back a good copy of the file.",
             BackupProblemKind.NotStored => ToReachStore(backup),
-            BackupProblemKind.Missing => $"Check that the store is mounted, and that nothing else deletes its files. To make a new backup:\n{backup}",
+            BackupProblemKind.Missing => $"Check that the repository is mounted, and that nothing else deletes its files. To make a new backup:\n{backup}",
             BackupProblemKind.Damaged => $"Find out what has changed the files. To make a new backup:\n{backup}",
             BackupProblemKind.Outranked =>
                 "If a disk or a snapshot was put back, that backup has keys that the cluster lacks. Start and unseal all machines, and follow docs/operate/old-disks.md.\n"
-                    + $"Only if you want to give that backup up, stop any trial that writes to the store. Run `strongroom cluster rotate-key` until the cluster has a higher epoch, and then:\n{backup}",
+                    + $"Only if you want to give that backup up, stop any trial that writes to the repository. Run `strongroom cluster rotate-key` until the cluster has a higher epoch, and then:\n{backup}",
             BackupProblemKind.UnusableKeys => $"{ToRepairKeys} Then run:\n{backup}",
             BackupProblemKind.Scheduled => "If nobody wanted that, cancel it on any machine: aws cloudhsmv2 restore-backup --backup-id BACKUP",
             BackupProblemKind.KmsNotRestored => ToContinueRestore(layout, status.Cluster) ?? ToUseKms(layout),

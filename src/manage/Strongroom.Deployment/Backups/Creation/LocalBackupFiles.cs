@@ -172,7 +172,7 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
             var hash = await store.DownloadAsync(backup.Backup + Ending, null, fetched, cancel);
             if (hash != (backup.Sha256 ?? hash))
             {
-                throw new RefusalException($"{backup.Backup} is damaged in its store.");
+                throw new RefusalException($"{backup.Backup} is damaged in its repository.");
             }
 
             return await use(fetched);

@@ -203,7 +203,7 @@ public sealed class ManualBackups(Layout layout)
 
             if (stored.IsOver)
             {
-                return $"the store has not taken it within {StoredWithin.TotalMinutes} minutes.";
+                return $"the repository has not taken it within {StoredWithin.TotalMinutes} minutes.";
             }
 
             await stored.PauseAsync(cancel);

@@ -102,7 +102,7 @@ public sealed class RepositoryRestore(
         var named = Backup is null ? "" : $" {Backup}";
         var ofCluster = Cluster is null ? "" : $" of {Cluster}";
         var sought = candidates is [] ? $"no backup{named}{ofCluster}" : "no such backup that is whole";
-        throw new RefusalException($"{settings.Store} has {sought}.", "`strongroom backup list` shows its backups. It takes the same options for the store.");
+        throw new RefusalException($"{settings.Store} has {sought}.", "`strongroom backup list` shows its backups. It takes the same options for the repository.");
     }
 
     // During a drill, production writes newer backups. This does not set Backup, because a named backup is never doubtful.
@@ -182,7 +182,7 @@ public sealed class RepositoryRestore(
         if (later is not null)
         {
             progress.Warning(
-                $"{later.Id} reached the store later, but its card says that it is older. A clock was wrong, a trial has written to the store, or a card was forged. "
+                $"{later.Id} reached the repository later, but its card says that it is older. A clock was wrong, a trial has written to the repository, or a card was forged. "
                     + $"Compare the two with `strongroom backup list`. To restore that backup, use an empty --dir, and add --backup {later.Id}."
             );
         }
@@ -303,7 +303,7 @@ public sealed class RepositoryRestore(
         if (!options.WithoutRegionStore && !options.WithoutKms)
         {
             progress.Line(
-                "The restored cluster will write its backups to the store that it used at that time, unless this one has replaced it. For a trial, add --without-region-store."
+                "The restored cluster will write its backups to the repository that it used at that time, unless this one has replaced it. For a trial, add --without-region-store."
             );
         }
     }

@@ -164,7 +164,7 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
             if (takesStores && source?.Store.Store is { } fetched && fetched != store.Store)
             {
                 progress.Warning(
-                    $"That was the store when the backup was made. If {fetched} has replaced it, choose that again with `strongroom backup region store`. "
+                    $"That was the repository when the backup was made. If {fetched} has replaced it, choose that again with `strongroom backup region store`. "
                         + "Give its present key with --key. Until then, searches lack the logs from after that change."
                 );
             }
@@ -176,7 +176,7 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
         }
         catch (RefusalException refusal)
         {
-            var remedy = refusal.Remedy ?? "Make the store available on this machine, or choose another with `strongroom backup region store`.";
+            var remedy = refusal.Remedy ?? "Make the repository available on this machine, or choose another with `strongroom backup region store`.";
             Missing.Add(new($"{unused} {refusal.Message}", remedy));
         }
     }

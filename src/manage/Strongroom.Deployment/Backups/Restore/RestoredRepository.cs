@@ -52,7 +52,7 @@ internal sealed class RestoredRepository(Layout layout, DeployedCluster cluster,
         catch (RefusalException unusable)
         {
             progress.Warning(
-                $"The backup's own settings for the store don't work here, so those of this command replace them. {unusable.Message}\n"
+                $"The backup's own settings for the repository don't work here, so those of this command replace them. {unusable.Message}\n"
                     + $"Older logs are now read from {source.Store}. If that is a copy without the folder logs, copy that folder too.\n"
                     + CredentialsAdvice
             );

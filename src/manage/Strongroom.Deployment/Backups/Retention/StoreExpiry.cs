@@ -36,7 +36,7 @@ public sealed class StoreExpiry(RegionRecord settings, int keptDays, IProgress<P
         }
         catch (IOException failed)
         {
-            throw new RefusalException($"The store can't be used: {failed.Message}", inner: failed);
+            throw new RefusalException($"The backup repository can't be used: {failed.Message}", inner: failed);
         }
     }
 

@@ -79,8 +79,8 @@ public static class UnexpiringBackups
         foreach (var (file, left) in new FormerStoreFiles(layout, region).WithOriginals.Where(one => one.Left.Cause is not null))
         {
             yield return Unexpiring(
-                $"the former store {left.Store.Store} still has backups that have expired: {left.Cause!.TrimEnd('.')}",
-                $"Make that store available, or delete its backups yourself. If it is gone, delete {file}."
+                $"the former repository {left.Store.Store} still has backups that have expired: {left.Cause!.TrimEnd('.')}",
+                $"Make that repository available, or delete its backups yourself. If it is gone, delete {file}."
             );
         }
     }

@@ -56,7 +56,7 @@ internal sealed class NewestBackup(Layout layout, BackupEntry entry, string? reg
 
             if (isWaiting)
             {
-                throw new RefusalException($"{newest!.Backup} has not reached the store of {region}.", OwnCommand.In(layout, "status"));
+                throw new RefusalException($"{newest!.Backup} has not reached the repository of {region}.", OwnCommand.In(layout, "status"));
             }
 
             // If the repository has lost this machine's newest backup, the test must fail with that one, and not pass with an older one.
@@ -98,12 +98,12 @@ internal sealed class NewestBackup(Layout layout, BackupEntry entry, string? reg
             }
 
             var card = StoredBackupCard.Parse(await store.ReadSmallAsync(entry.Backup + StoredBackupCard.Ending, null, cancel), entry.Backup);
-            var key = card.OpenRootKey(_regions.ReadKey(region!)) ?? throw new IOException("the store does not have its root key");
+            var key = card.OpenRootKey(_regions.ReadKey(region!)) ?? throw new IOException("the repository does not have its root key");
             return (file, downloads.WriteRootKey(key));
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
         {
-            throw new RefusalException($"Cannot fetch {entry.Backup} from {place.Store}: {failed.Message}", "Repair the store, and make a new backup.", failed);
+            throw new RefusalException($"Cannot fetch {entry.Backup} from {place.Store}: {failed.Message}", "Repair the repository, and make a new backup.", failed);
         }
     }
 

@@ -54,7 +54,7 @@ public sealed class ListedBackup
         }
         catch (IOException failed)
         {
-            throw new RefusalException($"The store can't be read: {failed.Message}", inner: failed);
+            throw new RefusalException($"The backup repository can't be read: {failed.Message}", inner: failed);
         }
     }
 
@@ -68,7 +68,7 @@ public sealed class ListedBackup
 
         if (listed.FirstOrDefault(backup => backup.IsUnread) is { } unread)
         {
-            throw new RefusalException($"{unread.Id} may be the newest backup, but {unread.Fault}", "Repeat the command when the store works.");
+            throw new RefusalException($"{unread.Id} may be the newest backup, but {unread.Fault}", "Repeat the command when the repository works.");
         }
     }
 
@@ -135,7 +135,7 @@ public sealed class ListedBackup
             }
             catch (IOException failed)
             {
-                return new(id, null, files, $"the store did not return its card: {failed.Message}") { IsUnread = true };
+                return new(id, null, files, $"the repository did not return its card: {failed.Message}") { IsUnread = true };
             }
         }
 

@@ -75,7 +75,7 @@ public sealed class LostBackups(Layout layout, string named)
         }
 
         await AnnounceAsync(stored, requests, cancel);
-        progress.Done("this deployment will delete the backups as listed, unless the deployment that made them uses the store before then");
+        progress.Done("this deployment will delete the backups as listed, unless the deployment that made them uses the repository before then");
     }
 
     /// <summary>Cancels the expiry of a cluster's backups, also if another deployment has requested it.</summary>
@@ -205,7 +205,7 @@ public sealed class LostBackups(Layout layout, string named)
     {
         if (!_regions.Stored.Contains(_region))
         {
-            throw new RefusalException($"{_region} has no store.", OwnCommand.In(layout, "backup region list"));
+            throw new RefusalException($"{_region} has no backup repository.", OwnCommand.In(layout, "backup region list"));
         }
 
         return _regions.Read(_region)!;
@@ -216,7 +216,7 @@ public sealed class LostBackups(Layout layout, string named)
         if (ForeignBackups.In(record, _region).Where(made => made.Newest.Content == cluster).ToArray() is not { Length: > 0 } found)
         {
             throw new RefusalException(
-                $"This deployment knows no backup of {cluster} that another deployment has put into the store of {_region}. Its servers read the store every minute.",
+                $"This deployment knows no backup of {cluster} that another deployment has put into the repository of {_region}. Its servers read the repository every minute.",
                 OwnCommand.In(layout, "doctor")
             );
         }

@@ -31,7 +31,7 @@ internal static class RegionStores
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw new RefusalException($"The store can't be used: {error.Message}", inner: error);
+            throw new RefusalException($"The backup repository can't be used: {error.Message}", inner: error);
         }
     }
 }

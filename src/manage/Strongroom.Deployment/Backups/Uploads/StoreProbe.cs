@@ -36,7 +36,7 @@ internal static class StoreProbe
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw new RefusalException($"The store can't be used: {error.Message}", inner: error);
+            throw new RefusalException($"The backup repository can't be used: {error.Message}", inner: error);
         }
     }
 

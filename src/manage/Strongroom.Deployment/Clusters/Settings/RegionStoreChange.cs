@@ -56,7 +56,7 @@ public sealed class RegionStoreChange(Layout layout)
         )
         {
             throw new RefusalException(
-                $"Admins must approve another store, but {main.Cluster} does not serve on this machine. Nothing was changed.",
+                $"Admins must approve another backup repository, but {main.Cluster} does not serve on this machine. Nothing was changed.",
                 OwnCommand.In(layout, "status")
             );
         }

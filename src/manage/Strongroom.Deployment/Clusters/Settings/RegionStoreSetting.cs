@@ -17,7 +17,7 @@ internal sealed class RegionStoreSetting(Layout layout, string region) : SharedS
 
     private readonly RegionFiles _files = new(layout);
 
-    public override string Title => $"the store or the key for the backups of {region}";
+    public override string Title => $"the repository or the key for the backups of {region}";
 
     public override string ConflictRemedy =>
         $"Choose one for all machines, and keep both keys: {OwnCommand.In(layout, "backup region store", "--region", region)} --store STORE --key FILE";

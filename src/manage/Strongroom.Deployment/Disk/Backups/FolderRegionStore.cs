@@ -105,7 +105,7 @@ internal sealed class FolderRegionStore(string folder, bool isMarked = false) : 
     {
         if (isMarked && !Directory.Exists(Path.Combine(folder, MarkName)) && !Directory.EnumerateFiles(folder, "backup-*.json").Any())
         {
-            throw new IOException($"{folder} has no backups, and lacks the mark {MarkName}. So the store is not mounted there, or was emptied.");
+            throw new IOException($"{folder} has no backups, and lacks the mark {MarkName}. So the repository is not mounted there, or was emptied.");
         }
 
         return folder;

@@ -100,7 +100,7 @@ public sealed class CeremonyRoots(string folder)
         {
             if (!UnfinishedRoots.AreIn(folder) && (File.Exists(CertificateFile(kind)) || File.Exists(KeyFile(kind))))
             {
-                throw new RefusalException($"{folder} already contains a {Name(kind)} root; HSMs may be certified under it.", Problem.RootExists);
+                throw new RefusalException($"{folder} already contains the {Name(kind)} identity CA; HSMs may be certified under it.", Problem.RootExists);
             }
         }
     }
@@ -176,7 +176,7 @@ public sealed class CeremonyRoots(string folder)
         if (root.NotAfter <= now)
         {
             throw new RefusalException(
-                $"The {Name(kind)} root in {folder} has expired. Run `strongroom certificate renew-roots --ceremony {ShellWord.Quote(folder)}`, then repeat this command."
+                $"The {Name(kind)} identity CA in {folder} has expired. Run `strongroom certificate renew-roots --ceremony {ShellWord.Quote(folder)}`, then repeat this command."
             );
         }
 
@@ -193,7 +193,7 @@ public sealed class CeremonyRoots(string folder)
     {
         if (UnfinishedRoots.AreIn(folder) || !IsThere(CertificateFile(kind)) || !IsThere(KeyFile(kind)))
         {
-            throw new RefusalException($"There is no {Name(kind)} root in {folder}.", Problem.NoRoots, folder);
+            throw new RefusalException($"There is no {Name(kind)} identity CA in {folder}.", Problem.NoRoots, folder);
         }
 
         var key = ReadKey(kind);
@@ -214,7 +214,7 @@ public sealed class CeremonyRoots(string folder)
         }
         catch (Exception error) when (error is CryptographicException or ArgumentException)
         {
-            throw new RefusalException($"The {Name(kind)} root in {folder} can't be opened: {error.Message}", inner: error);
+            throw new RefusalException($"The {Name(kind)} identity CA in {folder} can't be opened: {error.Message}", inner: error);
         }
     }
 

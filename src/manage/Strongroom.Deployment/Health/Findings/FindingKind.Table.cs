@@ -377,7 +377,7 @@ public sealed partial record FindingKind
     public static FindingKind EtcdWithoutSpare { get; } =
         Note("etcd-without-spare", "One more failure of a member stops etcd.", "Run three members: docs/operate/etcd.md");
     public static FindingKind NoSpareMachine { get; } =
-        Advice("no-spare-machine", "The deployment has no machine to spare.", "Add machines until there are three.");
+        Advice("no-spare-machine", "The cluster has no machine to spare.", "Add machines until there are three.");
     public static FindingKind EtcdUnsafe { get; } = Advice("etcd-unsafe", "The installed etcd can lose writes in a crash.", "Install a later version.");
 
     // ---- Certificates ----

@@ -179,7 +179,7 @@ public sealed class RootOfTrustChange(Layout layout, IHsmCommands commands, IPro
             foreach (var region in storedIn)
             {
                 progress.Warning(
-                    $"The store of {region} keeps the earlier root.key beside each earlier backup, encrypted under region.key. So region.key opens these backups. When a new backup has passed its test, delete them with `aws cloudhsmv2 delete-backup`."
+                    $"The repository of {region} keeps the earlier root.key beside each earlier backup, encrypted under region.key. So region.key opens these backups. When a new backup has passed its test, delete them with `aws cloudhsmv2 delete-backup`."
                 );
             }
         }

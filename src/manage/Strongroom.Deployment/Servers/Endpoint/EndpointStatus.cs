@@ -7,7 +7,7 @@ namespace Strongroom.Deployment.Servers.Endpoint;
 public sealed record EndpointStatus(string Url, string Region, bool IsServing, string Cause)
 {
     /// <summary>The cause of an endpoint that has just joined the others. It ends by itself.</summary>
-    internal const string AwaitsCertificate = "it waits for a certificate from the deployment's CA";
+    internal const string AwaitsCertificate = "it waits for a certificate from the built-in CA";
 
     /// <inheritdoc cref="Processes.ChildReport.Code"/>
     internal string? Code { get; init; }

@@ -150,7 +150,7 @@ public sealed class ProductionSetup(
         if (_rootsPassphrase is null)
         {
             _rootsPassphrase = Roots.AreEncrypted
-                ? Roots.Choose(readSecret(answers.CeremonyPassphraseFile, "Passphrase of the roots and the CA", isNew: false))
+                ? Roots.Choose(readSecret(answers.CeremonyPassphraseFile, "Passphrase of the identity CAs and the cluster's CA", isNew: false))
                 : [];
             Roots.Check(_rootsPassphrase);
         }
@@ -283,7 +283,7 @@ public sealed class ProductionSetup(
 
     private void CreateRoots()
     {
-        _rootsPassphrase = readSecret(answers.CeremonyPassphraseFile, "New passphrase of the roots and the CA", isNew: true)[0];
+        _rootsPassphrase = readSecret(answers.CeremonyPassphraseFile, "New passphrase of the identity CAs and the cluster's CA", isNew: true)[0];
         Roots.Create(answers.Organisation!, _rootsPassphrase, time.GetUtcNow());
         progress.Done($"made two identity CAs in {answers.Ceremony}");
     }

@@ -64,7 +64,7 @@ public sealed class FormerStoresTests
         Assert.Equal(isMounted ? 1 : 2, Directory.GetFiles(world.PathOf("mounted"), "*.backup").Length);
         Assert.Equal(
             !isMounted,
-            UnexpiringBackups.Find(world.Layout, world.Clock.Now).Any(finding => finding.Text.Contains("former store", StringComparison.Ordinal))
+            UnexpiringBackups.Find(world.Layout, world.Clock.Now).Any(finding => finding.Text.Contains("former repository", StringComparison.Ordinal))
         );
     }
 

@@ -163,7 +163,7 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
                 MergeStep.Conflict => new Finding(
                     setting.IsEssential ? FindingKind.SettingConflict : FindingKind.SettingPending,
                     setting.Name,
-                    $"{setting.Title} differs from the value that the deployment has from elsewhere",
+                    $"{setting.Title} differs from the value that the cluster has from elsewhere",
                     setting.ConflictRemedy
                 ),
                 MergeStep.Commit when setting.PendingCheck is { } command => Pending($"the edit of {setting.Title} is not in effect yet", $"Run: {command}"),
@@ -174,9 +174,9 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
                     $"Undo the edit, or get the approvals. {PendingRequests.HowToApprove}"
                 ),
                 MergeStep.Commit when isLate => Pending($"the edit of {setting.Title} is not committed for all machines yet", logs),
-                MergeStep.Follow when isLate => Pending($"{setting.Title} does not have the deployment's value yet", logs),
+                MergeStep.Follow when isLate => Pending($"{setting.Title} does not have the cluster's value yet", logs),
                 _ when store.Files.CommonOf(setting)?.Written is { } written && setting.RestartFor(written) is { } command => Pending(
-                    $"{setting.Title} has got the deployment's value, which is not in effect yet",
+                    $"{setting.Title} has got the cluster's value, which is not in effect yet",
                     $"Run: {command}"
                 ),
                 _ => null,

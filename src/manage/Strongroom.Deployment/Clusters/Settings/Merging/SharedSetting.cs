@@ -15,7 +15,7 @@ public abstract class SharedSetting(string name, string file)
     public virtual string Title => file;
 
     /// <summary>What to do if this machine's value and the deployment's were set independently.</summary>
-    public virtual string ConflictRemedy => "Set the same value on all machines, or remove it here to get the deployment's value.";
+    public virtual string ConflictRemedy => "Set the same value on all machines, or remove it here to get the cluster's value.";
 
     /// <summary>Whether the deployment must always have a value once it has had one. A conflict is then a fault.</summary>
     public virtual bool IsEssential => false;

@@ -67,7 +67,7 @@ public sealed class EndpointChanges(Layout layout, IProgress<ProgressReport> pro
         {
             throw new RefusalException(
                 "The endpoint has a certificate from your own CA.",
-                "Renew it with `strongroom endpoint install-certificate`. To return to the deployment's CA, add --built-in."
+                "Renew it with `strongroom endpoint install-certificate`. To return to the built-in CA, add --built-in."
             );
         }
     }

@@ -30,7 +30,7 @@ public sealed class AnnouncedLogExpiry(RegionRecord repository, int keptDays, IP
         }
         catch (IOException failed)
         {
-            throw new RefusalException($"The store can't be used: {failed.Message}", inner: failed);
+            throw new RefusalException($"The backup repository can't be used: {failed.Message}", inner: failed);
         }
     }
 

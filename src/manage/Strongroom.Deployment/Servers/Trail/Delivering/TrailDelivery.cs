@@ -37,10 +37,10 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
     public (string Name, Func<CancellationToken, Task> Run)[] Loops =>
         [
             ("linking the trail", LinkAsync),
-            ("expiring logs in the store", ExpireAsync),
-            ("sending logs to the store", ShipAsync),
+            ("expiring logs in the repository", ExpireAsync),
+            ("sending logs to the repository", ShipAsync),
             ("fetching other logs", FetchAsync),
-            ("copying logs from a former store", CopyFormerAsync),
+            ("copying logs from a former repository", CopyFormerAsync),
             ("forwarding calls", ForwardAsync),
         ];
 

@@ -81,7 +81,7 @@ internal sealed class LogFetcher(LogStore store, string copies)
         var arrived = again.Finished.Keys.Except(stored.Finished.Keys).Select(LogPiece.StemOf);
         if (arrived.Intersect(open.Keys.Select(LogPiece.StemOf)).FirstOrDefault() is { } finished)
         {
-            throw new FileNotFoundException($"{source}/{finished} was replaced in the store while it was listed. Try again.");
+            throw new FileNotFoundException($"{source}/{finished} was replaced in the repository while it was listed. Try again.");
         }
 
         foreach (var name in needed.OrderBy(IsMarks).ThenBy(name => name, StringComparer.Ordinal))
