@@ -86,6 +86,7 @@ internal sealed class Checklist(Layout layout, InitAnswers answers)
         Screen.Command(OwnCommand.In(layout, "status"));
         if (answers.Applications is [var first, ..])
         {
+            Screen.Line($"If {first} runs on this machine, in its shell:");
             Screen.Command($". {ShellWord.Quote(new Applications(layout).EnvironmentOf(first))}");
         }
 

@@ -28,7 +28,7 @@ internal static class EndpointCommand
     private static readonly Option<string[]> Names = new("--name")
     {
         Description =
-            "another DNS name or IP address by which clients reach the endpoint, such as that of a load balancer. It is added to the certificate. Repeat the option for several names",
+            "another DNS name or IP address by which clients reach the endpoint, such as that of a load balancer. Repeat the option for several names",
         HelpName = "NAME",
     };
     private static readonly Option<bool> NewCa = new("--new-ca")
@@ -77,7 +77,7 @@ internal static class EndpointCommand
                 ),
                 CommandLineOptions.Command(
                     "certificate",
-                    "Issue a new certificate for the endpoint, signed by the CA that all servers of the KMS share. Without --name, it keeps its names. If the CA expires within a year, it is renewed too.",
+                    "Issue a new certificate for the endpoint, signed by the CA that all servers of the KMS share. With --name, the given names replace this machine's earlier extra names. If the CA expires within a year, it is renewed too.",
                     "strongroom endpoint certificate --name kms.example.com",
                     CertifyAsync,
                     CommandLineOptions.Directory,

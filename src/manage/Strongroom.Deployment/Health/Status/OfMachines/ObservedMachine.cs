@@ -67,7 +67,7 @@ internal sealed record ObservedMachine(Machine Machine, MachineState? State, str
                 Fault(
                     FindingKind.NotRunning,
                     "it refuses connections, so Strongroom is not running there, or a firewall rejects them",
-                    $"{There("up")}\n{ifLost}"
+                    $"{There("up")}\nIf a service runs Strongroom there, start the service instead.\n{ifLost}"
                 ),
             ],
             _ => [Fault(FindingKind.MachineUnreachable, "it does not answer", $"Repair it or its network.\n{ifLost}")],
