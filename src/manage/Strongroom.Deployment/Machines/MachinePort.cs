@@ -49,6 +49,10 @@ public sealed class MachinePort(IPAddress address, byte[] pin)
     public static async Task<DateTimeOffset?> FindTimeAsync(Machine machine, CancellationToken cancel) =>
         DateTimeOffset.TryParse(await FindAsync(machine, "time", MachineJson.Default.String, cancel), CultureInfo.InvariantCulture, out var time) ? time : null;
 
+    /// <summary>For checks that pass if the machine does not answer. It asks twice, because a busy machine can miss one deadline.</summary>
+    internal static async Task<MachineState?> FindStateWithRetryAsync(Machine machine, CancellationToken cancel) =>
+        await FindStateAsync(machine, cancel) ?? await FindStateAsync(machine, cancel);
+
     /// <summary>Asks a machine which of its own ports it can't connect to on the named one. Null if it does not answer.</summary>
     internal static Task<int[]?> AskForClosedPortsAsync(Machine asked, string name, CancellationToken cancel) =>
         FindAsync(asked, $"closed-ports?machine={name}", MachineJson.Default.Int32Array, cancel);

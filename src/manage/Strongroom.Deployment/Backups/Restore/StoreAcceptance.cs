@@ -6,6 +6,7 @@ using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Machines.Forks;
 using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes.Supervision;
@@ -26,7 +27,6 @@ public sealed class StoreAcceptance(
 )
 {
     private static readonly TimeSpan FollowsWithin = TimeSpan.FromSeconds(20);
-    private static readonly TimeSpan SavedWithin = TimeSpan.FromMinutes(2);
     private readonly ClusterControl _clusters = new(layout);
     private bool _areSignaturesUsed;
 
@@ -118,17 +118,7 @@ public sealed class StoreAcceptance(
         var machines = cluster.Member is { IsRecovering: false } ? new MachineList(layout, cluster).Known : [];
         foreach (var machine in machines)
         {
-            var fork = (await MachinePort.FindStateAsync(machine, cancel))?.Fork;
-            for (
-                var poll = new PollTimer(SavedWithin, time);
-                fork is { OwnBackup: null, HasHistory: not false, HasFailed: false } && !poll.IsOver;
-                await poll.PauseAsync(cancel)
-            )
-            {
-                fork = (await MachinePort.FindStateAsync(machine, cancel))?.Fork;
-            }
-
-            if (fork is { HasHistory: not false })
+            if (await new LostSide(() => MachinePort.FindStateWithRetryAsync(machine, cancel), time).AwaitBackupAsync(cancel) is { } fork)
             {
                 var kept = fork.OwnBackup is { } file ? $"Its keys stay in DIR/backups/{file} there" : "It has no backup of them yet, so keep its disk";
                 progress.Warning($"An acceptance gives up the commits that only the machine {machine.Name} has. {kept}.");

@@ -23,11 +23,12 @@ public static class MachinesReader
     }
 
     /// <summary>Refuses a change of the machines that would fail on one of these. Each must restart its member, and store new keys.</summary>
+    /// <remarks>A machine that does not answer passes, because it must not delay the removal of a stolen one.</remarks>
     internal static Task RequireDiskRoomAsync(IEnumerable<Machine> machines, CancellationToken cancel) =>
         Task.WhenAll(
             machines.Select(async machine =>
             {
-                if (await MachinePort.FindStateAsync(machine, cancel) is { IsDiskFull: true })
+                if (await MachinePort.FindStateWithRetryAsync(machine, cancel) is { IsDiskFull: true })
                 {
                     throw new RefusalException($"The disk of {machine.Name} is full.", "Free some space there, and repeat the command.");
                 }
