@@ -150,6 +150,16 @@ def test_killed_drill_keeps_its_backup(scene: Scene) -> None:
     assert not any(x.files("journal.json"))
 
 
+def test_invitation_asks_for_an_external_key_when_the_hsm_has_one(lab: Lab, snapshots: Snapshots) -> None:
+    scene = snapshots.start(lab, snapshots.first)
+    a = lab["a"]
+    assert "--external-key" not in a.run("strongroom machine invite")
+
+    harms.use_external_key(scene, a)
+
+    assert "--external-key KEY --external-key-env FILE" in a.run("strongroom machine invite")
+
+
 def test_wrong_input_to_join_leaves_nothing_behind(lab: Lab, snapshots: Snapshots) -> None:
     snapshots.start(lab, snapshots.first)
     a, b = lab["a"], lab["b"]
