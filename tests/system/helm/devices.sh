@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# devices.sh [PART…]: runs the chart with a TPM, a PKCS#11 device and backups in S3. Run it with: ./test helm-devices
+# devices.sh [PART…]: runs the chart with a TPM, shares, a PKCS#11 device and backups in S3. Run it with: ./test helm-devices
 # shellcheck source-path=SCRIPTDIR disable=SC2034,SC2154 # frame.sh and the manual's commands share the variables
 . "$(dirname "$0")/cluster.sh"
 
@@ -25,6 +25,20 @@ tpm() {
     decrypts strongroom2-hsm-0
     shows tpm2 in_pod strongroom2-hsm-0 strongroom status --json
     helm uninstall strongroom2
+}
+
+offline_shares() {
+    mkdir -p offline/vault/shares
+    "$repository/artifacts/strongroom/strongroom" ceremony shares --out holders --threshold 2 --holders ana,ben,cem
+    cp holders/share-set.json offline/vault/shares
+    cd offline || exit
+    helm install strongroom3 "$CHART" --set "image=$IMAGE,rootOfTrust.kind=shares"
+    SHARES=$(tail --quiet --lines 1 ../holders/share-*{ana,ben}*.txt) at_terminal "$CHART/ceremony" --name strongroom3 --as alice --as bob create
+    encrypt strongroom3-hsm-0
+    decrypts strongroom3-hsm-{1,2}
+    [ "$(ls vault/shares)" = share-set.json ] || fail "The ceremony has generated shares."
+    cmp {../holders,vault/shares}/share-set.json
+    helm uninstall strongroom3
 }
 
 create_pkcs11_key() {
@@ -78,5 +92,5 @@ pkcs11_and_s3() {
     decrypts "${hsms[@]}"
 }
 
-[ $# -gt 0 ] || set -- tpm pkcs11_and_s3
+[ $# -gt 0 ] || set -- tpm offline_shares pkcs11_and_s3
 run_parts "$@"
