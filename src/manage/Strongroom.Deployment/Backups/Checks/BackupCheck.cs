@@ -154,7 +154,11 @@ public sealed class BackupCheck
 
         if (_own.FirstOrDefault(backup => _regions.IsWaiting(backup) && HadTime(backup.Restored ?? backup.Created)) is { } late)
         {
-            yield return new(BackupProblemKind.NotStored, $"{late.Backup} of {_cluster.Cluster} has not reached the repository {_store} for over an hour", true);
+            yield return new(
+                BackupProblemKind.NotStored,
+                $"{late.Backup} of {_cluster.Cluster} has not reached the repository {_store} for over an hour",
+                true
+            );
         }
 
         var missing = _own.Count(backup => backup.IsMissing);
@@ -168,7 +172,11 @@ public sealed class BackupCheck
         }
         else if (_own.LastOrDefault() is { IsMissing: true } newest)
         {
-            yield return new(BackupProblemKind.Missing, $"{newest.Backup}, the newest backup of {_cluster.Cluster}, is no longer in the repository {_store}", true);
+            yield return new(
+                BackupProblemKind.Missing,
+                $"{newest.Backup}, the newest backup of {_cluster.Cluster}, is no longer in the repository {_store}",
+                true
+            );
         }
         else if (missing > 0)
         {

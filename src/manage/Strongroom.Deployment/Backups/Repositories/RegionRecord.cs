@@ -130,7 +130,8 @@ public sealed record RegionRecord(int Format, string Store)
         return record;
     }
 
-    private static RefusalException NotInS3(string store) => new($"{store} is a folder; S3's options are for a repository in S3.", "--store s3://BUCKET/PREFIX");
+    private static RefusalException NotInS3(string store) =>
+        new($"{store} is a folder; S3's options are for a repository in S3.", "--store s3://BUCKET/PREFIX");
 
     private void RequireFolder(string asGiven)
     {

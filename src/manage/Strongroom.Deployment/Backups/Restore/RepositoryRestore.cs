@@ -102,7 +102,10 @@ public sealed class RepositoryRestore(
         var named = Backup is null ? "" : $" {Backup}";
         var ofCluster = Cluster is null ? "" : $" of {Cluster}";
         var sought = candidates is [] ? $"no backup{named}{ofCluster}" : "no such backup that is whole";
-        throw new RefusalException($"{settings.Store} has {sought}.", "`strongroom backup list` shows its backups. It takes the same options for the repository.");
+        throw new RefusalException(
+            $"{settings.Store} has {sought}.",
+            "`strongroom backup list` shows its backups. It takes the same options for the repository."
+        );
     }
 
     // During a drill, production writes newer backups. This does not set Backup, because a named backup is never doubtful.

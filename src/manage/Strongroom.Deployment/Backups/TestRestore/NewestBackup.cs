@@ -103,7 +103,11 @@ internal sealed class NewestBackup(Layout layout, BackupEntry entry, string? reg
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
         {
-            throw new RefusalException($"Cannot fetch {entry.Backup} from {place.Store}: {failed.Message}", "Repair the repository, and make a new backup.", failed);
+            throw new RefusalException(
+                $"Cannot fetch {entry.Backup} from {place.Store}: {failed.Message}",
+                "Repair the repository, and make a new backup.",
+                failed
+            );
         }
     }
 

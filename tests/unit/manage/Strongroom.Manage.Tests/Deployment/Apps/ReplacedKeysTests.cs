@@ -1,9 +1,9 @@
 using System.Net;
 using Strongroom.Aws.Identities;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Clients.Credentials;
+using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Servers;
-using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Servers.Endpoint.Certifying;
 
 namespace Strongroom.Manage.Tests.Deployment.Apps;
 

@@ -1,4 +1,5 @@
 using Strongroom.Deployment;
+using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Machines.Recovering;
 using Strongroom.Deployment.Procedures.Reporting;
