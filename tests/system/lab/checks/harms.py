@@ -3,7 +3,9 @@
 import json
 import os
 import shutil
+import time
 from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from datetime import datetime, timedelta
 
@@ -96,6 +98,19 @@ def fill_disk(scene: Scene, machine: Machine) -> None:
     with suppress(Unavailable):
         for _ in range(20):
             scene.promises.kms(scene.lab, machine.name, "list_keys")
+
+
+def check_while_full(machine: Machine, check: Callable[[], object]) -> None:
+    """A full disk can end etcd, and its restart frees 60 MiB of its log for a moment. A failed check is repeated only if the disk had room meanwhile."""
+    with ThreadPoolExecutor() as pool:
+        for _ in range(3):
+            running, had_room = pool.submit(check), False
+            while not running.done():
+                had_room |= shutil.disk_usage(machine.disk).free >= 1 << 20
+                time.sleep(0.001)
+            if not (had_room and running.exception()):
+                break
+        running.result()
 
 
 def use_up_inodes(scene: Scene, machine: Machine) -> None:
