@@ -4,7 +4,7 @@ using Strongroom.HsmHost.RootsOfTrust.Shares;
 
 namespace Strongroom.HsmHost.CommandLine;
 
-/// <summary>Reads shares from the terminal without showing them, or from a pipe. In a pipe, empty lines and lines with # are skipped.</summary>
+/// <summary>Reads shares from the terminal without showing them, or from a pipe. Lines that begin with # are skipped, and in a pipe also empty ones.</summary>
 internal static class ShareInput
 {
     private const int MaxLength = 1024;
@@ -31,16 +31,30 @@ internal static class ShareInput
         return text;
     }
 
-    private static SecretBuffer? ReadLine(bool fromPipe, string prompt)
+    private static SecretBuffer? ReadLine(bool fromPipe, string prompt) => fromPipe ? ReadFromPipe() : ReadFromTerminal(prompt);
+
+    private static SecretBuffer? ReadFromTerminal(string prompt)
     {
-        if (!fromPipe)
+        while (true)
         {
             var typed = PassphraseInput.ReadHidden(prompt, "a share");
-            var share = typed.IsEmpty ? null : SecretBuffer.CopyOf(typed.Span);
-            CryptographicOperations.ZeroMemory(typed.Span);
-            return share;
+            try
+            {
+                // People paste a whole file, with its comments.
+                if (typed.Span.TrimStart(" \t"u8) is not [(byte)'#', ..])
+                {
+                    return typed.IsEmpty ? null : SecretBuffer.CopyOf(typed.Span);
+                }
+            }
+            finally
+            {
+                CryptographicOperations.ZeroMemory(typed.Span);
+            }
         }
+    }
 
+    private static SecretBuffer? ReadFromPipe()
+    {
         while (true)
         {
             using var line = SecretLine.Read(SecretPipe.Shared, MaxLength) ?? throw new ShareException("this is not a share: its line is too long");

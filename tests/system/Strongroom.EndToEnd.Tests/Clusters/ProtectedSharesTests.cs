@@ -45,6 +45,22 @@ public sealed class ProtectedSharesTests : IDisposable
     }
 
     [Fact]
+    public void Prompt_skips_the_comments_of_a_pasted_file()
+    {
+        Shell("strongroom ceremony shares --out shares --threshold 2 --holders ana,ben").MustSucceed();
+        CreateSealedHsm();
+        var pasted = Shell("cat shares/share-?-*.txt").MustSucceed().Output;
+        Assert.Contains("\n#", pasted, StringComparison.Ordinal);
+
+        using var terminal = Terminal("strongroom unseal");
+        Answer(terminal, "Share of", pasted);
+
+        Assert.True(terminal.AwaitEnd() == 0, terminal.Text);
+        Assert.DoesNotContain("not a share", terminal.Text, StringComparison.Ordinal);
+        Assert.NotEqual("sealed", _deployment.OnlyHsm().GetProperty("state").GetString());
+    }
+
+    [Fact]
     public void Ceremony_refuses_a_card_key_that_is_missing_weak_ambiguous_or_used_twice()
     {
         Shell(
