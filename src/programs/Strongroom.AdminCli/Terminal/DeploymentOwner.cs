@@ -69,7 +69,7 @@ internal static partial class DeploymentOwner
 
         if (WasRoot)
         {
-            return $"The command runs as the user {Environment.UserName}, who owns the deployment. Use a folder that this user can read and write, such as /tmp.";
+            return $"The command runs as the user {Environment.UserName}, who owns the deployment. Give this user access to the path, for example with chown, or choose another path.";
         }
 
         // The host of a container knows its user only by the number.

@@ -43,6 +43,10 @@ public sealed class BalancerConfiguration(Layout layout, Machine[] machines)
         var text = new StringBuilder(
             $"""
             global
+                # If root starts HAProxy, enable the next two lines, so that it gives up root's rights.
+                # user haproxy
+                # group haproxy
+
                 # After a reload, the old process checks no server. So it must not keep its connections.
                 hard-stop-after 5s
 
