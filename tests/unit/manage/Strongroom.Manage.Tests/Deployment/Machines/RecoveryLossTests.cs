@@ -1,4 +1,3 @@
-using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Machines.Recovering;
