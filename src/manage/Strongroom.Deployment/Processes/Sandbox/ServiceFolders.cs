@@ -53,8 +53,7 @@ public static class ServiceFolders
         string.Join(
             "\n  ",
             [
-                "Check first that the folder is mounted, if it is on another disk or machine.",
-                "Let the service's user write there. Then, as root, allow the folder in the service's unit. The HSMs go on:",
+                "If the folder is not mounted, mount it. Otherwise let the service's user write there. Then, as root, allow the folder in the service's unit. The HSMs go on:",
                 .. ServiceSandbox.Commands(service, [ServiceSandbox.Writable(folder)]),
                 $"systemctl kill --kill-whom=main --signal=KILL {service}",
             ]
