@@ -22,7 +22,7 @@ public sealed class FipsManualTests
             new("signatures", "mechanisms with SHA-1", Uses(0x6, Use.Sign), Uses(0xE, Use.Sign), Uses(0x1042, Use.Sign)),
             new("signatures", "a hash that is weaker than the curve or parameter set", Uses(0x1044, Use.Sign), Uses(0x23, Use.Sign)),
             new("signatures", "a PSS salt that is longer than the hash", Uses(0x43, Use.Sign, call => call with { Bits = 33 })),
-            new(StrictSignatures, "a hash from the caller that is SHA-1 or weaker than the curve", Guarded(new(Ckm.Ecdsa), Use.Sign, TestKeys.P256.Private)),
+            new(StrictSignatures, "a caller-supplied hash that is SHA-1 or weaker than the curve", Guarded(new(Ckm.Ecdsa), Use.Sign, TestKeys.P256.Private)),
             new(
                 StrictSignatures,
                 "and RSA input that is not a SHA-2 or SHA-3 hash",
@@ -62,7 +62,7 @@ public sealed class FipsManualTests
             new("AES", "derivation by encrypting data", Uses(0x1104, Use.Derive), Uses(0x1105, Use.Derive)),
             new("triple DES", "generating or deriving keys", Generates(new(0x131))), // FipsSweepTests tries the derivations.
             new("triple DES", "encrypting", Uses(0x132, Use.Encrypt), Uses(0x133, Use.Encrypt), Uses(0x136, Use.Encrypt)),
-            new("secrets", "creating a MAC or deriving with less than 112 bits", UsesShortKey(0x251, Use.Sign), UsesShortKey(0x402A, Use.Derive)),
+            new("secrets", "using secrets below 112 bits for MAC creation or derivation", UsesShortKey(0x251, Use.Sign), UsesShortKey(0x402A, Use.Derive)),
             new("secrets", "MACs below 32 bits", Uses(0x252, Use.Sign, call => call with { Bits = 3 })),
             new(
                 "secrets",
