@@ -100,7 +100,9 @@ client_files() {
 }
 
 server_files() {
-    put 755 "$built/strongroom-hsm" "$lib"
+    # The kernel protects the start of a program from its own user only if that user can't read it. A planned restart depends on that.
+    put 711 "$built/strongroom-hsm" "$lib"
+    install -m 644 <(cd "$built" && sha256sum strongroom-hsm) "$tree$lib/strongroom-hsm.sha256"
     put 644 "$built/libe_sqlite3.so" "$lib"
     put 755 packaging/prepare-service "$lib"
     put 644 packaging/systemd/* /usr/lib/systemd/system

@@ -229,6 +229,16 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
     /// <summary>Makes the acceptance of a restored backup begin an epoch after this one.</summary>
     public Task SkipEpochsAsync(ulong last, CancellationToken cancel = default) => CallAsync<SkipEpochsRequest, SkipEpochsReply>(new(last), cancel);
 
+    /// <summary>Makes the HSM restart into the installed program without being sealed.</summary>
+    /// <returns>Why it can't, or null.</returns>
+    public async Task<string?> RestartAsync(string program, bool checkOnly, CancellationToken cancel = default) =>
+        await CallAsync<RestartRequest, RestartReply>(new(program, checkOnly), cancel).ConfigureAwait(false) is { Obstacle: not "" } reply
+            ? reply.Obstacle
+            : null;
+
+    /// <summary>Makes the HSM check the approvals of a job, and do its part.</summary>
+    public Task RunJobAsync(RunJobRequest request, CancellationToken cancel = default) => CallAsync<RunJobRequest, RunJobReply>(request, cancel);
+
     /// <summary>Returns the request for these acts. Returns null if there is none and <paramref name="request"/> does not ask to create it.</summary>
     public async Task<WirePendingRequest?> OpenRequestAsync(OpenRequestRequest request, CancellationToken cancel = default) =>
         (await CallAsync<OpenRequestRequest, OpenRequestReply>(request, cancel).ConfigureAwait(false)).Requests is [var found] ? found : null;

@@ -57,11 +57,14 @@ public sealed partial class Module : IAsyncDisposable
         Crypto = new CryptoRequests(parts.Mode, parts.State, parts.Journal, parts.Sessions, parts.Logins, parts.Operations);
 
         Cluster = new ClusterRequests(parts.Options, parts.Mode, parts.State, parts.Committer, parts.Journal, parts.Logins, parts.Gate);
+        var jobs = new SharedRecords.JobRules(parts.State, parts.Options.Hsm);
+        Jobs = new JobRequests(parts.State, parts.Committer, jobs);
         SharedRecords = new SharedRecordRequests(
             parts.State,
             parts.Committer,
             parts.Journal,
             parts.Requests,
+            jobs,
             new Time.Clock(parts.Options.Clock, parts.Options.BootClock)
         );
         Approvals = parts.Requests;
@@ -190,6 +193,8 @@ public sealed partial class Module : IAsyncDisposable
 
     /// <summary>Stores the settings that the cluster's machines share.</summary>
     public SharedRecordRequests SharedRecords { get; }
+
+    public JobRequests Jobs { get; }
 
     public RightsRequests Rights { get; }
 

@@ -50,6 +50,7 @@ internal sealed class RecordFollower(ClusterView view, LiveKeys live, Clock cloc
                     SharedRecord.Prefix,
                     RequestRecord.Prefix,
                     ApprovalRequests.Newest,
+                    SharedRecords.JobRules.MarkPrefix,
                     FormerPassword.Prefix,
                     GcmUnwrapRecord.Path,
                     TrailAnchors.Prefix,

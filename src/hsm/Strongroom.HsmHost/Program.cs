@@ -25,7 +25,7 @@ static async Task<int> RunAsync(string[] words, bool isStep)
         var arguments = Arguments.Parse(words);
 
         // The other commands read no secret.
-        if (!isStep && arguments.Verb is not ("zeroize" or "try-fips" or "help"))
+        if (!isStep && arguments.Verb is not ("zeroize" or "try-fips" or "try-start" or "help"))
         {
             // Only the launcher starts these two. People also type the others in a shell.
             if (arguments.Verb is not ("run" or "create"))
@@ -48,6 +48,7 @@ static async Task<int> RunAsync(string[] words, bool isStep)
             "zeroize" => await ZeroizeHsmCommand.RunAsync(arguments),
             "try-external-key" => TryExternalKeyCommand.Run(arguments),
             "try-fips" => TryFipsCommand.Run(arguments),
+            "try-start" => TryStartCommand.Run(arguments),
             _ => Usage.Print(Console.Out),
         };
     }

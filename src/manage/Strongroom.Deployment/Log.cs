@@ -84,6 +84,12 @@ internal static partial class Log
     [LoggerMessage(1099, LogLevel.Warning, "etcd's files were not shared: {Cause}")]
     public static partial void NotShared(this ILogger log, string cause);
 
+    [LoggerMessage(1096, LogLevel.Information, "job: {Step}")]
+    public static partial void JobStep(this ILogger log, string step);
+
+    [LoggerMessage(1097, LogLevel.Warning, "this machine can't do its part of a job now: {Cause}")]
+    public static partial void JobNotRun(this ILogger log, string cause);
+
     [LoggerMessage(EventId = 1091, Message = "new finding {Code}: {Cause}")]
     public static partial void FindingBegan(this ILogger log, LogLevel level, string code, string cause);
 

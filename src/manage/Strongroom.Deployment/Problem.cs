@@ -77,4 +77,10 @@ public enum Problem
 
     /// <summary>Another machine has refused the request, and would do so again.</summary>
     Rejected,
+
+    /// <summary>Somebody must enter a passphrase or shares on this machine, and there is no terminal.</summary>
+    NeedsPerson,
+
+    /// <summary>A backup is written and verified, but it has not reached the backup repository.</summary>
+    BackupNotStored,
 }

@@ -10,6 +10,7 @@ using Strongroom.AdminCli.Development;
 using Strongroom.AdminCli.Hsms;
 using Strongroom.AdminCli.Iam;
 using Strongroom.AdminCli.Init;
+using Strongroom.AdminCli.Jobs;
 using Strongroom.AdminCli.KmipServing;
 using Strongroom.AdminCli.Kms;
 using Strongroom.AdminCli.Machines;
@@ -58,6 +59,9 @@ var root = new RootCommand("Strongroom: a CloudHSM and a KMS that you run yourse
     ConfigCommand.Create(),
     ApplyCommand.Create(),
     ApproveCommand.Create(),
+    UpgradeCommand.Create(),
+    JobCommands.Create(),
+    ReplaceSharesCommand.Create(),
     StatusCommand.Create(),
     ReadyCommand.Create(),
     ConsoleCommand.Create(),

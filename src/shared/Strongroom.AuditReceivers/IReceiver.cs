@@ -11,6 +11,10 @@ public interface IReceiver : IAsyncDisposable
     /// <exception cref="IOException">The receiver did not accept the items. They will be sent again.</exception>
     Task<Rejection?> SendAsync(IReadOnlyList<ForwardedMessage> items, CancellationToken cancel);
 
+    /// <summary>Checks that the receiver would accept records, without sending any.</summary>
+    /// <exception cref="IOException">It would not.</exception>
+    Task ProbeAsync(CancellationToken cancel) => SendAsync([], cancel);
+
     /// <summary>Whether records that counted as sent may be lost. The next call sends them again, even if it has no items.</summary>
     bool MustRepeat => false;
 }

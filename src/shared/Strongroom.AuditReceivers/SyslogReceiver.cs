@@ -48,10 +48,17 @@ internal sealed class SyslogReceiver(DnsEndPoint to, string? caFile) : IReceiver
             bytes.Write(message);
         }
 
+        await TryAsync(DeliverAsync(bytes.ToArray(), cancel), cancel);
+        return null;
+    }
+
+    public Task ProbeAsync(CancellationToken cancel) => TryAsync(ConnectAsync(cancel), cancel);
+
+    private async Task TryAsync(Task exchange, CancellationToken cancel)
+    {
         try
         {
-            await DeliverAsync(bytes.ToArray(), cancel);
-            return null;
+            await exchange;
         }
         catch (Exception e)
             when (e is IOException or SocketException or AuthenticationException || (e is OperationCanceledException && !cancel.IsCancellationRequested))

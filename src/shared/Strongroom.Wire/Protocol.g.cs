@@ -326,6 +326,8 @@ public enum Function : ulong
     AnchorTrail = 240,
     ListTrails = 241,
     ListDepartures = 248,
+    Restart = 249,
+    RunJob = 250,
     AcceptStoreAndWaive = 242,
     ProveBackup = 243,
     CompareBackups = 244,
@@ -9992,6 +9994,96 @@ public readonly record struct ListDeparturesReply(WireFormerHsm[] Hsms) : IWireF
     public void Write(CborWriter writer)
     {
         Fields.WriteList(writer, Hsms, static (w, item) => item.Write(w));
+    }
+}
+
+/// <summary>Makes the HSM hand its root key to the installed program, which then runs in the same process. The reply comes before the restart. Since 0.11.0.</summary>
+/// <param name="Program">the program that the caller expects. The HSM only compares it with its own path</param>
+/// <param name="CheckOnly">true: only tell whether it would restart</param>
+public readonly record struct RestartRequest(string Program, bool CheckOnly) : IWireRequest<RestartRequest, RestartReply>
+{
+    public const int FieldCount = 2;
+
+    static int IWireFields<RestartRequest>.Count => FieldCount;
+
+    static Function IWireRequest<RestartRequest, RestartReply>.Function => Function.Restart;
+
+    public static RestartRequest Read(CborReader reader)
+    {
+        var @program = Fields.Text(reader, 4096, "RestartRequest.Program");
+        var @checkOnly = reader.ReadBoolean();
+        return new RestartRequest(@program, @checkOnly);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Program);
+        Fields.Write(writer, CheckOnly);
+    }
+}
+
+/// <summary>Answers Restart.</summary>
+/// <param name="Obstacle">why it can't stay unsealed, and so has not restarted; or empty</param>
+public readonly record struct RestartReply(string Obstacle) : IWireFields<RestartReply>
+{
+    public const int FieldCount = 1;
+
+    static int IWireFields<RestartReply>.Count => FieldCount;
+
+    public static RestartReply Read(CborReader reader)
+    {
+        var @obstacle = Fields.Text(reader, 1024, "RestartReply.Obstacle");
+        return new RestartReply(@obstacle);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Obstacle);
+    }
+}
+
+/// <summary>Checks that admins have approved an open job, and does this HSM's part of it. Repeating it changes nothing. Since 0.11.0.</summary>
+/// <param name="Name">shares, certificates, repository or receiver</param>
+/// <param name="Content">the job's shared record, as the caller has read it</param>
+/// <param name="CheckOnly">true: only check the approvals</param>
+public readonly record struct RunJobRequest(string Name, ReadOnlyMemory<byte> Content, bool CheckOnly) : IWireRequest<RunJobRequest, RunJobReply>
+{
+    public const int FieldCount = 3;
+
+    static int IWireFields<RunJobRequest>.Count => FieldCount;
+
+    static Function IWireRequest<RunJobRequest, RunJobReply>.Function => Function.RunJob;
+
+    public static RunJobRequest Read(CborReader reader)
+    {
+        var @name = Fields.Text(reader, 32, "RunJobRequest.Name");
+        var @content = Fields.Bytes(reader, 60000, "RunJobRequest.Content");
+        var @checkOnly = reader.ReadBoolean();
+        return new RunJobRequest(@name, @content, @checkOnly);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Name);
+        Fields.Write(writer, Content);
+        Fields.Write(writer, CheckOnly);
+    }
+}
+
+/// <summary>Answers RunJob.</summary>
+public readonly record struct RunJobReply() : IWireFields<RunJobReply>
+{
+    public const int FieldCount = 0;
+
+    static int IWireFields<RunJobReply>.Count => FieldCount;
+
+    public static RunJobReply Read(CborReader reader)
+    {
+        return new RunJobReply();
+    }
+
+    public void Write(CborWriter writer)
+    {
     }
 }
 

@@ -117,6 +117,8 @@ public sealed partial class FolderOrderTests
             "Processes/UserSeparation",
             "Servers/Trail/Reading",
             "Servers/Trail/Delivering",
+            "Machines/Moving",
+            "Procedures/Jobs",
             "Health/Rules",
         ],
     };

@@ -15,8 +15,9 @@ internal static class SharedJson
         record is { Content.IsEmpty: false } ? JsonNode.Parse(record.Content.Span, documentOptions: Strict) : null;
 
     /// <summary>Returns the value of a record under <see cref="Settings"/>. Returns null if the setting has its default.</summary>
-    public static JsonNode? ReadSetting(SharedRecord? record) =>
-        (string?)Read(record)?["json"] is { } value ? JsonNode.Parse(value, documentOptions: Strict) : null;
+    public static JsonNode? ReadSetting(SharedRecord? record) => Parse((string?)Read(record)?["json"]);
+
+    public static JsonNode? Parse(string? json) => json is null ? null : JsonNode.Parse(json, documentOptions: Strict);
 
     /// <summary>Whether an exception means that a record does not have the expected form.</summary>
     public static bool IsMalformed(Exception failure) =>

@@ -350,9 +350,11 @@ public sealed class ApprovalRequests
         // Release 0.10.0 reads no request of the service Quorum.
         bool isTooOld =
             _state.Membership.WrittenForm < ModuleRecord.Form || (wanted.Service == QuorumService.Quorum && !_state.Membership.CanAllRead(FormRecord.OnDemand));
+        // Without a quorum, any admin's password approves a job.
+        bool needsKeys = _state.Quorum.Of(wanted.Service) > 1 || !wanted.Text.StartsWith(ApprovalActs.JobBeginning, StringComparison.Ordinal);
         return isTooOld ? Proposal.Refuse<Outcome<RequestInfo>>(TooOld)
             : Find(wanted.Text, wanted.Service) is { } known ? Proposal.Refuse<Outcome<RequestInfo>>(known)
-            : Quorum.Approvers.AmongAdmins(_state.Users, view) < _state.Quorum.Of(wanted.Service) ? Proposal.Refuse<Outcome<RequestInfo>>(NoKeys)
+            : needsKeys && Quorum.Approvers.AmongAdmins(_state.Users, view) < _state.Quorum.Of(wanted.Service) ? Proposal.Refuse<Outcome<RequestInfo>>(NoKeys)
             : Waiting.Count() >= MaxWaiting || Stored.Count() - expired.Length >= MaxStored ? Proposal.Refuse<Outcome<RequestInfo>>(TooMany)
             : Proposal.Write<Outcome<RequestInfo>>(Describe(request), [request.Put(), newest, .. expired]);
     }

@@ -42,6 +42,8 @@ public sealed class ClusterRequests
 
     public bool AllowsLocalSocket => _state.Settings.LocalSocket;
 
+    public bool AllowsUnsealedRestart => _state.Settings.RestartUnsealed;
+
     public bool RequiresFipsProvider => _state.Settings.RequireFipsProvider;
 
     /// <summary>Whether this HSM must not serve, because the cluster requires a FIPS provider.</summary>

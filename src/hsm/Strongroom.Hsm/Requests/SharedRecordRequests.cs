@@ -24,10 +24,10 @@ public sealed class SharedRecordRequests
     private readonly ApprovalRequests _requests;
     private readonly SharedRecordGuard _guard;
 
-    internal SharedRecordRequests(ClusterView state, Committer committer, Journal journal, ApprovalRequests requests, Clock clock)
+    internal SharedRecordRequests(ClusterView state, Committer committer, Journal journal, ApprovalRequests requests, JobRules jobs, Clock clock)
     {
         (_state, _committer, _journal, _requests, _clock) = (state, committer, journal, requests, clock);
-        _guard = new(state, requests, clock);
+        _guard = new(state, requests, jobs, clock);
     }
 
     private bool IsSupported => _state.Membership.WrittenForm >= SharedRecord.Form;
@@ -109,12 +109,12 @@ public sealed class SharedRecordRequests
         Change change = record.Content.IsEmpty ? Change.Delete(path) : Change.Put(path, record.Write());
         if (needs.Act is null)
         {
-            return Proposal.Write<Outcome<ulong>>(next.Version, change);
+            return Proposal.Write<Outcome<ulong>>(next.Version, [change, .. needs.Changes]);
         }
 
         if (_requests.Permit(needs.Act, QuorumService.Cluster, isFinal: !needs.IsStep) is { } mandate && mandate.Refuse(view) is null)
         {
-            return Proposal.Write<Outcome<ulong>>(next.Version, [change, .. mandate.UseUp(view)]);
+            return Proposal.Write<Outcome<ulong>>(next.Version, [change, .. needs.Changes, .. mandate.UseUp(view)]);
         }
 
         unapproved = needs.Act;

@@ -88,6 +88,12 @@ internal sealed record ClusterSetting(
             IsOpen: true
         ),
         new(
+            "restart-unsealed",
+            settings => Word(settings.RestartUnsealed),
+            (settings, value) => Switch(value) is { } on ? settings with { RestartUnsealed = on } : null,
+            IsOpen: true
+        ),
+        new(
             "local-socket",
             settings => Word(settings.LocalSocket),
             (settings, value) => Switch(value) is { } on ? settings with { LocalSocket = on } : null,

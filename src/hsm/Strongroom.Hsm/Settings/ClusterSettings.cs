@@ -63,8 +63,11 @@ public sealed record ClusterSettings(bool Pkcs1Decryption)
     /// <summary>Whether admins' passwords can take the place of their approval keys while the cluster serves.</summary>
     public bool PasswordApprovals { get; init; } = true;
 
+    /// <summary>Whether an HSM may hand its root key to the installed program in a planned restart.</summary>
+    public bool RestartUnsealed { get; init; } = true;
+
     /// <summary>Whether these settings need the record format <see cref="Membership.FormRecord.OnDemand"/>.</summary>
-    internal bool NeedsNewestForm => NamedApprovals || !PasswordApprovals;
+    internal bool NeedsNewestForm => NamedApprovals || !PasswordApprovals || !RestartUnsealed;
 
     /// <summary>Whether only HSMs that know the record format <see cref="Form"/> can read these settings.</summary>
     internal bool NeedsForm => ShortWrapTags || ApproveRights || StrictFips || RequireFipsProvider || !LocalSocket;

@@ -33,6 +33,11 @@ internal sealed class MachineListRules(ClusterView state, ApprovalRequests reque
             return OfUpdate(before, after);
         }
 
+        if (before is not null && IsMove(before, after))
+        {
+            return new(MachineActs.Move(before.Name, before.Address, after.Address, after.ComputePin()));
+        }
+
         if (after.IsStolen)
         {
             return Refused;
@@ -40,6 +45,13 @@ internal sealed class MachineListRules(ClusterView state, ApprovalRequests reque
 
         return BeginsList(before, after) ? Requirement.None : OfAddition(after);
     }
+
+    // Only the address and the certificate change, so the machine keeps its HSMs, its KMS server and its vote.
+    private static bool IsMove(ListedMachine before, ListedMachine after) =>
+        before is { Stage: ListedMachine.Member, IsBeingRemoved: false, IsStolen: false }
+        && before.Address != after.Address
+        && before.Hsms.SequenceEqual(after.Hsms)
+        && before with { Address = after.Address, Certificate = after.Certificate, Hsms = after.Hsms } == after;
 
     private Requirement OfUpdate(ListedMachine before, ListedMachine after)
     {

@@ -7,4 +7,7 @@ namespace Strongroom.Hsm.SharedRecords;
 internal sealed record Requirement(string? Act = null, bool IsStep = false, Cause? Refusal = null)
 {
     public static Requirement None { get; } = new();
+
+    /// <summary>Further changes that belong in the same commit.</summary>
+    public Store.Commits.Change[] Changes { get; init; } = [];
 }

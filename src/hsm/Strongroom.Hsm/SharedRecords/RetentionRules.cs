@@ -9,10 +9,11 @@ namespace Strongroom.Hsm.SharedRecords;
 /// <summary>Decides which changes of shared records make a deployment keep fewer logs or backups, and describes them for the admins.</summary>
 internal static class RetentionRules
 {
+    public const string Regions = SharedJson.Settings + "regions/";
+
     private const string Deletion = "deletions/newest",
         OfApi = SharedJson.Settings + "api/",
-        Backups = OfApi + "backup-",
-        Regions = SharedJson.Settings + "regions/";
+        Backups = OfApi + "backup-";
 
     // The defaults of the programs that use these records.
     private const int BackupDays = 90,
@@ -75,7 +76,7 @@ internal static class RetentionRules
 
     private static string? AddressOf(JsonNode? receiver) => receiver?["to"]?.ToJsonString();
 
-    private static string ConnectionOf(JsonNode? receiver)
+    public static string ConnectionOf(JsonNode? receiver)
     {
         string kind = receiver?["kind"]?.ToJsonString() ?? "\"syslog\"";
         string trusted = receiver?["ca"] is { } authority ? $"the CA {Fingerprint(authority)}" : "the host's CAs";
@@ -107,17 +108,21 @@ internal static class RetentionRules
         return hasRepository && !JsonNode.DeepEquals(before, after) ? act : null;
     }
 
-    // Anybody can list requests, so they must not show the key.
+    // Anybody can list requests, so they must not show a key.
     private static string DescribeRepository(JsonNode? before, JsonNode after)
     {
-        IEnumerable<string> settings =
-            from setting in after["store"]?.AsObject() ?? []
+        string key = JsonNode.DeepEquals(before?["key"], after["key"]) ? "the same region key" : $"the region key {Fingerprint(after["key"])}";
+        return $"{DescribeStore(after["store"])}, with {key}";
+    }
+
+    public static string DescribeStore(JsonNode? store) =>
+        string.Join(
+            ", ",
+            from setting in store?.AsObject() ?? []
             where setting.Value is not null
             orderby setting.Key != "store"
-            select $"{JsonEncodedText.Encode(setting.Key)} {(setting.Key == "s3_authorities" ? Fingerprint(setting.Value) : setting.Value!.ToJsonString())}";
-        string key = JsonNode.DeepEquals(before?["key"], after["key"]) ? "the same region key" : $"the region key {Fingerprint(after["key"])}";
-        return $"{string.Join(", ", settings)}, with {key}";
-    }
+            select $"{JsonEncodedText.Encode(setting.Key)} {(setting.Key is "s3_authorities" or "s3_secret" ? Fingerprint(setting.Value) : setting.Value!.ToJsonString())}"
+        );
 
     private static string Fingerprint(JsonNode? text) => $"SHA-256:{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes((string?)text ?? "")))}";
 }

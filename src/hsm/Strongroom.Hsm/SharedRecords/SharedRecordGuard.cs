@@ -4,8 +4,8 @@ using Strongroom.Store.Commits;
 
 namespace Strongroom.Hsm.SharedRecords;
 
-/// <summary>The one place that decides which changes of shared records need approvals. Without a quorum for the service Cluster, none does.</summary>
-internal sealed class SharedRecordGuard(ClusterView state, ApprovalRequests requests, Clock clock)
+/// <summary>The one place that decides which changes of shared records need approvals. Without a quorum for the service Cluster, only jobs do.</summary>
+internal sealed class SharedRecordGuard(ClusterView state, ApprovalRequests requests, JobRules jobs, Clock clock)
 {
     // The protocol can't list a longer request.
     private const int MaxActLength = 4096;
@@ -42,13 +42,21 @@ internal sealed class SharedRecordGuard(ClusterView state, ApprovalRequests requ
 
         try
         {
-            return IsOn ? Judge(record) : Requirement.None;
+            if (JobRules.IsMeant(record.Name))
+            {
+                return RequireReadable(jobs.Of(view, record));
+            }
+
+            return IsOn ? RequireReadable(Judge(record)) : Requirement.None;
         }
         catch (Exception failure) when (SharedJson.IsMalformed(failure))
         {
             return new(Refusal: Malformed);
         }
     }
+
+    private static Requirement RequireReadable(Requirement needs) =>
+        needs.Act is { } act && (act.Length > MaxActLength || act.AsSpan().ContainsAnyExceptInRange(' ', '~')) ? new(Refusal: Malformed) : needs;
 
     private Requirement Judge(SharedRecord record)
     {
@@ -58,11 +66,11 @@ internal sealed class SharedRecordGuard(ClusterView state, ApprovalRequests requ
         }
 
         string? act = RetentionRules.FindAct(state.Shared, record);
-        if (act is null || (clock.Now.SinceBoot < _restoreEnds && RetentionRules.IsSetByRestore(record.Name)))
+        if (act is null || jobs.Permits(record) || (clock.Now.SinceBoot < _restoreEnds && RetentionRules.IsSetByRestore(record.Name)))
         {
             return Requirement.None;
         }
 
-        return act.Length > MaxActLength || act.AsSpan().ContainsAnyExceptInRange(' ', '~') ? new(Refusal: Malformed) : new(act);
+        return new(act);
     }
 }

@@ -8,34 +8,43 @@ namespace Strongroom.HsmHost.AuditForwarding;
 /// <summary>All receivers of an HSM's audit log. A slow receiver does not delay the others.</summary>
 internal sealed class Receivers : IAsyncDisposable
 {
-    private readonly List<(Forwarder Forwarder, ForwardedAuditLog Log)> _all = [];
+    private readonly StateDirectory _state;
+    private readonly string _folder;
     private readonly Module _module;
+    private readonly ILogger _logger;
+
+    // Only steps replace the array. Requests for metrics read it at any time.
+    private volatile (Forwarder Forwarder, ForwardedAuditLog Log)[] _all = [];
 
     /// <summary>Starts forwarding to every receiver in the settings.</summary>
     public Receivers(StateDirectory state, string folder, Module module, ILoggerFactory loggers)
     {
-        _module = module;
-        var logger = loggers.CreateLogger("Strongroom.Forwarding");
+        (_state, _folder, _module, _logger) = (state, folder, module, loggers.CreateLogger("Strongroom.Forwarding"));
         foreach (var settings in state.Hsm.Audit.Forward)
         {
-            var log = new ForwardedAuditLog(new LocalFeed(module, folder), ForwardPosition.FileOf(state, settings));
-            var forwarder = new Forwarder(
-                settings.Name,
-                settings.Connect(("strongroom-hsm", Product.Version)),
-                log,
-                text => Log.Forwarding(logger, text),
-                TimeProvider.System
-            )
-            {
-                Interval = TimeSpan.FromMilliseconds(200),
-            };
-            _all.Add((forwarder, log));
-            forwarder.Start();
+            Start(settings);
         }
     }
 
     /// <summary>One metric for each receiver that fails now, and for each that has rejected a record within the last day.</summary>
     public IEnumerable<Counter> Failing => _all.SelectMany(one => TroublesOf(one.Forwarder)).Where(counter => counter.Value == 1);
+
+    public void Start(ForwardSettings settings)
+    {
+        var log = new ForwardedAuditLog(new LocalFeed(_module, _folder), ForwardPosition.FileOf(_state, settings));
+        var forwarder = new Forwarder(
+            settings.Name,
+            settings.Connect(("strongroom-hsm", Product.Version)),
+            log,
+            text => Log.Forwarding(_logger, text),
+            TimeProvider.System
+        )
+        {
+            Interval = TimeSpan.FromMilliseconds(200),
+        };
+        _all = [.. _all, (forwarder, log)];
+        forwarder.Start();
+    }
 
     /// <summary>Returns the metrics of all receivers.</summary>
     public IEnumerable<Counter> Read() => _all.SelectMany(one => MetricsOf(one.Forwarder, one.Log, _module.Audit.LastEvent));

@@ -15,6 +15,7 @@ internal sealed class Arguments
         ["zeroize"] = ["--state", "--hsm"],
         ["try-fips"] = ["--fips-module", "--fips-config"],
         ["try-external-key"] = ["--state"],
+        ["try-start"] = ["--state"],
         ["help"] = [],
     };
 
@@ -36,6 +37,7 @@ internal sealed class Arguments
         ],
         ["set-root-of-trust"] = ["--root-of-trust", "--share-set", "--tpm", "--pcrs", "--external-key", "--external-key-env"],
         ["zeroize"] = ["--reason"],
+        ["run"] = ["--key-from"],
         ["restore"] = ["--root-key", "--kms-store", "--kms-files", "--at-least"],
     };
 

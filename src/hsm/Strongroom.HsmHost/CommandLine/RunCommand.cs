@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Console;
+using Strongroom.Files;
 using Strongroom.HsmHost.Control;
 using Strongroom.HsmHost.Hardening;
 using Strongroom.HsmHost.Lifecycle;
@@ -22,10 +23,34 @@ internal static class RunCommand
 
     public static async Task<int> RunAsync(Arguments arguments)
     {
+        var state = Path.GetFullPath(arguments["--state"]);
+        var (exitCode, restart) = await ServeAsync(state, arguments);
+        if (restart?.Pipe is not { } pipe)
+        {
+            return exitCode;
+        }
+
+        Directory.SetCurrentDirectory("/");
+        string[] command =
+        [
+            restart.Program.Path,
+            "run",
+            "--state",
+            state,
+            "--key-from",
+            $"{KeyPipe.PassOn(pipe)}",
+            .. arguments.Has("--exit-with-parent") ? ["--exit-with-parent"] : (string[])[],
+        ];
+        throw new StartRefusedException(ProcessImage.Replace(command[0], command, ClosedStart.ListCleanVariables()));
+    }
+
+    private static async Task<(int ExitCode, RestartSteps? Restart)> ServeAsync(string folder, Arguments arguments)
+    {
         FreedMemory.Overwrite();
         using var loggers = LoggerFactory.Create(Configure);
         var logger = loggers.CreateLogger("Strongroom.Life");
-        using var state = StateDirectory.Open(Path.GetFullPath(arguments["--state"]));
+        using var state = StateDirectory.Open(folder);
+        using var handed = ReceiveKey(arguments, state.Hsm);
         MemoryLock.IsOptional = arguments.Has("--development") && state.Hsm.RootOfTrust == RootOfTrustKind.File;
         if (!Zeroization.HasBegun(state.Path))
         {
@@ -41,7 +66,7 @@ internal static class RunCommand
             _ = Task.Run(() => WatchParent(Stop));
         }
 
-        var hsm = new HsmLifecycle(state, loggers, TimeProvider.System);
+        var hsm = new HsmLifecycle(state, loggers, TimeProvider.System) { Handed = handed };
         await using (hsm)
         {
             await using var control = ControlListener.Start(state.ControlSocket, hsm, loggers.CreateLogger("Strongroom.Control"));
@@ -58,7 +83,7 @@ internal static class RunCommand
                 // The process was told to stop while it waited for the store.
             }
 
-            if (await Task.WhenAny(stopCause.Task, hsm.Failed) == hsm.Failed)
+            if (await Task.WhenAny(stopCause.Task, hsm.Failed, hsm.Restarts.Planned) == hsm.Failed)
             {
                 await Task.WhenAny(stopCause.Task, Task.Delay(FailedLingers), hsm.Zeroizing.Zeroized);
                 if (hsm.Zeroizing.IsZeroizing)
@@ -68,13 +93,14 @@ internal static class RunCommand
                     _ = ExitAfterAsync(CleanStopWithin);
                 }
 
-                return FailedExitCode;
+                return (FailedExitCode, null);
             }
 
-            Log.Stopping(logger, await stopCause.Task);
+            Log.Stopping(logger, stopCause.Task.IsCompleted ? await stopCause.Task : "it restarts into the installed program");
+            await Task.Delay(hsm.Restarts.Planned.IsCompleted ? AnswerLeavesWithin : TimeSpan.Zero);
         }
 
-        return 0;
+        return (0, stopCause.Task.IsCompleted || hsm.Failed.IsCompleted ? null : hsm.Restarts);
 
         void StopBySignal(PosixSignalContext signal, string cause)
         {
@@ -87,6 +113,18 @@ internal static class RunCommand
             stopCause.TrySetResult(cause);
             starting.Cancel();
         }
+    }
+
+    private static HandedKey? ReceiveKey(Arguments arguments, HsmFile hsm)
+    {
+        if (arguments.Find("--key-from") is not { } text)
+        {
+            return null;
+        }
+
+        return ushort.TryParse(text, out var descriptor) && File.Exists($"/proc/self/fd/{descriptor}")
+            ? HandedKey.Receive(descriptor, hsm)
+            : throw new UsageException("--key-from is only for an HSM that restarts itself");
     }
 
     private static async Task ExitAfterAsync(TimeSpan delay)

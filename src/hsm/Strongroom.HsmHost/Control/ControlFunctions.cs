@@ -168,6 +168,8 @@ internal static class ControlFunctions
         Of<ProveBackupRequest, ProveBackupReply>(async (hsm, request, cancel) => new ProveBackupReply(await hsm.Forks.ProveAsync(request.Path, cancel))),
         Of<CompareBackupsRequest, CompareBackupsReply>(async (hsm, request, cancel) => await hsm.Forks.CompareAsync(request.Backups, cancel)),
         Of<BackupCopyRequest, BackupCopyReply>(async (hsm, request, cancel) => await hsm.Forks.BackUpCopyAsync(request, cancel)),
+        Of<RestartRequest, RestartReply>(async (hsm, request, cancel) => new RestartReply(await hsm.Restarts.PlanAsync(request, cancel) ?? "")),
+        Of<RunJobRequest, RunJobReply>(async (hsm, request, cancel) => (await hsm.Jobs.RunAsync(request, cancel)).With(new RunJobReply())),
         Of<SkipEpochsRequest, SkipEpochsReply>(
             async (hsm, request, cancel) =>
             {

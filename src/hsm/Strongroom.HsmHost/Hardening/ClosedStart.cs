@@ -1,5 +1,7 @@
 using System.Collections;
+using System.Globalization;
 using System.Runtime.InteropServices;
+using System.Text;
 
 namespace Strongroom.HsmHost.Hardening;
 
@@ -48,6 +50,9 @@ public static partial class ClosedStart
 
         return clean;
     }
+
+    /// <summary>Returns <see cref="CleanEnvironment"/> in the form NAME=VALUE.</summary>
+    public static IEnumerable<string> ListCleanVariables() => CleanEnvironment().Select(pair => $"{pair.Key}={pair.Value}");
 
     /// <summary>Returns why this environment can't come from the launcher, or null if it can.</summary>
     public static string? Refuse(IDictionary environment)
@@ -99,11 +104,29 @@ public static partial class ClosedStart
 
     // Reads the environment that execve passed, because a preloaded library may have removed its own variable from the C library's copy.
     private static Dictionary<string, string> AtStart() =>
-        File.ReadAllText("/proc/self/environ")
+        ReadFirstEnvironment()
             .Split('\0', StringSplitOptions.RemoveEmptyEntries)
             .Select(text => text.Split('=', 2))
             .GroupBy(pair => pair[0])
             .ToDictionary(pairs => pairs.Key, pairs => pairs.First() is [_, var value] ? value : "");
+
+    private static unsafe string ReadFirstEnvironment()
+    {
+        try
+        {
+            return File.ReadAllText("/proc/self/environ");
+        }
+        catch (UnauthorizedAccessException)
+        {
+            // A program that its user can't read starts undumpable, and then only root can open that file. See proc_pid_stat(5) for the fields 50 and 51.
+            const int FirstAfterName = 3,
+                EnvironmentStart = 50;
+            var status = File.ReadAllText("/proc/self/stat");
+            var bounds = status[(status.LastIndexOf(')') + 2)..].Split(' ')[(EnvironmentStart - FirstAfterName)..];
+            var (start, end) = (nuint.Parse(bounds[0], CultureInfo.InvariantCulture), nuint.Parse(bounds[1], CultureInfo.InvariantCulture));
+            return Encoding.UTF8.GetString((byte*)start, checked((int)(end - start)));
+        }
+    }
 
     [LibraryImport("libc", SetLastError = true)]
     private static partial int prctl(int option, nuint a, nuint b, nuint c, nuint d);

@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Strongroom.Files;
 
 namespace Strongroom.HsmHost.Hardening;
 
@@ -7,7 +8,7 @@ namespace Strongroom.HsmHost.Hardening;
 /// as unseal. The environment of a shell is never clean, and could have loaded other code into the process. Such a process must not read
 /// the passphrase.
 /// </summary>
-internal static unsafe partial class Restart
+internal static class Restart
 {
     /// <summary>Restarts the program. Returns only if the environment is already clean.</summary>
     /// <exception cref="StartRefusedException">execve failed.</exception>
@@ -25,24 +26,7 @@ internal static unsafe partial class Restart
             arguments = arguments[^Environment.GetCommandLineArgs().Length..];
         }
 
-        var environment = ClosedStart.CleanEnvironment().Select(pair => $"{pair.Key}={pair.Value}").ToArray();
         Console.Out.Flush();
-        _ = execve("/proc/self/exe", Native(arguments), Native(environment));
-        throw new StartRefusedException($"execve(/proc/self/exe): {Marshal.GetLastPInvokeErrorMessage()}");
+        throw new StartRefusedException(ProcessImage.Replace("/proc/self/exe", arguments, ClosedStart.ListCleanVariables()));
     }
-
-    // The memory is never freed, because the process image that contains it is about to be replaced.
-    private static byte** Native(string[] texts)
-    {
-        var list = (byte**)NativeMemory.AllocZeroed((nuint)texts.Length + 1, (nuint)sizeof(byte*));
-        for (var i = 0; i < texts.Length; i++)
-        {
-            list[i] = (byte*)Marshal.StringToCoTaskMemUTF8(texts[i]);
-        }
-
-        return list;
-    }
-
-    [LibraryImport("libc", SetLastError = true, StringMarshalling = StringMarshalling.Utf8)]
-    private static partial int execve(string path, byte** arguments, byte** environment);
 }

@@ -63,6 +63,8 @@ internal sealed class HsmLifecycle : IAsyncDisposable
         SharedRecords = new SharedRecordFunctions(_running);
         Trails = new TrailFunctions(_running);
         Forks = new ForkSteps(state, _running, _trust, _steps, clock);
+        Restarts = new RestartSteps(state, _running, _trust, _steps);
+        Jobs = new JobSteps(state, _running, RootOfTrust, Creation, _steps);
     }
 
     public UnsealingSteps Unsealing { get; }
@@ -78,6 +80,13 @@ internal sealed class HsmLifecycle : IAsyncDisposable
     public TrailFunctions Trails { get; }
 
     public ForkSteps Forks { get; }
+
+    public RestartSteps Restarts { get; }
+
+    public JobSteps Jobs { get; }
+
+    /// <summary>The root key from before a planned restart. The start uses it up.</summary>
+    public HandedKey? Handed { get; init; }
 
     /// <summary>Completes with the reason when the HSM has failed permanently.</summary>
     public Task<string> Failed => _steps.Failed;
@@ -108,7 +117,7 @@ internal sealed class HsmLifecycle : IAsyncDisposable
                 Erasure.RefuseIfErased();
                 SecretArena.Initialize();
                 SelfTests.Run();
-                await Unsealing.OpenUnattendedAsync(cancel);
+                await (Handed is null ? Unsealing.OpenUnattendedAsync(cancel) : Unsealing.OpenHandedAsync(Handed, cancel));
             },
             cancel
         );
@@ -150,6 +159,11 @@ internal sealed class HsmLifecycle : IAsyncDisposable
                     .Concat(_running.Cluster is { Module.KmsServers.IsHolder: false } ? [new Counter("strongroom_kms_keys_missing", 1, IsGauge: true)] : [])
                     .Concat(_running.Cluster is { Module.Audit.Admits: false } ? [new Counter("strongroom_audit_refusing", 1, IsGauge: true)] : [])
                     .Concat(FipsSettings.LoadedMark is { } mark ? [new Counter(Files.FipsMark.Counter, mark, IsGauge: true)] : [])
+                    .Concat(
+                        Handed is not null && state == HsmState.Sealed && !Unsealing.HasRefusedHandedKey
+                            ? [new Counter("strongroom_restarting", 1, IsGauge: true)]
+                            : []
+                    )
                     .Concat(_running.Service?.Receivers?.Failing ?? [])
                     .Concat(AnchorCounters(_running.Unaccepted))
                     .Concat(FindLostFiles().Select(item => new Counter($"strongroom_file_lost{{file=\"{item}\"}}", 1, IsGauge: true)))
@@ -196,6 +210,7 @@ internal sealed class HsmLifecycle : IAsyncDisposable
         if (_running.Cluster is { } cluster)
         {
             _ = !Failed.IsCompleted && _counting.CountNewHead();
+            Restarts.SendKeyIfPlanned();
             await cluster.DisposeAsync();
         }
 

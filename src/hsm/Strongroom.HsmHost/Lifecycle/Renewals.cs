@@ -1,3 +1,5 @@
+using System.Security.Cryptography.X509Certificates;
+using System.Text.Json.Nodes;
 using Strongroom.Audit;
 using Strongroom.Hsm.Authentication;
 using Strongroom.HsmHost.Clusters;
@@ -52,6 +54,32 @@ internal sealed class Renewals(HardwareIdentity identity, OpenCluster cluster, V
         return anchor.IsOk ? new RenewTrustAnchorReply((ulong)anchor.Value.Reference) : anchor.Cause;
     }
 
+    /// <summary>This HSM's part of an approved job. Admins have not seen the certificates, so they must differ from the present ones only by their dates.</summary>
+    /// <exception cref="IdentityException">A certificate is missing, or has another key, name or CA.</exception>
+    public async Task<Outcome> OfJobAsync(string hsm, JsonNode arguments, Mandate mandate, CancellationToken cancel)
+    {
+        // An HSM that has joined since has new certificates anyway.
+        if (arguments["identities"]?[hsm] is JsonArray and [var owner, var manufacturer] && EndsLater((string)owner!, identity.OwnerCertificate))
+        {
+            await OfIdentityAsync(new((string)owner!, (string)manufacturer!, (string)arguments["owner_root"]!, (string)arguments["manufacturer_root"]!));
+        }
+
+        if ((bool?)arguments["with_cluster"] != true || !EndsLater((string)arguments["cluster"]!, cluster.Identity.Certificate))
+        {
+            return Outcome.Ok;
+        }
+
+        var (certificate, anchor) = ((string)arguments["cluster"]!, (string)arguments["customer_ca"]!);
+        if (!NamesAndKeysOf(certificate + anchor).SequenceEqual(NamesAndKeysOf(cluster.Identity.Certificate + cluster.Identity.Anchor)))
+        {
+            throw new IdentityException("the job's certificate of the cluster has another key, name or CA than the present one");
+        }
+
+        var renewed = await Certificates.RenewAsync(vouching, mandate, certificate, anchor, cancel);
+        await (renewed.IsOk ? cluster.Module.Audit.RecordAsync(AuditOperation.RenewCertificate, "by a job") : ValueTask.CompletedTask);
+        return renewed;
+    }
+
     /// <summary>Installs new hardware certificates for the HSM's identity key.</summary>
     /// <exception cref="IdentityException">They are for another key or name, or other roots have signed them. Nothing is changed.</exception>
     public async Task<Outcome<RenewIdentityReply>> OfIdentityAsync(RenewIdentityRequest request)
@@ -65,4 +93,15 @@ internal sealed class Renewals(HardwareIdentity identity, OpenCluster cluster, V
         await cluster.Module.Audit.RecordAsync(AuditOperation.InstallIdentity, "renewed");
         return new RenewIdentityReply();
     }
+
+    private static bool EndsLater(string renewedPem, string presentPem)
+    {
+        using X509Certificate2 renewed = Pem.OneCertificate(renewedPem, "the job's certificate"),
+            present = Pem.OneCertificate(presentPem, "the present certificate");
+        return renewed.NotAfter > present.NotAfter;
+    }
+
+    private static IEnumerable<string> NamesAndKeysOf(string pem) =>
+        Pem.Certificates(pem, "the job's certificates", CustomerCa.MaxCertificates + 1)
+            .Select(one => Convert.ToHexString([.. one.SubjectName.RawData, .. one.PublicKey.ExportSubjectPublicKeyInfo()]));
 }

@@ -33,7 +33,21 @@ internal sealed class RootOfTrustSteps(
             cancel
         );
 
-    private Task<SetRootOfTrustReply?> SetAsync(SetRootOfTrustRequest request, (string?, string?) external, CancellationToken cancel) =>
+    /// <summary>This HSM's part of an approved job. Admins alone must not get shares that open the backups, so the holders must have agreed at any HSM.</summary>
+    public async Task ReplaceSharesAsync(string shareSet, CancellationToken cancel)
+    {
+        if (trust.Current is not { Described.Shares.Set: var present } || trust.Current.Kind.HasPassphrase())
+        {
+            throw new NotNowException($"its root of trust is {trust.Name}, whose shares only `strongroom hsm set-root-of-trust` on its machine can set");
+        }
+
+        if (present.Statement != ShareSet.Parse(shareSet, "the job's set").Statement)
+        {
+            await SetAsync(new SetRootOfTrustRequest(trust.Name, shareSet, null, null, default, default, default, default), default, cancel, isOfJob: true);
+        }
+    }
+
+    private Task<SetRootOfTrustReply?> SetAsync(SetRootOfTrustRequest request, (string?, string?) external, CancellationToken cancel, bool isOfJob = false) =>
         steps.RunAsync<SetRootOfTrustReply?>(
             async () =>
             {
@@ -43,7 +57,7 @@ internal sealed class RootOfTrustSteps(
                 try
                 {
                     var choice = ChoiceOf(request, external);
-                    if (!await IsProvenAsync(request, choice, cancel))
+                    if (!isOfJob && !await IsProvenAsync(request, choice, cancel))
                     {
                         await guesses.PunishAsync(cancel);
                         Log.WrongPassphrase(logger, guesses.Wrong);
@@ -51,7 +65,8 @@ internal sealed class RootOfTrustSteps(
                     }
 
                     guesses.Forgive();
-                    var variables = await RequireHoldersAsync(request, choice, cancel);
+                    var variables = isOfJob ? null : await RequireHoldersAsync(request, choice, cancel);
+                    await RequireNewSharesAsync(request, choice, isOfJob, cancel);
                     var remaining = await ChangeAsync(request, choice, change + choice, variables, cancel);
                     Log.RootOfTrustChanged(logger, choice.ToString());
                     var warnings = remaining.Append(TpmLeftovers.RemoveUnused(state.Path)).OfType<string>();
@@ -152,6 +167,33 @@ internal sealed class RootOfTrustSteps(
         return variables;
     }
 
+    private async Task RequireNewSharesAsync(SetRootOfTrustRequest request, RootChoice choice, bool isOfJob, CancellationToken cancel)
+    {
+        var (present, jobs) = (trust.Current.Described?.Shares?.Set, running.Cluster?.Module.Jobs);
+        if (isOfJob)
+        {
+            if (jobs?.HaveHoldersAgreed(present!.Statement, choice.Set!.Statement) != true)
+            {
+                throw new StateException($"the holders of {present!.Summary} have not shown their shares for this job");
+            }
+
+            return;
+        }
+
+        if (choice.NeedsProofOfShares(trust.Current.Described, arePresentSharesGiven: !request.Shares.IsEmpty))
+        {
+            ShareSlot.RequireWorking(choice.Set!, request.NewShares.Span, state.Hsm.Hsm);
+            if (
+                !request.Shares.IsEmpty
+                && jobs is not null
+                && await jobs.NoteHoldersAsync(present!.Statement, choice.Set!.Statement, cancel) is { IsOk: false } failed
+            )
+            {
+                throw new StateException(failed.Cause.Text);
+            }
+        }
+    }
+
     // Returns warnings about what the earlier secret still opens.
     private async Task<string?[]> ChangeAsync(
         SetRootOfTrustRequest request,
@@ -161,11 +203,6 @@ internal sealed class RootOfTrustSteps(
         CancellationToken cancel
     )
     {
-        if (choice.NeedsProofOfShares(trust.Current.Described, arePresentSharesGiven: !request.Shares.IsEmpty))
-        {
-            ShareSlot.RequireWorking(choice.Set!, request.NewShares.Span, state.Hsm.Hsm);
-        }
-
         var previous = trust.Current;
         var keepsShares = choice.Set is not null && choice.Set.Statement == previous.Described?.Shares?.Set.Statement;
         var keepsPassphrase = !choice.Kind.HasPassphrase() || CryptographicOperations.FixedTimeEquals(request.Passphrase.Span, request.NewPassphrase.Span);

@@ -47,6 +47,9 @@ internal sealed class RunningHsm(
     /// <summary>The state of the store that admins must accept before the cluster can be opened.</summary>
     public Acceptance? Unaccepted => _unaccepted;
 
+    /// <summary>After a planned restart, the head that the store must have. No person has unsealed the HSM, so nobody may accept an earlier state.</summary>
+    public Store.Heads.HeadId? HandedHead { get; set; }
+
     /// <summary>Why the HSM is sealed or unaccepted.</summary>
     public string WaitsFor
     {
@@ -109,7 +112,7 @@ internal sealed class RunningHsm(
         _identity = identity;
         try
         {
-            if (ClusterIdentity.Exists(state))
+            if (ClusterIdentity.Exists(state) || HandedHead is not null)
             {
                 await OpenClusterAsync(root, cancel);
             }
@@ -133,10 +136,16 @@ internal sealed class RunningHsm(
         {
             cluster = await new ClusterOpener(state, root, _identity!, clock, logger).OpenAsync(Backups, cancel);
         }
-        catch (UnacceptedStoreException e) when (e.Acceptable is { } acceptable)
+        catch (UnacceptedStoreException e) when (e.Acceptable is { } acceptable && HandedHead is null)
         {
             WaitForAcceptance(acceptable, e.Message, root);
             return;
+        }
+
+        if (HandedHead is { } handed && cluster.Module.Lacks(new(WitnessedHead.Own, handed)))
+        {
+            await cluster.DisposeAsync();
+            throw new StateException("the store was put back during the HSM's restart. Unseal the HSM only if you know why");
         }
 
         _unaccepted = null;

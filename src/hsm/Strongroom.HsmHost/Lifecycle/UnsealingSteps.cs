@@ -27,6 +27,13 @@ internal sealed class UnsealingSteps(
     private readonly FailedUnseals _failedUnseals = new(state);
     private GivenShares? _given; // Only steps use it.
 
+    /// <summary>Whether the HSM is sealed although it got its key in a planned restart.</summary>
+    public bool HasRefusedHandedKey
+    {
+        get => Volatile.Read(ref field);
+        private set => Volatile.Write(ref field, value);
+    }
+
     /// <summary>Unseals the HSM with its passphrase.</summary>
     /// <returns>False if the passphrase is wrong. This answer is delayed longer after each wrong passphrase.</returns>
     public Task<bool> UnsealAsync(ReadOnlyMemory<byte> passphrase, CancellationToken cancel) =>
@@ -100,6 +107,23 @@ internal sealed class UnsealingSteps(
 
         _ = AskExternalKeyAsync(trust.Current, cancel);
         return Task.CompletedTask;
+    }
+
+    /// <summary>Part of the start after a planned restart. It opens only the cluster that the HSM has served, in the same or a later state.</summary>
+    public async Task OpenHandedAsync(HandedKey handed, CancellationToken cancel)
+    {
+        if (!ClusterIdentity.Exists(state) || handed.Take(trust.Current, state.Hsm.Hsm) is not { } root)
+        {
+            handed.Dispose();
+            HasRefusedHandedKey = true;
+            Log.Banner(logger, "The HSM's files were changed during its restart, so it stays sealed");
+            await OpenUnattendedAsync(cancel);
+            return;
+        }
+
+        (trust.IsRecovered, running.HandedHead) = (handed.IsRecovered, handed.Head);
+        await running.WhenPossibleAsync(() => OpenAsync(root, cancel), cancel);
+        running.LogState();
     }
 
     public void ForgetShares()

@@ -86,10 +86,17 @@ internal sealed partial class StateDirectory : IDisposable
     /// <exception cref="IdentityException">They are not valid.</exception>
     public void ReadInheritedSettings()
     {
+        var now = ReadSettingsAgain();
+        Hsm = Hsm with { Audit = now.Audit, ZeroizeAfterFailedUnseals = now.ZeroizeAfterFailedUnseals };
+    }
+
+    /// <summary>Returns hsm.json as the next start would read it.</summary>
+    /// <exception cref="IdentityException">It is not valid.</exception>
+    public HsmFile ReadSettingsAgain()
+    {
         try
         {
-            var now = HsmFile.Read(File(HsmFileName));
-            Hsm = Hsm with { Audit = now.Audit, ZeroizeAfterFailedUnseals = now.ZeroizeAfterFailedUnseals };
+            return HsmFile.Read(File(HsmFileName));
         }
         catch (StateException invalid)
         {

@@ -57,8 +57,11 @@ public static class ClientFiles
     }
 
     /// <summary>Replaces the customer's CA in DIR/client, if its files are for this cluster.</summary>
-    public static void FollowAuthority(Layout layout, DeployedCluster cluster, string trustAnchor)
+    public static async Task FollowAuthorityAsync(Layout layout, DeployedCluster cluster, CancellationToken cancel)
     {
+        var clusters = new ClusterControl(layout);
+        var trustAnchor = (await clusters.GetCertificatesAsync(cluster, cancel)).TrustAnchor;
+        clusters.KeepTrust(cluster, trustAnchor);
         if (new ClientFolder(layout).IsOf(cluster))
         {
             new ClientFolder(layout).WriteAuthority(trustAnchor);

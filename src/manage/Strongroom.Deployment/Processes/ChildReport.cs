@@ -35,4 +35,7 @@ public sealed record ChildReport(string Name, ChildState State, int Pid, int Sta
 
     /// <summary>Where the KMIP server listens. Null for other parts, and up to release 0.9.0.</summary>
     public string? Address { get; init; }
+
+    /// <summary>Changes when the process that answers runs another program. Null before release 0.11.0.</summary>
+    public string? SenderStart { get; init; }
 }

@@ -160,6 +160,13 @@ internal sealed partial class ProcessHandle : SafeHandleMinusOneIsInvalid
         return true;
     }
 
+    /// <summary>Removes an ended child that this process has started before it ran another program. .NET waits only for the children that it knows.</summary>
+    public void ReapIfInherited()
+    {
+        const int NoHang = 1;
+        _ = RenewedProcess.IsThis ? waitpid(Id, 0, NoHang) : 0;
+    }
+
     protected override bool ReleaseHandle() => close((int)handle) == 0;
 
     private static bool IsEmulator(string name) =>
@@ -191,6 +198,9 @@ internal sealed partial class ProcessHandle : SafeHandleMinusOneIsInvalid
 
     [LibraryImport("libc")]
     private static partial int poll(ref Poll descriptors, nuint count, int milliseconds);
+
+    [LibraryImport("libc")]
+    private static partial int waitpid(int pid, nint status, int options);
 
     [LibraryImport("libc")]
     private static partial int close(int descriptor);

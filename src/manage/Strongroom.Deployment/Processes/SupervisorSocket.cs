@@ -10,6 +10,7 @@ namespace Strongroom.Deployment.Processes;
 public sealed class SupervisorSocket(string path, Func<SupervisorVerb, CancellationToken, Task<ChildReport[]>> answer, ILogger log) : IDisposable
 {
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(5);
+    private static readonly string Start = ResourceName.Draw();
 
     // No other process serves this path: there is only one supervisor, and it starts only one process for the servers.
     private readonly UnixSocketServer _server = new(path, backlog: 16);
@@ -48,6 +49,7 @@ public sealed class SupervisorSocket(string path, Func<SupervisorVerb, Cancellat
                 report with
                 {
                     SenderVersion = InstalledPrograms.Version,
+                    SenderStart = Start,
                 }
             );
             await connection.SendAsync(JsonSerializer.SerializeToUtf8Bytes(reports, ChildJson.Default.ChildReportArray), deadline.Token);

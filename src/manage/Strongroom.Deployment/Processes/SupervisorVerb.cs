@@ -20,4 +20,7 @@ public enum SupervisorVerb : byte
 
     /// <summary>Only for the servers: refuse calls, and sign the end of the trail.</summary>
     CloseTrail = (byte)'c',
+
+    /// <summary>Only for the supervisor: stop the servers, and run the installed program in this process. The HSMs and etcd continue. Since 0.11.0.</summary>
+    Renew = (byte)'x',
 }

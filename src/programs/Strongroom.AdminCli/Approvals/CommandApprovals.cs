@@ -163,6 +163,39 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
         return RepeatAsync(() => procedure(false), request => ApproveByFileAsync(request, file, answer, cancel), cancel);
     }
 
+    /// <summary>Runs a job. It waits for the approvals of a quorum. Without a quorum, it asks for one admin's password.</summary>
+    /// <inheritdoc cref="RunProcedureAsync" path="/param[@name='answer']"/>
+    public Task RunJobAsync(Func<Task> job, bool hasQuorum, Func<Task<string>> answer, CancellationToken cancel)
+    {
+        if (TokenPath is not null && AdminCredentialsInput.AreGiven(parsed))
+        {
+            throw new RefusalException("This command takes either passwords or a token file.", "Leave out --approval, or --as and its password files.");
+        }
+
+        return RepeatAsync(job, ApproveAsync, cancel);
+
+        async Task ApproveAsync(WirePendingRequest request)
+        {
+            if (TokenPath is { } file)
+            {
+                await ApproveByFileAsync(request, file, await answer(), cancel);
+            }
+            else if (AreChosen || !hasQuorum)
+            {
+                await ApproveByPasswordsAsync(request, "to approve this", await answer(), cancel);
+            }
+            else if (parsed.GetValue(Machines.MachineOptions.NoWait))
+            {
+                WaitingRequests.Describe(request, Cluster.Cluster).ForEach(Screen.Note);
+                throw PendingRequests.Waiting(PendingRequests.WaitOf(request) ?? $"request {request.Number} is approved now");
+            }
+            else
+            {
+                await AwaitAsync(request, cancel);
+            }
+        }
+    }
+
     /// <summary>Logs in as the first user of <c>--as</c>. Also reads and checks the passwords of the others.</summary>
     public async Task<HsmClient> LoginAsync(Role role, CancellationToken cancel)
     {

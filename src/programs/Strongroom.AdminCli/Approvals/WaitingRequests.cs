@@ -35,7 +35,7 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
     private ApprovalKey? _key;
     private byte[]? _passphrase;
 
-    public static Option[] Options => [Code, Reject, BundleFile, .. BundleOptions.All, .. RootsOption.All];
+    public static Option[] Options => [Code, Reject, BundleFile, .. BundleOptions.All, .. RootsOption.All, RootsOption.CustomerCa];
 
     public async Task<int> RunAsync(string keyFile, CancellationToken cancel)
     {
@@ -78,6 +78,11 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
     private async Task<bool> AskAsync(HsmClient client, string cluster, CancellationToken cancel)
     {
         var (codes, rejected, roots) = (parsed.GetValue(Code) ?? [], parsed.GetValue(Reject) ?? [], RootsOption.FindNamed(parsed));
+        if (roots is null && RootsOption.FindCustomerCa(parsed) is not null)
+        {
+            throw new RefusalException("--ca also needs --ceremony, because one admin signs all certificates of a request.");
+        }
+
         if (rejected is not [] && (codes is not [] || roots is not null))
         {
             throw new RefusalException($"{Reject.Name} can't be combined with {(codes is [] ? "--ceremony" : Code.Name)}. Run two commands.");
@@ -163,24 +168,35 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
     private async Task ApproveAsync(HsmClient client, string cluster, WirePendingRequest request, string? roots, CancellationToken cancel)
     {
         _key ??= openKey();
-        HsmCertificates? certificates = null;
-        if (roots is not null && request.Question is not "")
-        {
-            IdentityCaId.Require(roots, IdentityQuestion.FindIdentityCa(request.Question));
-            _passphrase ??= RootsOption.ReadPassphrase(parsed, roots);
-            if (!RequestApproval.HasOwnQuestion(request, cluster))
-            {
-                throw new RefusalException($"Request {request.Number} asks the identity CAs to certify another HSM than it names. It was not approved.");
-            }
-
-            certificates = HsmCertificates.Issue(new CeremonyRoots(roots), request.Question, _passphrase, DateTimeOffset.UtcNow);
-        }
-
-        var after = await RequestApproval.ApproveAsync(client, cluster, request, admin, _key, certificates, cancel);
-        Screen.Done($"{admin} has approved request {request.Number}{(certificates is null ? "" : ", and the identity CAs have certified its HSM")}");
+        var (answer, result) = roots is not null && request.Question is not "" ? Certify(request, cluster, roots) : ("", "");
+        var after = await RequestApproval.ApproveAsync(client, cluster, request, admin, _key, answer, cancel);
+        Screen.Done($"{admin} has approved request {request.Number}{result}");
         if (PendingRequests.WaitOf(after) is { } text)
         {
             Screen.Line($"The {text}.{(after is { Question: not "", Answer: "" } ? " The admin who has the identity CAs adds --ceremony FOLDER." : "")}");
         }
+    }
+
+    private (string Answer, string Result) Certify(WirePendingRequest request, string cluster, string roots)
+    {
+        IdentityCaId.Require(roots, IdentityQuestion.FindIdentityCa(request.Question));
+        _passphrase ??= RootsOption.ReadPassphrase(parsed, roots);
+        if (RenewalRequest.Find(request) is { } renewal)
+        {
+            return (
+                renewal.Answer(request.Question, new(roots), RootsOption.FindCustomerCa(parsed), _passphrase, DateTimeOffset.UtcNow),
+                ", and the CAs have signed the new certificates"
+            );
+        }
+
+        if (!RequestApproval.HasOwnQuestion(request, cluster))
+        {
+            throw new RefusalException($"Request {request.Number} asks the identity CAs to certify another HSM than it names. It was not approved.");
+        }
+
+        return (
+            HsmCertificates.Issue(new CeremonyRoots(roots), request.Question, _passphrase, DateTimeOffset.UtcNow).Text,
+            ", and the identity CAs have certified its HSM"
+        );
     }
 }

@@ -36,7 +36,13 @@ internal static class BackupCommand
             WithoutKms,
             CommandLineOptions.Json
         );
-        foreach (var inner in StoredBackupCommands.Create().Prepend(BackupTestCommand.Create()).Append(RegionCommand.Create()))
+        foreach (
+            var inner in StoredBackupCommands
+                .Create()
+                .Prepend(BackupTestCommand.Create())
+                .Append(Jobs.MoveBackupsCommand.Create())
+                .Append(RegionCommand.Create())
+        )
         {
             command.Add(inner);
         }
@@ -104,7 +110,7 @@ internal static class BackupCommand
         }
         else if (new RegionFiles(layout).Stored.Count > 0 || new SettingsInBackups(layout, new ClusterControl(layout).Find(hsm.Cluster)).AreSaved)
         {
-            trial = ["--without-region-store"];
+            trial = ["--drill"];
         }
 
         // A machine that has joined never had the identity CAs, so it does not know their folder.

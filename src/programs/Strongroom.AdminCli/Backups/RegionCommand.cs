@@ -21,7 +21,7 @@ internal static class RegionCommand
         Description = "the region that gets this repository as its own (default: set or replace the repository that all regions without their own use)",
         HelpName = "REGION",
     };
-    private static readonly Option<string> Store = new("--store")
+    public static readonly Option<string> Store = new("--store")
     {
         Description = "a folder, or an S3 location (s3://BUCKET/PREFIX)",
         HelpName = "FOLDER|s3://BUCKET/PREFIX",

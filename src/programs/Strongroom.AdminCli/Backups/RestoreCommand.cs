@@ -18,6 +18,9 @@ namespace Strongroom.AdminCli.Backups;
 /// </summary>
 internal static class RestoreCommand
 {
+    // Journals keep this name, so that release 0.10.0 can continue them.
+    private const string ReleasedDrillOption = "--without-region-store";
+
     private static readonly Option<string?> Backup = new("--backup")
     {
         Description = "the backup's file. With --from, the id of a backup in the repository (default: the newest that is whole)",
@@ -57,9 +60,10 @@ internal static class RestoreCommand
     {
         Description = "restore only the cluster, without the KMS and the backup repository, for example to copy keys from it",
     };
-    private static readonly Option<bool> WithoutRegionStore = new("--without-region-store")
+    private static readonly Option<bool> WithoutRegionStore = new("--drill", ReleasedDrillOption)
     {
-        Description = "for a trial: don't send the restored cluster's backups and audit log to the places of the original cluster",
+        Description =
+            "isolate the copy from production: it gets neither the backup repository, nor the receivers of logs, nor the endpoint's address. A terminal asks if this is left out",
     };
     private static readonly Option<bool> ReplaceEndpoint = new("--replace-endpoint")
     {
@@ -100,11 +104,12 @@ internal static class RestoreCommand
     public static async Task<int> RunAsync(ParseResult parsed, PodContext? pod, CancellationToken cancel)
     {
         using var approvals = new CommandApprovals(parsed) { AskPassword = admin => pod?.Typed.ReadPassword(admin) };
+        var isDrill = parsed.GetValue(WithoutRegionStore) || (pod is null && AskIfDrill(parsed));
         var options = new RestoreOptions(
             parsed.GetValue(RootKey),
             parsed.GetValue(Address),
             parsed.GetValue(WithoutKms),
-            parsed.GetValue(WithoutRegionStore),
+            isDrill,
             parsed.GetValue(ReplaceEndpoint)
         )
         {
@@ -176,7 +181,7 @@ internal static class RestoreCommand
             var input = new RestoreInput(path, backup, wanted, chosen)
             {
                 RootsPassphrase = [.. passphrase],
-                OptionsToContinue = OptionsToContinue(parsed, path),
+                OptionsToContinue = [.. OptionsToContinue(parsed, path), .. isDrill ? [ReleasedDrillOption] : Array.Empty<string>()],
                 AskAdmins = () => approvals.AskAdmins("to accept this"),
                 WaivesFipsProvider = parsed.GetValue(StoreCommand.WaiveFipsProvider),
                 ShowMissing = ShowMissing,
@@ -208,7 +213,7 @@ internal static class RestoreCommand
                 RootOfTrustOptions.Pair(option, parsed.GetValue(option) is { } file ? Path.GetFullPath(file) : null)
             ),
             .. RootOfTrustOptions.Pair(Address, parsed.GetValue(Address)?.ToString()),
-            .. new[] { WithoutKms, WithoutRegionStore, ReplaceEndpoint }.Where(parsed.GetValue).Select(option => option.Name),
+            .. new[] { WithoutKms, ReplaceEndpoint }.Where(parsed.GetValue).Select(option => option.Name),
             .. RootOfTrustOptions.Pair(RootOfTrust, parsed.GetValue(RootOfTrust)),
             .. RootOfTrustOptions.Pair(Zone, parsed.GetResult(Zone) is { Implicit: false } ? parsed.GetValue(Zone) : null),
             .. StoreOption.Again(parsed),
@@ -228,6 +233,19 @@ internal static class RestoreCommand
         {
             throw new RefusalException("Option '--backup' is required, unless '--from' names a backup repository.", $"See: {OwnCommand.Of("restore --help")}");
         }
+    }
+
+    // A copy that writes into production's repository would later be taken for the cluster itself. A repeated command keeps its first answer.
+    private static bool AskIfDrill(ParseResult parsed)
+    {
+        var restores = parsed.GetValue(Backup) is not null || parsed.GetValue(StoreOptions.From) is not null;
+        var isFirstRun = !DeploymentFile.Exists(parsed.Layout()) || DeploymentFile.Read(parsed.Layout()).Clusters is [];
+        return restores
+            && isFirstRun
+            && !Console.IsInputRedirected
+            && !parsed.GetValue(DryRun)
+            && !parsed.GetValue(WithoutKms)
+            && Question.Confirm("Is this a drill, so that the original cluster keeps running?", noTerminal: "");
     }
 
     private static void ShowMissing(RefusalException part) => Screen.Error(part.Message, part.Remedy);

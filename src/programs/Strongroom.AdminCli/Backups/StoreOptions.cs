@@ -22,7 +22,7 @@ internal static class StoreOptions
     };
     private static readonly Option<string?> Credentials = new("--s3-credentials")
     {
-        Description = "the access key for S3, in a file in the format of ~/.aws/credentials; read again at each use",
+        Description = "the access key for S3, in a file in the format of ~/.aws/credentials. `backup region store` reads it again at each use",
         HelpName = "FILE",
     };
     private static readonly Option<string?> Authorities = new("--s3-ca")

@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Setup;
 
 namespace Strongroom.AdminCli.Ceremony;
@@ -18,6 +19,15 @@ internal static class RootsOption
     };
 
     public static Option[] All => [Folder, PassphraseFile];
+
+    public static Option<string?> CustomerCa { get; } =
+        new("--ca")
+        {
+            Description = "to renew the cluster's certificate: the folder of your CA. Its key has the passphrase of the identity CAs, or none",
+            HelpName = "FOLDER",
+        };
+
+    public static CustomerAuthority? FindCustomerCa(ParseResult parsed) => parsed.GetValue(CustomerCa) is { } folder ? new(folder) : null;
 
     public static bool HasPassphraseFile(ParseResult parsed) => parsed.GetValue(PassphraseFile) is not null;
 

@@ -41,6 +41,7 @@ internal static class CertificateCommand
                 CommandLineOptions.Directory,
                 CommandLineOptions.Json
             ),
+            Jobs.RenewCertificatesCommand.Create(),
             CommandLineOptions.Command(
                 "request",
                 "Write the request for a new certificate of the cluster, which your CA signs.",

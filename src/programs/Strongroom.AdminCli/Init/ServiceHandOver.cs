@@ -23,6 +23,9 @@ internal sealed class ServiceHandOver(Layout layout, string service)
     /// <summary>Whether a command sets a machine up, and so ends with the hand-over.</summary>
     public static bool Ends(Command command) => command.Name is InitCommand.Name or "join" or "restore" && command.Parents.All(parent => parent is RootCommand);
 
+    /// <summary>Whether the service runs a command's HSMs from their first start. A restore's HSM must read a backup that the sandbox may hide.</summary>
+    public static bool BeginsWithService(Command command) => Ends(command) && command.Name != "restore";
+
     /// <returns>Null for other commands, and for a folder that has no service.</returns>
     public static ServiceHandOver? For(ParseResult parsed)
     {
@@ -72,8 +75,9 @@ internal sealed class ServiceHandOver(Layout layout, string service)
         Screen.Done($"the service {service} runs {layout.Root}, also after each start of this machine");
         if (!wasRunning)
         {
-            Screen.Line($"The HSMs were started before the service. They enter its sandbox at their next start: systemctl restart {service}");
-            Screen.Line("Restart one machine at a time. If shares or a passphrase unseal its HSMs, they stay sealed until you run `strongroom unseal`.");
+            Screen.Line(
+                $"The HSMs were started before the service. They enter its sandbox at their next start, after which they are sealed: systemctl restart {service}"
+            );
         }
 
         if (!IsOfInit)

@@ -3,8 +3,10 @@ using Strongroom.AdminCli.Supervision;
 using Strongroom.Deployment.Health.Status.OfMachines;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Machines.Joining;
+using Strongroom.Deployment.Machines.Moving;
 using Strongroom.Deployment.Machines.Recovering;
 using Strongroom.Deployment.Machines.Removing;
+using Strongroom.Deployment.Procedures.Jobs;
 using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Machines;
@@ -37,6 +39,11 @@ internal static class MachineCommand
         Description = "continue although a backup is newer than this machine's copy, or the backups can't be read",
     };
 
+    private static readonly Option<System.Net.IPAddress?> Address = Clusters.AddressOption.Of(
+        "the new IP address, which this machine must already have",
+        isRequired: true
+    );
+
     public static Command Create()
     {
         var remove = CommandLineOptions.Command(
@@ -48,7 +55,7 @@ internal static class MachineCommand
         );
         remove.Add(Names);
         return ExampleHelp.Add(
-            new Command("machine", "Invite, remove and recover the machines of a cluster.")
+            new Command("machine", "Invite, restart, move, remove and recover the machines of a cluster.")
             {
                 CommandLineOptions.Command(
                     "invite",
@@ -57,6 +64,20 @@ internal static class MachineCommand
                     InviteAsync,
                     CommandLineOptions.Directory,
                     ValidFor
+                ),
+                CommandLineOptions.Command(
+                    "restart",
+                    "Restart this machine's HSMs and servers with the installed programs and the present settings. The HSMs stay unsealed. `systemctl reload` runs this.",
+                    "strongroom machine restart",
+                    RestartAsync,
+                    CommandLineOptions.Directory
+                ),
+                CommandLineOptions.Command(
+                    "set-address",
+                    "Give this machine another IP address, also after it has lost the old one. It keeps its HSM and its KMS server. Waits until admins have approved it. After an interruption, repeat the command.",
+                    "strongroom machine set-address --address 10.0.0.23",
+                    SetAddressAsync,
+                    [CommandLineOptions.Directory, Address, MachineOptions.NoWait, .. CommandApprovals.OptionsWithoutWait]
                 ),
                 remove,
                 CommandLineOptions.Command(
@@ -82,6 +103,25 @@ internal static class MachineCommand
     {
         await InviteAsync(parsed.Layout(), DurationOption.Read(parsed, ValidFor, maxDays: 7), cancel);
         return 0;
+    }
+
+    private static async Task<int> RestartAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        await new MachineRestart(parsed.Layout(), new TerminalHsmCommands(), Screen.Progress) { RestartsAll = true }.RunAsync(cancel);
+        return 0;
+    }
+
+    private static async Task<int> SetAddressAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        using var approvals = new CommandApprovals(parsed) { ClusterId = MachineList.Find(parsed.Layout())?.Cluster.Cluster };
+        await approvals.RunProcedureAsync("to approve the new address", RunAsync, answer: "", cancel);
+        return 0;
+
+        Task RunAsync(bool mayWait) =>
+            new MachineMove(parsed.Layout(), parsed.GetValue(Address)!, new TerminalHsmCommands(), Screen.Progress)
+            {
+                Waits = mayWait && !parsed.GetValue(MachineOptions.NoWait),
+            }.RunAsync(cancel);
     }
 
     private static async Task<int> RemoveAsync(ParseResult parsed, CancellationToken cancel)

@@ -17,7 +17,7 @@ internal static class RestartCommand
     public static Command Create() =>
         CommandLineOptions.Command(
             "restart",
-            "Restart one HSM with the installed version, and wait until it serves. strongroom-hsm asks for its passphrase or shares. To upgrade a cluster without downtime, restart its HSMs one at a time.",
+            "Restart one HSM with the installed version, and wait until it serves. It stays unsealed if it can hand its key over. Otherwise strongroom-hsm asks for its passphrase or shares.",
             "strongroom hsm restart --hsm hsm-abcdefghijk",
             RunAsync,
             CommandLineOptions.Directory,

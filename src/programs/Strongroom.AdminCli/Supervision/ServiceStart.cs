@@ -64,7 +64,7 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
     {
         var reader = new StatusReader(layout);
         var credential = systemd.PassphraseFile;
-        var (began, told) = (Environment.TickCount64, "");
+        var (began, told) = (Environment.TickCount64, (string?)null);
         if (systemd.Listens || systemd.HasCredentialFolder)
         {
             // The supervisor must keep the HSMs running, whatever fails here.
@@ -92,7 +92,7 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
 
             // The service is ready after it has tried to start each HSM. If one HSM can't start, systemd must not end the others.
             var text = string.Join(", ", status.Hsms.Select(Describe));
-            if (text != told && (told.Length > 0 || status.Hsms.All(IsTried) || Environment.TickCount64 - began > TriedWithin.TotalMilliseconds))
+            if (text != told && (told is not null || status.Hsms.All(IsTried) || Environment.TickCount64 - began > TriedWithin.TotalMilliseconds))
             {
                 systemd.NotifyReady(text);
                 told = text;

@@ -218,7 +218,7 @@ internal static class SupervisorCommands
             {
                 if (await supervisor.RunAsync())
                 {
-                    return 0;
+                    return supervisor.MustRenew ? throw new RefusalException(RenewedProcess.Run("supervise", "--dir", layout.Root)) : 0;
                 }
             } while (isService && await control.YieldToServiceAsync(cancel));
         }

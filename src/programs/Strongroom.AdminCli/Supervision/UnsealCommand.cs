@@ -2,6 +2,7 @@ using Strongroom.AdminCli.Status;
 using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Machines.Forks;
 
 namespace Strongroom.AdminCli.Supervision;
 
@@ -13,6 +14,8 @@ internal static class UnsealCommand
         Description = "use the recovery shares, because the TPM, the external key or the passphrase is not available",
     };
 
+    private static readonly Option<bool> Check = new("--require-unsealed") { Description = "exit with 1 if an HSM still waits for more shares" };
+
     public static Command Create() =>
         CommandLineOptions.Command(
             "unseal",
@@ -20,7 +23,8 @@ internal static class UnsealCommand
             "strongroom unseal --dir /srv/strongroom",
             RunAsync,
             CommandLineOptions.Directory,
-            Shares
+            Shares,
+            Check
         );
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
@@ -41,6 +45,7 @@ internal static class UnsealCommand
 
         // An HSM that is down or refuses must not keep the others sealed.
         var waiting = before.Hsms.Except(zeroized).Where(hsm => hsm.State == HsmRunState.Sealed).ToArray();
+        await (waiting is [] ? Task.CompletedTask : WarnOfRestoreAsync(layout, cancel));
         var refused = new List<string>();
         var askedSets = new HashSet<string>();
         foreach (var hsm in waiting)
@@ -80,7 +85,26 @@ internal static class UnsealCommand
             Screen.Line("No HSM is sealed.");
         }
 
-        StatusCommand.Show(await reader.ReadAsync(cancel));
-        return 0;
+        var after = await reader.ReadAsync(cancel);
+        StatusCommand.Show(after);
+
+        // Each holder may run the command alone, and released scripts expect the exit code 0 then.
+        var left = after.Hsms.Except(zeroized).Where(hsm => hsm.State == HsmRunState.Sealed).ToArray();
+        foreach (var hsm in left)
+        {
+            Screen.Warning($"{hsm.Hsm} is STILL SEALED: {hsm.Cause}");
+        }
+
+        return left is not [] && parsed.GetValue(Check) ? 1 : 0;
+    }
+
+    private static async Task WarnOfRestoreAsync(Layout layout, CancellationToken cancel)
+    {
+        var findings = await RestoredElsewhere.AwaitAsync(layout, cancel);
+        FindingText.Show(findings, Screen.Warning);
+        if (findings is not [] && !Console.IsInputRedirected && !Question.Confirm("Unseal anyway?", noTerminal: ""))
+        {
+            throw new RefusalException("Nothing was unsealed.");
+        }
     }
 }

@@ -26,6 +26,7 @@ internal static partial class DeploymentOwner
     /// <returns>The command's exit code. Null if the command must run in this process.</returns>
     public static async Task<int?> RunAsync(ParseResult parsed, string[] arguments)
     {
+        RootCaller.StartsService = RootCaller.IsWaiting && ServiceHandOver.Follows && ServiceHandOver.BeginsWithService(parsed.CommandResult.Command);
         if (WasRoot && parsed.CommandResult.Command.Options.Contains(CommandLineOptions.Directory) && IsHidden(parsed.Layout().Root))
         {
             throw new RefusalException(
@@ -46,7 +47,6 @@ internal static partial class DeploymentOwner
             return null;
         }
 
-        await UnitRestart.BeforeUpAsync(parsed);
         string[] groups = getpwuid(user) == 0 ? ["--clear-groups"] : ["--init-groups"];
         var start = new ProcessStartInfo("setpriv", [$"--reuid={user}", $"--regid={group}", .. groups, Environment.ProcessPath!, .. arguments]);
 
@@ -60,7 +60,7 @@ internal static partial class DeploymentOwner
 
         // Ctrl-C reaches both processes. This process ignores it, because the command decides what to do.
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, context => context.Cancel = true);
-        var exitCode = await ChildProcess.RunAsync(start, CancellationToken.None);
+        var exitCode = await RootCaller.RunAsync(start, request => RootSteps.RunAsync(parsed.Layout(), request));
         if (exitCode != 0)
         {
             return exitCode;

@@ -33,8 +33,9 @@ internal static class AuditCommand
 
     public static Command Create() =>
         ExampleHelp.Add(
-            new Command("audit", "Search the HSMs' audit logs.")
+            new Command("audit", "Search the HSMs' audit logs, and send them to other servers.")
             {
+                Jobs.AddReceiverCommand.Create(),
                 CommandLineOptions.Command(
                     "list",
                     "Print all matching events, oldest first, also from removed HSMs and the backup repository.",

@@ -68,6 +68,7 @@ internal sealed partial class CommandLog : IDisposable
             parsed.Action != parsed.CommandResult.Command.Action
             || !parsed.CommandResult.Command.Options.Contains(CommandLineOptions.Directory)
             || !IsLogged(name)
+            || parsed.GetValue(Jobs.UpgradeCommand.Check)
         )
         {
             return null;

@@ -38,6 +38,7 @@ internal static class SettingCommand
             "--approve-rights",
             "whether new credentials and rights in the KMS need the approvals for changes of users. One person can always withdraw them"
         ),
+        Switch("--restart-unsealed", "whether a planned restart keeps an HSM unsealed"),
         Switch("--named-approvals", "whether admins approve only requests that name their act, and deleting a key needs the approvals for managing it"),
         Switch("--password-approvals", "whether admins can approve with their passwords instead of their keys while the cluster serves"),
         Switch("--local-socket", "whether programs on an HSM's machine can use an unencrypted Unix socket instead of TLS"),

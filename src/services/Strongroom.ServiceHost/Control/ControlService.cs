@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Strongroom.Aws.Serving;
 using Strongroom.Deployment.Backups.Checks;
+using Strongroom.Deployment.Clients;
 using Strongroom.Deployment.Clients.Credentials;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Clusters.Usage.Metering;
@@ -13,6 +14,7 @@ using Strongroom.Deployment.Health.Rules;
 using Strongroom.Deployment.Machines.Etcd;
 using Strongroom.Deployment.Machines.Forks;
 using Strongroom.Deployment.Machines.Port;
+using Strongroom.Deployment.Procedures.Jobs;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Processes.UserSeparation;
 using Strongroom.Deployment.Servers.ControlPlane;
@@ -87,6 +89,8 @@ internal sealed class ControlService(Layout layout, ControlAnswers answers, ILog
                 ("answering other machines", machines.RunAsync),
                 ("ending replaced access keys", new ReplacedKeys(layout, time).RunAsync),
                 ("measuring use", new UsageMeter(layout, time, loggers.CreateLogger("usage")).RunAsync),
+                ("running jobs", new JobService(layout, loggers.CreateLogger("jobs")).RunAsync),
+                ("following the cluster's CA", new AuthorityFollower(layout).RunAsync),
                 ("following the HSMs' addresses", cancel => new HsmAddresses(layout).RunAsync(loggers.CreateLogger("addresses"), cancel)),
             ]
         );

@@ -12,6 +12,9 @@ public static class ApprovalActs
     /// <summary>The most bytes of one act.</summary>
     public const int MaxLength = 60_000;
 
+    /// <summary>The beginning of the act of each job.</summary>
+    public const string JobBeginning = "on every machine, ";
+
     // Released clients can't read a longer request.
     private const int MaxRequestLength = 4096,
         PartLength = 3900;
@@ -83,6 +86,10 @@ public static class ApprovalActs
     /// <summary>Returns the digits by which approvers recognise a new admin's encrypted password and key.</summary>
     public static string FingerprintOfNewAdmin(ReadOnlySpan<byte> encrypted) =>
         string.Join('-', Convert.ToHexStringLower(SHA256.HashData(encrypted), 0, 12).Chunk(4).Select(digits => new string(digits)));
+
+    /// <summary>The job that renews certificates. It names none, because the admin who has the CAs creates them while approving it.</summary>
+    public static string RenewCertificates(IEnumerable<string> hsms, bool withCluster) =>
+        $"{JobBeginning}renew the certificates of {string.Join(", ", hsms)}{(withCluster ? " and of the cluster" : "")}, with the same keys and CAs";
 
     /// <summary>The removal of an HSM.</summary>
     public static string WithdrawHsm(string hsm, string cluster) => $"withdraw {hsm} from {cluster}";

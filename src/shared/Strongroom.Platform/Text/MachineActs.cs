@@ -7,6 +7,10 @@ public static class MachineActs
     public static string Add(string name, string address, string zone, string rootOfTrust, ReadOnlySpan<byte> pin) =>
         $"add the machine {name} at {address} in zone {zone}, with the root of trust {rootOfTrust} and the certificate {Convert.ToHexStringLower(pin)}";
 
+    /// <summary>A machine's change to another address, for which it has a new certificate.</summary>
+    public static string Move(string name, string from, string to, ReadOnlySpan<byte> pin) =>
+        $"move the machine {name} from {from} to {to}, with the certificate {Convert.ToHexStringLower(pin)}";
+
     /// <summary>The removal of a machine.</summary>
     public static string Remove(string name, string address, ReadOnlySpan<byte> pin) =>
         $"remove the machine {name} at {address}, with the certificate {Convert.ToHexStringLower(pin)}";

@@ -13,7 +13,8 @@ namespace Strongroom.Store.Etcd.Administration;
 public sealed class EtcdAdministrator(string ca, string certificate, string key) : IDisposable
 {
     private const int Deactivate = 2,
-        NoSpace = 1;
+        NoSpace = 1,
+        Corrupt = 2;
 
     // Each limit includes the handshake.
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(1.5),
@@ -32,6 +33,7 @@ public sealed class EtcdAdministrator(string ca, string certificate, string key)
             return new(status.Header.MemberId, status.Leader, status.IsLearner, status.RaftAppliedIndex, status.DbSize, status.DbSizeInUse)
             {
                 Revision = status.Header.Revision,
+                KnowsDamage = status.Errors.Any(error => error.Contains("CORRUPT", StringComparison.Ordinal)),
                 Version = Version.TryParse(status.Version.Split('-')[0], out var version) ? version : null,
             };
         }
@@ -65,6 +67,9 @@ public sealed class EtcdAdministrator(string ca, string certificate, string key)
     public Task PromoteAsync(string voter, ulong learner, CancellationToken cancel) =>
         CallAsync(voter, (one, options) => one.Cluster.MemberPromoteAsync(new() { Id = learner }, options), ChangeWithin, cancel);
 
+    public Task MoveAsync(string voter, ulong member, string peerUrl, CancellationToken cancel) =>
+        CallAsync(voter, (one, options) => one.Cluster.MemberUpdateAsync(new() { Id = member, PeerUrls = { peerUrl } }, options), ChangeWithin, cancel);
+
     public Task RemoveAsync(string voter, ulong member, CancellationToken cancel) =>
         CallAsync(voter, (one, options) => one.Cluster.MemberRemoveAsync(new() { Id = member }, options), ChangeWithin, cancel);
 
@@ -83,7 +88,7 @@ public sealed class EtcdAdministrator(string ca, string certificate, string key)
             ),
         ];
 
-    public Task EndQuotaAlarmAsync(string voter, ulong member, CancellationToken cancel) =>
+    public Task EndAlarmAsync(string voter, ulong member, bool isOfQuota, CancellationToken cancel) =>
         CallAsync(
             voter,
             (one, options) =>
@@ -92,7 +97,7 @@ public sealed class EtcdAdministrator(string ca, string certificate, string key)
                     {
                         Action = Deactivate,
                         MemberId = member,
-                        Alarm = NoSpace,
+                        Alarm = isOfQuota ? NoSpace : Corrupt,
                     },
                     options
                 ),

@@ -13,5 +13,8 @@ public sealed record MemberStatus(ulong Id, ulong Leader, bool IsLearner, ulong 
     /// <summary>The version of etcd that it runs. Null if it reports none.</summary>
     public Version? Version { get; init; }
 
+    /// <summary>Whether etcd has raised the alarm CORRUPT for any member. It then refuses all requests for records.</summary>
+    public bool KnowsDamage { get; init; }
+
     public bool IsLeader => Leader == Id;
 }

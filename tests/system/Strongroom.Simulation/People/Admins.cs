@@ -71,7 +71,7 @@ internal sealed class Admins(Site site)
                 var certificates = request.Answer is ""
                     ? HsmCertificates.Issue(new CeremonyRoots(Site.Safe), request.Question, [], DateTimeOffset.UtcNow)
                     : null;
-                request = await RequestApproval.ApproveAsync(client, site.ClusterId, request, name, key, certificates, cancel);
+                request = await RequestApproval.ApproveAsync(client, site.ClusterId, request, name, key, certificates?.Text ?? "", cancel);
             }
         }
     }

@@ -163,7 +163,10 @@ public sealed class ManualBackups(Layout layout)
             throw new RefusalException(
                 $"The backup has not reached {store.Store}, and is only in {file}: {cause}",
                 BackupFindings.ToReachStore(OwnCommand.In(layout, "backup", "--cluster", cluster.Cluster, "--region", region))
-            );
+            )
+            {
+                Problem = Problem.BackupNotStored,
+            };
         }
 
         return made with

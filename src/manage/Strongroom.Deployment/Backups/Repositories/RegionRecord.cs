@@ -9,8 +9,11 @@ namespace Strongroom.Deployment.Backups.Repositories;
 /// <param name="Store">The path of a folder, or s3://BUCKET/PREFIX.</param>
 public sealed record RegionRecord(int Format, string Store)
 {
-    /// <summary>The format that this version writes. Newer formats are refused.</summary>
+    /// <summary>The format of a record without <see cref="S3Secret"/>.</summary>
     public const int CurrentFormat = 1;
+
+    /// <summary>The format of a record with <see cref="S3Secret"/>, which release 0.10.0 can't use. Newer formats are refused.</summary>
+    public const int FormatWithKey = 2;
 
     /// <summary>The URL of an S3 server that is not Amazon's.</summary>
     public string? S3Endpoint { get; init; }
@@ -20,6 +23,14 @@ public sealed record RegionRecord(int Format, string Store)
 
     /// <summary>A file with the access key for S3, in the format of the AWS CLI.</summary>
     public string? Credentials { get; init; }
+
+    /// <summary>The id of the access key for S3, in place of <see cref="Credentials"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? S3AccessKey { get; init; }
+
+    /// <summary>The secret of <see cref="S3AccessKey"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? S3Secret { get; init; }
 
     /// <summary>Whether the folder got a mark when it was chosen. A folder without the mark and without backups is then only a mount point.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
@@ -53,6 +64,9 @@ public sealed record RegionRecord(int Format, string Store)
             return (place[0], place.Length == 2 ? place[1] + "/" : "");
         }
     }
+
+    // The default implementation would print the secret.
+    public override string ToString() => Store;
 
     /// <summary>Adds the options for an S3 server with a private CA, and for server-side encryption.</summary>
     /// <exception cref="RefusalException">An option is not valid for this store.</exception>

@@ -40,21 +40,19 @@ public static class RequestApproval
         );
 
     /// <summary>Signs exactly the acts that the admin has seen, whatever the HSM has stored.</summary>
-    /// <param name="certificates">Null if this admin does not certify the HSM.</param>
+    /// <param name="answer">The certificates that the request asks for. Empty if this admin has no CA.</param>
     public static async Task<WirePendingRequest> ApproveAsync(
         HsmClient client,
         string cluster,
         WirePendingRequest request,
         string admin,
         ApprovalKey key,
-        HsmCertificates? certificates,
+        string answer,
         CancellationToken cancel
     )
     {
         var signature = key.Sign(ApprovalActs.Digest(cluster, request.Id, (long)request.Expires, request.Acts));
-        return (
-            await client.CallAsync<ApproveRequestRequest, ApproveRequestReply>(new(request.Id, admin, signature, certificates?.Text ?? ""), cancel)
-        ).Request;
+        return (await client.CallAsync<ApproveRequestRequest, ApproveRequestReply>(new(request.Id, admin, signature, answer), cancel)).Request;
     }
 
     /// <summary>Checks an application, and issues the certificates that its request asks for.</summary>

@@ -13,14 +13,14 @@ public sealed record CertificateKind(string Name, string Stops, Func<Layout, Dat
     private const string NoAwsClient = "AWS, Vault and KMIP clients refuse the endpoint";
     private const string NoStore = "the HSMs can't reach etcd";
 
-    public static CertificateKind Cluster { get; } = new("cluster", NoApplication, Request);
-    public static CertificateKind CustomerCa { get; } = new("customer-ca", NoApplication, Request);
+    public static CertificateKind Cluster { get; } = new("cluster", NoApplication, RenewAll) { RenewalAfterExpiry = Request };
+    public static CertificateKind CustomerCa { get; } = new("customer-ca", NoApplication, RenewAll) { RenewalAfterExpiry = Request };
     public static CertificateKind ClientCa { get; } =
         new("client-ca", "its clients can't connect", RenewAnchor(replace: false)) { RenewalAfterExpiry = RenewAnchor(replace: true) };
-    public static CertificateKind HardwareOwner { get; } = new("hardware-owner", "no HSM can join", RenewHsms);
-    public static CertificateKind HardwareManufacturer { get; } = new("hardware-manufacturer", "no HSM can join", RenewHsms);
-    public static CertificateKind OwnerRoot { get; } = new("owner-root", NoNewHsm, RenewRoots);
-    public static CertificateKind ManufacturerRoot { get; } = new("manufacturer-root", NoNewHsm, RenewRoots);
+    public static CertificateKind HardwareOwner { get; } = new("hardware-owner", "no HSM can join", RenewAllOfHsm);
+    public static CertificateKind HardwareManufacturer { get; } = new("hardware-manufacturer", "no HSM can join", RenewAllOfHsm);
+    public static CertificateKind OwnerRoot { get; } = new("owner-root", NoNewHsm, RenewAll);
+    public static CertificateKind ManufacturerRoot { get; } = new("manufacturer-root", NoNewHsm, RenewAll);
     public static CertificateKind ClientTrust { get; } = new("client-trust", "this machine's applications refuse the cluster", Configure("--hsm-ca-cert FILE"));
     public static CertificateKind Client { get; } =
         new("client", "the cluster refuses this machine's clients", Configure("--client-cert-hsm-tls-file FILE --client-key-hsm-tls-file FILE"));
@@ -66,9 +66,10 @@ public sealed record CertificateKind(string Name, string Stops, Func<Layout, Dat
                 ["--cluster", one.Of, .. replace ? ["--replace", one.Source] : Array.Empty<string>(), "--trust-anchor", "FILE"]
             );
 
-    private static string RenewHsms(Layout layout, DatedCertificate one) => OwnCommand.In(layout, "certificate renew-hsms", "--hsm", one.Of);
+    private static string RenewAll(Layout layout, DatedCertificate one) => OwnCommand.In(layout, "certificate renew", "--cluster", one.Of);
 
-    private static string RenewRoots(Layout layout, DatedCertificate one) => OwnCommand.In(layout, "certificate renew-roots", "--cluster", one.Of);
+    private static string RenewAllOfHsm(Layout layout, DatedCertificate one) =>
+        RenewAll(layout, one with { Of = DeploymentFile.Read(layout).Hsms.FirstOrDefault(hsm => hsm.Hsm == one.Of)?.Cluster ?? "CLUSTER" });
 
     private static string RenewEndpoint(Layout layout, DatedCertificate one) => OwnCommand.In(layout, "endpoint certificate");
 

@@ -29,9 +29,7 @@ public sealed class ClusterRenewal(Layout layout, DeployedCluster cluster)
     public async Task RenewCertificateAsync(string certificate, string trustAnchor, WireAdminWord[] credentials, CancellationToken cancel)
     {
         await AskServingAsync(hsm => hsm.RenewCertificateAsync(certificate, trustAnchor, credentials, cancel), cancel);
-        var installed = await _clusters.GetCertificatesAsync(cluster, cancel);
-        _clusters.KeepTrust(cluster, installed.TrustAnchor);
-        ClientFiles.FollowAuthority(layout, cluster, installed.TrustAnchor);
+        await ClientFiles.FollowAuthorityAsync(layout, cluster, cancel);
     }
 
     /// <summary>Registers a CA for client certificates, and returns its reference.</summary>

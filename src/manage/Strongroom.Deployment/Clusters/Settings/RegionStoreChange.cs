@@ -36,6 +36,12 @@ public sealed class RegionStoreChange(Layout layout)
         }
 
         RequireAnsweringHsm();
+        await ApplyAsync(region, record, key, cancel);
+    }
+
+    /// <summary>Commits a store that has passed its probe, and copies this machine's backups into it.</summary>
+    internal async Task ApplyAsync(string region, RegionRecord record, string key, CancellationToken cancel)
+    {
         new SharedSettings(layout).Set(new RegionStoreSetting(layout, region), RegionStoreSetting.ValueOf(record, key), () =>
             _files.Replace(region, record, key)
         );

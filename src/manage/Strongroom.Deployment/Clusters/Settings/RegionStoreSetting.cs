@@ -10,7 +10,7 @@ using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Deployment.Clusters.Settings;
 
-/// <summary>A region's store and its key. The credentials for S3 stay on each machine: only the path of their file is shared.</summary>
+/// <summary>A region's store and its key. It has either the path of each machine's file with S3's access key, or that key itself.</summary>
 internal sealed class RegionStoreSetting(Layout layout, string region) : SharedSetting(Prefix + region, new RegionFiles(layout).RecordFile(region))
 {
     private const string Prefix = "regions/";

@@ -131,9 +131,9 @@ public sealed class RegionFiles(Layout layout)
         {
             return SavedJson.Read(file, RegionJson.Default.RegionRecord) switch
             {
-                { Format: RegionRecord.CurrentFormat, Store: not null } record => record,
-                { Format: > RegionRecord.CurrentFormat } record => throw new RefusalException(
-                    $"{file} has format {record.Format}; this version knows {RegionRecord.CurrentFormat}.",
+                { Format: RegionRecord.CurrentFormat or RegionRecord.FormatWithKey, Store: not null } record => record,
+                { Format: > RegionRecord.FormatWithKey } record => throw new RefusalException(
+                    $"{file} has format {record.Format}; this version knows {RegionRecord.FormatWithKey}.",
                     Problem.NewerFormat
                 ),
                 _ => throw new RefusalException($"{file} is incomplete."),

@@ -1,5 +1,6 @@
 using Amazon.Runtime;
 using Amazon.Runtime.CredentialManagement;
+using Strongroom.Deployment.Backups.Repositories;
 
 namespace Strongroom.Deployment.Disk.Backups;
 
@@ -31,5 +32,24 @@ internal static class S3CredentialsFile
         throw new IOException(
             $"{file} {(File.Exists(file) ? "has no valid access key" : "is missing")}. It needs the lines [default], aws_access_key_id = …, aws_secret_access_key = …"
         );
+    }
+
+    /// <summary>Returns the record with the access key itself, so that other machines need no copy of the file.</summary>
+    /// <exception cref="RefusalException">The key is temporary.</exception>
+    public static RegionRecord Embed(RegionRecord store, string file)
+    {
+        var key = Read(file).GetCredentials();
+        return key.UseToken
+            ? throw new RefusalException(
+                $"{file} has a session token, which would expire.",
+                "Use a permanent access key. Or give each machine its own file, and run `strongroom backup region store`."
+            )
+            : store with
+            {
+                Format = RegionRecord.FormatWithKey,
+                Credentials = null,
+                S3AccessKey = key.AccessKey,
+                S3Secret = key.SecretKey,
+            };
     }
 }

@@ -28,6 +28,11 @@ internal sealed class ClientFolder(Layout layout)
 
     public string? FindAuthority() => File.Exists(Authority) ? File.ReadAllText(Authority) : null;
 
+    /// <summary>Whether a file has a newer CA than <see cref="Authority"/>. An operator may have added it there already, beside the former one.</summary>
+    public bool Lacks(string authorityFile) =>
+        File.GetLastWriteTimeUtc(authorityFile) > File.GetLastWriteTimeUtc(Authority)
+        && FindAuthority()?.Contains(File.ReadAllText(authorityFile).Trim(), StringComparison.Ordinal) == false;
+
     public string? FindEndpointAuthority() => new EndpointFiles(layout) is { HasAuthority: true } files ? files.ReadAuthority() : null;
 
     /// <summary>The token label of the cluster that `connect` has set up. Null in a deployment.</summary>

@@ -53,6 +53,22 @@ public sealed class CustomerAuthority(string folder)
         return Issue(new CertificateRequest(asked.SubjectName, asked.PublicKey, HashAlgorithmName.SHA256), passphrase, now);
     }
 
+    /// <summary>Extends the CA itself, and signs the name and key of the cluster's present certificate again.</summary>
+    /// <inheritdoc cref="SignCluster" path="/returns"/>
+    internal string Renew(string certificatePem, ReadOnlySpan<byte> passphrase, DateTimeOffset now)
+    {
+        using (var authority = Open(passphrase))
+        {
+            if (authority.NotAfter < now.AddYears(Years))
+            {
+                PrivateFile.Write(CertificateFile, RootRenewal.Extend(authority, now.AddYears(Years)), PrivateFile.Everyone);
+            }
+        }
+
+        using var present = X509Certificate2.CreateFromPem(certificatePem);
+        return Issue(new CertificateRequest(present.SubjectName, present.PublicKey, HashAlgorithmName.SHA256), passphrase, now);
+    }
+
     public bool HasCertificate => File.Exists(CertificateFile);
 
     public string ReadCertificate() => File.ReadAllText(CertificateFile);
@@ -62,17 +78,22 @@ public sealed class CustomerAuthority(string folder)
 
     private string Issue(CertificateRequest request, ReadOnlySpan<byte> passphrase, DateTimeOffset now)
     {
-        using var authority = X509CertificateLoader.LoadCertificateFromFile(CertificateFile);
-        using var key = OpenKey(passphrase);
+        using var authority = Open(passphrase);
+        using var rsa = authority.GetRSAPrivateKey();
+        using var ec = authority.GetECDsaPrivateKey();
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(certificateAuthority: false, hasPathLengthConstraint: false, 0, critical: true));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, critical: true));
         request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid("1.3.6.1.5.5.7.3.1")], critical: false)); // serverAuth
         request.CertificateExtensions.Add(
-            X509AuthorityKeyIdentifierExtension.CreateFromCertificate(authority, includeKeyIdentifier: true, includeIssuerAndSerial: false)
+            X509AuthorityKeyIdentifierExtension.CreateFromCertificate(
+                authority,
+                includeKeyIdentifier: authority.Extensions.Any(extension => extension is X509SubjectKeyIdentifierExtension),
+                includeIssuerAndSerial: false
+            )
         );
         using var certificate = request.Create(
             authority.SubjectName,
-            X509SignatureGenerator.CreateForECDsa(key),
+            RootRenewal.SignerOf(authority, rsa, ec),
             now.AddMinutes(-5) > authority.NotBefore ? now.AddMinutes(-5) : authority.NotBefore,
             now.AddYears(Years) < authority.NotAfter ? now.AddYears(Years) : authority.NotAfter,
             CertificateSerial.Draw()
@@ -80,11 +101,13 @@ public sealed class CustomerAuthority(string folder)
         return certificate.ExportCertificatePem() + "\n";
     }
 
-    private ECDsa OpenKey(ReadOnlySpan<byte> passphrase)
+    private X509Certificate2 Open(ReadOnlySpan<byte> passphrase)
     {
-        var key = ECDsa.Create();
         try
         {
+            using var certificate = X509CertificateLoader.LoadCertificateFromFile(CertificateFile);
+            using var rsa = certificate.GetRSAPublicKey();
+            using var key = rsa is null ? (AsymmetricAlgorithm)ECDsa.Create() : RSA.Create();
             var pem = File.ReadAllText(KeyFile);
             if (pem.Contains("BEGIN ENCRYPTED PRIVATE KEY", StringComparison.Ordinal))
             {
@@ -95,11 +118,10 @@ public sealed class CustomerAuthority(string folder)
                 key.ImportFromPem(pem);
             }
 
-            return key;
+            return key is RSA ofRsa ? certificate.CopyWithPrivateKey(ofRsa) : certificate.CopyWithPrivateKey((ECDsa)key);
         }
         catch (Exception error) when (error is CryptographicException or ArgumentException)
         {
-            key.Dispose();
             throw new RefusalException($"The CA's key {KeyFile} can't be opened: {error.Message}", inner: error);
         }
     }

@@ -10,13 +10,24 @@ internal sealed class HsmClusterFiles(Layout layout, HsmId hsm)
     /// <summary>When the HSM last started. Each start creates its socket again.</summary>
     public DateTime LastStart => File.GetLastWriteTimeUtc(layout.ControlSocket(hsm));
 
+    /// <summary>Whether hsm.json has changed since then.</summary>
+    public bool HasNewerSettings => File.GetLastWriteTimeUtc(layout.HsmSettings(hsm)) > LastStart;
+
     public string CertificateFile => PathOf("cluster.crt");
 
     public string TrustAnchorFile => PathOf("customerCA.crt");
 
+    /// <summary>Whether <see cref="WriteStrangers"/> was called since the HSM's start.</summary>
+    public bool AreStrangersCurrent => File.GetLastWriteTimeUtc(StrangersFile) >= LastStart;
+
+    private string StrangersFile => PathOf("backup-strangers");
+
     private string BackupWarningFile => PathOf(ForkFiles.BackupCheckName);
 
     public string? ReadCertificate() => Read(CertificateFile);
+
+    /// <summary>Returns the certificate of the HSM's identity from the owner's CA.</summary>
+    public string? ReadIdentity() => Read(PathOf("owner-hardware.crt"));
 
     public string? ReadTrustAnchor() => Read(TrustAnchorFile);
 
@@ -34,7 +45,16 @@ internal sealed class HsmClusterFiles(Layout layout, HsmId hsm)
         }
     }
 
-    public void DeleteBackupWarning() => File.Delete(BackupWarningFile);
+    public void DeleteBackupWarning()
+    {
+        File.Delete(BackupWarningFile);
+        File.Delete(StrangersFile);
+    }
+
+    /// <summary>Returns a backup in the repository that unknown HSMs have made, followed by those HSMs. Empty if there is none.</summary>
+    public string[] ReadStrangers() => Read(StrangersFile)?.Split(' ', StringSplitOptions.RemoveEmptyEntries) ?? [];
+
+    public void WriteStrangers(string[] words) => PrivateFile.Write(StrangersFile, string.Join(' ', words));
 
     /// <summary>Deletes the members of etcd that the HSM has learned, so that it uses those in its hsm.json.</summary>
     public void ForgetEtcdMembers() => File.Delete(PathOf(FollowedAddresses.EtcdFileName));

@@ -80,6 +80,22 @@ public static class RootOfTrustFiles
     /// <summary>Returns the id in a share-set.json, or null if it can't be read. The path can also name its folder.</summary>
     internal static string? ReadSetId(string path) => ReadFile(SetFileAt(path), file => file["id"]?.GetValue<string>());
 
+    /// <summary>Returns the text and the id of a share-set.json. The path can also name its folder.</summary>
+    /// <exception cref="RefusalException">The file is not a set of shares.</exception>
+    internal static (string Json, string Id) ReadSet(string path) =>
+        ReadFile(SetFileAt(path), file => file["publicKey"] is null || file["holders"] is not JsonArray ? null : file.ToJsonString()) is { } json
+        && ReadSetId(path) is { } id
+            ? (json, id)
+            : throw new RefusalException($"{SetFileAt(path)} can't be read, or is not the share-set.json that `strongroom ceremony shares` wrote.");
+
+    /// <summary>Writes a public set into DIR for <c>strongroom-hsm</c>, and returns the file's path.</summary>
+    internal static string WriteNextSet(Layout layout, string json)
+    {
+        var file = Path.Combine(layout.Root, "next-share-set.json");
+        PrivateFile.Write(file, json);
+        return file;
+    }
+
     internal static void ShredRootKey(string stateDirectory) => Array.ForEach(Directory.GetFiles(stateDirectory, "root.*"), PrivateFile.Shred);
 
     private static string? Read(string stateDirectory, Func<JsonNode, JsonNode?> field) => ReadAs(stateDirectory, file => field(file)?.GetValue<string>());

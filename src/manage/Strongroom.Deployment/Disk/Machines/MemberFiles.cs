@@ -70,6 +70,17 @@ public sealed class MemberFiles(Layout layout, ClusterId cluster)
     {
         Directory.CreateDirectory(layout.Cluster(cluster), PrivateFile.OwnerOnlyDirectory);
         Directory.CreateDirectory(Folder, PrivateFile.OwnerOnlyDirectory);
+        var (key, certificate) = Generate(name, address);
+        PrivateFile.Write(Key, key);
+        PrivateFile.Write(Certificate, certificate);
+        Trust(certificate);
+        NoteLoaded(certificate);
+        File.Delete(VersionFile);
+    }
+
+    /// <summary>Returns a new private key and its certificate, in PEM.</summary>
+    internal static (string Key, string Certificate) Generate(string name, IPAddress address)
+    {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest($"CN={name}, OU={ResourceName.Draw()}", key, HashAlgorithmName.SHA256);
         var names = new SubjectAlternativeNameBuilder();
@@ -85,12 +96,7 @@ public sealed class MemberFiles(Layout layout, ClusterId cluster)
         request.CertificateExtensions.Add(new X509BasicConstraintsExtension(certificateAuthority: false, false, 0, critical: true));
         request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new("1.3.6.1.5.5.7.3.1"), new("1.3.6.1.5.5.7.3.2")], critical: false));
         using var certificate = request.CreateSelfSigned(DateTimeOffset.UnixEpoch.AddDays(1), DateTimeOffset.UnixEpoch.AddYears(7000));
-        var pem = certificate.ExportCertificatePem() + "\n";
-        PrivateFile.Write(Key, key.ExportPkcs8PrivateKeyPem() + "\n");
-        PrivateFile.Write(Certificate, pem);
-        Trust(pem);
-        NoteLoaded(pem);
-        File.Delete(VersionFile);
+        return (key.ExportPkcs8PrivateKeyPem() + "\n", certificate.ExportCertificatePem() + "\n");
     }
 
     public void Trust(string certificates)

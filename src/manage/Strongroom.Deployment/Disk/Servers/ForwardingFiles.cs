@@ -10,13 +10,17 @@ internal sealed class ForwardingFiles(string folder, string name)
     private readonly string _position = Path.Combine(folder, $"forwarded-{name}");
 
     /// <summary>Returns the receivers of an HSM's audit log that also want the calls.</summary>
-    public static List<ForwardSettings> ReadReceivers(Layout layout, HsmRecord hsm)
+    public static List<ForwardSettings> ReadReceivers(Layout layout, HsmRecord hsm) => Read(layout, hsm, onlyWithCalls: true);
+
+    public static List<ForwardSettings> ReadAll(Layout layout, HsmRecord hsm) => Read(layout, hsm, onlyWithCalls: false);
+
+    private static List<ForwardSettings> Read(Layout layout, HsmRecord hsm, bool onlyWithCalls)
     {
         var file = layout.HsmSettings(hsm.Id);
         List<ForwardSettings> receivers = [];
         foreach (var receiver in SavedJson.ReadNode(file)?["audit"]?["forward"] as JsonArray ?? [])
         {
-            if (receiver is null || (bool?)receiver["calls"] != true)
+            if (receiver is null || (onlyWithCalls && (bool?)receiver["calls"] != true))
             {
                 continue;
             }
@@ -24,7 +28,7 @@ internal sealed class ForwardingFiles(string folder, string name)
             var read = new ForwardSettings
             {
                 Name = $"{receiver["name"]}",
-                Kind = Enum.Parse<ForwardKind>($"{receiver["kind"]}", ignoreCase: true),
+                Kind = Enum.Parse<ForwardKind>($"{receiver["kind"] ?? "syslog"}", ignoreCase: true),
                 To = $"{receiver["to"]}",
                 Ca = (string?)receiver["ca"],
             };

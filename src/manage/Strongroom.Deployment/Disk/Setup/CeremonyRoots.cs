@@ -86,11 +86,13 @@ public sealed class CeremonyRoots(string folder)
     public string Certificate(RootKind kind) => File.ReadAllText(CertificateFile(kind));
 
     /// <summary>Copies the roots' certificates into an HSM's folder, so that their dates are known while the roots are offline.</summary>
-    public void CopyCertificatesTo(string hsm)
+    public void CopyCertificatesTo(string hsm) => WriteCertificates(hsm, Certificate);
+
+    internal static void WriteCertificates(string hsm, Func<RootKind, string> read)
     {
         foreach (var kind in Enum.GetValues<RootKind>())
         {
-            PrivateFile.Write(RootCertificateFile(hsm, kind), Certificate(kind));
+            PrivateFile.Write(RootCertificateFile(hsm, kind), read(kind));
         }
     }
 
@@ -149,9 +151,29 @@ public sealed class CeremonyRoots(string folder)
     /// opened.</exception>
     public IdentityCertificates Certify(string requestPem, ReadOnlySpan<byte> passphrase, DateTimeOffset now)
     {
-        var request = ReadRequest(requestPem);
-        return new IdentityCertificates(Issue(RootKind.Owner, request, passphrase, now), Issue(RootKind.Manufacturer, request, passphrase, now));
+        return Certify(ReadRequest(requestPem), passphrase, now);
     }
+
+    /// <summary>Like <see cref="Certify(string, ReadOnlySpan{byte}, DateTimeOffset)"/>, for the name and key of a certificate that the caller has checked.</summary>
+    internal IdentityCertificates CertifyAgain(string certificatePem, ReadOnlySpan<byte> passphrase, DateTimeOffset now)
+    {
+        using var present = X509Certificate2.CreateFromPem(certificatePem);
+        return Certify(new CertificateRequest(present.SubjectName, present.PublicKey, HashAlgorithmName.SHA384), passphrase, now);
+    }
+
+    /// <summary>Extends the roots if they would end before a new identity.</summary>
+    internal void RenewIfShort(ReadOnlySpan<byte> passphrase, DateTimeOffset now)
+    {
+        using X509Certificate2 owner = X509Certificate2.CreateFromPem(Certificate(RootKind.Owner)),
+            manufacturer = X509Certificate2.CreateFromPem(Certificate(RootKind.Manufacturer));
+        if (Earlier(owner.NotAfter, manufacturer.NotAfter) < now.AddYears(IdentityYears + 1))
+        {
+            Renew(passphrase, now);
+        }
+    }
+
+    private IdentityCertificates Certify(CertificateRequest request, ReadOnlySpan<byte> passphrase, DateTimeOffset now) =>
+        new(Issue(RootKind.Owner, request, passphrase, now), Issue(RootKind.Manufacturer, request, passphrase, now));
 
     /// <summary>Returns the passphrase that opens the roots, or the last one if none opens them.</summary>
     /// <param name="passphrases">At least one passphrase.</param>

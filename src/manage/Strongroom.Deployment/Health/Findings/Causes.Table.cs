@@ -27,6 +27,8 @@ internal static class Causes
         // This machine asks the other HSMs with certificates from its own HSM.
         ([AddressChanged, MachineRemoved], Scope.Machine, [OtherHsmFailing, OtherHsmSealed]),
         ([AddressChanged], Scope.Deployment, [MachineUnreachable]),
+        // The usual steps would start a second copy of the cluster.
+        ([RestoredElsewhere], Scope.Deployment, [HsmSealed, OtherHsmSealed, MachineUnreachable, NoMajority, BackupOutranked, StoreMayBeOld]),
         (
             [CommandUnfinished],
             Scope.Machine,

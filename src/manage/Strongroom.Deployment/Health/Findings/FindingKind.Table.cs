@@ -16,7 +16,12 @@ public sealed partial record FindingKind
     public static FindingKind NotRunning { get; } =
         Fault("not-running", "Strongroom is not running.", "Start its service, or run `strongroom up`.", stops: Calls.All);
     public static FindingKind AddressChanged { get; } =
-        Fault("address-changed", "The machine's address has changed.", "Give it that address again.", stops: Calls.All);
+        Fault(
+            "address-changed",
+            "The machine's address has changed.",
+            "Give it that address again, or run `strongroom machine set-address`.",
+            stops: Calls.All
+        );
     public static FindingKind DiskFull { get; } = Fault("disk-full", "A disk is full.", "Free some space. Strongroom then continues by itself.", "HsmDiskFull");
     public static FindingKind DiskNearlyFull { get; } =
         Warning(
@@ -43,7 +48,7 @@ public sealed partial record FindingKind
         Warning(
             "older-program",
             "A part runs an older version than the others, or code that an update has replaced.",
-            "Install the newest version there, and restart that part: docs/operate/hosts.md"
+            "Install the newest version on each machine, and run `strongroom upgrade`."
         );
     public static FindingKind NoStartAtBoot { get; } =
         Fault("no-start-at-boot", "Strongroom would not start after a reboot.", "Let its service run it: docs/operate/hosts.md");
@@ -64,6 +69,11 @@ public sealed partial record FindingKind
         );
     public static FindingKind ProcedureUnfinished { get; } =
         Warning("procedure-unfinished", "A set-up, join or restore has stopped halfway.", "Repeat the command, as `strongroom status` prints it.");
+
+    public static FindingKind JobOpen { get; } =
+        Warning("job-open", "A job waits for a machine or for a person.", "Let each machine serve, or follow the printed step: docs/operate/jobs.md");
+    public static FindingKind JobFailed { get; } =
+        Fault("job-failed", "A job has stopped, because a machine's part has failed.", "Remove the cause, and run `strongroom job continue`.");
 
     public static FindingKind CheckFailed { get; } =
         Warning("check-failed", "A check could not run, so the list may lack findings.", "Remove the cause that `strongroom status` prints.");
@@ -326,8 +336,19 @@ public sealed partial record FindingKind
             "Wait if the machines are overloaded. Otherwise, repair the network between their ports 2380.",
             "HsmStoreAway"
         );
+    public static FindingKind RestoredElsewhere { get; } =
+        Fault(
+            "restored-elsewhere",
+            "The cluster may have been restored on other machines.",
+            "Ask whether it was. If so, don't unseal these machines: stop them, because two copies of a cluster lose each other's writes. If not, unseal them."
+        );
     public static FindingKind StoreRefusesWrites { get; } =
-        Fault("store-refuses-writes", "The store refuses writes.", "See \"Limits\" in docs/operate/machines.md.", isShared: true);
+        Fault(
+            "store-refuses-writes",
+            "The store refuses writes.",
+            "A machine replaces its own damaged member of etcd within a minute. If this lasts, see \"Limits\" in docs/operate/machines.md.",
+            isShared: true
+        );
     public static FindingKind MachineUnreachable { get; } =
         Fault(
             "machine-unreachable",

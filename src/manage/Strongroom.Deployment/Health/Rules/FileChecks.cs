@@ -10,6 +10,7 @@ using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Machines.Etcd.Configuration;
 using Strongroom.Deployment.Machines.Forks;
+using Strongroom.Deployment.Procedures.Jobs;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes.Sandbox;
 using Strongroom.Deployment.Processes.UserSeparation;
@@ -31,6 +32,8 @@ internal static class FileChecks
             .. Try(() => OfJournal(layout)),
             .. FindLostFiles(layout, status),
             .. Try(() => RepositoryCheck.FindWarnings(layout, status.Hsms.Where(hsm => hsm.IsServing).Select(hsm => hsm.Id))),
+            .. Try(() => RestoredElsewhere.Find(layout)),
+            .. Try(() => OfJobs(layout, status)),
             .. Try(() => ServiceFolders.Check(layout)),
             .. Try(() => ClockStatus.Read(layout) is { } clock ? [new(FindingKind.DeletionsDelayed, "clock", clock.Text)] : []),
             .. Try(() => status.Endpoint is { IsServing: true } ? OfReplacedKeys(layout, time) : []),
@@ -101,6 +104,12 @@ internal static class FileChecks
             use.User,
             $"a program has used the replaced access key {use.Key} of {use.User} at {use.Used:u}, and will fail when the overlap ends"
         );
+
+    private static IEnumerable<Finding> OfJobs(Layout layout, DeploymentStatus status) =>
+        DeploymentFile
+            .Read(layout)
+            .Clusters.Where(cluster => status.Hsms.Any(hsm => hsm.Cluster == cluster.Cluster && hsm.IsServing))
+            .SelectMany(cluster => JobView.Find(layout, cluster));
 
     private static IEnumerable<Finding> OfJournal(Layout layout) =>
         from entry in new Journal(layout).Read()

@@ -1,6 +1,7 @@
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Processes.Supervision;
 using Strongroom.Deployment.Setup.Development;
@@ -53,12 +54,12 @@ internal static class HostRules
         {
             var otherwise = status.Machines is null
                 ? "If it must keep the new one, move each HSM there with `strongroom hsm set-address`."
-                : "If it is a clone, switch it off. If it must keep the new address, replace the machine: docs/operate/machines.md";
+                : $"If it is a clone, switch it off. If it must keep the new address, run:\n{OwnCommand.Of("machine set-address", "--dir", status.Directory)} --address IP";
             yield return new(
                 FindingKind.AddressChanged,
                 address,
                 $"this machine's address has changed: it no longer has {address}",
-                $"{FindingKind.AddressChanged.Step}\n{otherwise}"
+                $"Give it that address again.\n{otherwise}"
             );
         }
     }

@@ -11,29 +11,26 @@ internal static class UpdateRules
 
     public static IEnumerable<Finding> Find(HealthFacts facts, string installed)
     {
+        var upgrade = $"To restart the machines one at a time, without sealing their HSMs, run:\n{OwnCommand.In(facts.Layout, "upgrade")}";
+
         // VersionRules already asks for the restart of an older version.
         foreach (var hsm in facts.Status.Hsms.Where(hsm => HsmMetrics.Version(hsm.Counters) == installed))
         {
             if (HsmMetrics.ReplacedFiles(hsm.Counters).ToArray() is [_, ..] files)
             {
-                yield return new(
-                    FindingKind.OlderProgram,
-                    hsm.Hsm,
-                    $"{hsm.Hsm} still runs code that an update has replaced: {List(files)}",
-                    $"Restart it while the other HSMs serve. That seals it, so have its passphrase or shares ready:\n{facts.CommandFor(hsm, "hsm restart")}"
-                );
+                yield return new(FindingKind.OlderProgram, hsm.Hsm, $"{hsm.Hsm} still runs code that an update has replaced: {List(files)}", upgrade);
             }
         }
 
         if (facts.Outdated is not [])
         {
             var names = facts.Outdated.Select(process => process.Name == "launcher" ? process.Unit : process.Name).Distinct();
-            var who = facts.Outdated.Any(process => process.Unit is not null) ? " as root" : "";
+
             yield return new(
                 FindingKind.OlderProgram,
                 "processes",
                 $"these processes still run code that an update has replaced ({List(facts.Outdated.SelectMany(process => process.Files))}): {string.Join(", ", names)}",
-                $"To restart them while the HSMs continue, run{who}:\n{OwnCommand.In(facts.Layout, "up")}"
+                upgrade
             );
         }
     }

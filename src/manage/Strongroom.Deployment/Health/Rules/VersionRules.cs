@@ -19,12 +19,13 @@ internal static class VersionRules
 
         string Remedy(Part part)
         {
-            if (part.Restart is null)
+            var upgrade = OwnCommand.Of("upgrade", "--dir", status.Directory);
+            if (!part.IsHere)
             {
-                return $"Install {newest} on its machine, and restart it there.";
+                return $"Install {newest} on its machine, and run `strongroom upgrade` there.";
             }
 
-            return here < newest ? $"Install {newest} on this machine. Then run:\n{part.Restart}" : $"To use the installed version, run:\n{part.Restart}";
+            return here < newest ? $"Install {newest} on this machine. Then run:\n{upgrade}" : $"To use the installed version, run:\n{upgrade}";
         }
     }
 
@@ -33,14 +34,14 @@ internal static class VersionRules
     {
         if (Version.TryParse(status.ServersVersion, out var version))
         {
-            yield return new("the process of the servers", version, OwnCommand.Of("up", "--dir", status.Directory));
+            yield return new("the process of the servers", version, IsHere: true);
         }
 
         foreach (var hsm in status.Hsms)
         {
             if (Version.TryParse(HsmMetrics.Version(hsm.Counters), out version))
             {
-                yield return new(hsm.Hsm, version, OwnCommand.Of("hsm restart", "--dir", status.Directory, "--cluster", hsm.Cluster, "--hsm", hsm.Hsm));
+                yield return new(hsm.Hsm, version, IsHere: true);
             }
         }
 
@@ -48,7 +49,7 @@ internal static class VersionRules
         {
             if (Version.TryParse(server.Version, out version))
             {
-                yield return new($"the KMS server {server.Server}", version, null);
+                yield return new($"the KMS server {server.Server}", version, IsHere: false);
             }
         }
 
@@ -56,11 +57,10 @@ internal static class VersionRules
         {
             if (Version.TryParse(hsm.Version, out version))
             {
-                yield return new($"{hsm.Hsm} ({hsm.Address})", version, null);
+                yield return new($"{hsm.Hsm} ({hsm.Address})", version, IsHere: false);
             }
         }
     }
 
-    /// <param name="Restart">The command that starts it with the installed programs. Null if it runs on another machine.</param>
-    private sealed record Part(string Name, Version Version, string? Restart);
+    private sealed record Part(string Name, Version Version, bool IsHere);
 }

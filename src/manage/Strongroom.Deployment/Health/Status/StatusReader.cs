@@ -203,7 +203,12 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
         try
         {
             var described = await DescribeAsync(hsm, cancel);
-            var isStarting = (HsmState)described.State == HsmState.Sealed && RootsOfTrust.IsStarting(described.RootOfTrust, described.Cause);
+            var isStarting =
+                (HsmState)described.State == HsmState.Sealed
+                && (
+                    RootsOfTrust.IsStarting(described.RootOfTrust, described.Cause)
+                    || described.Counters.Any(counter => counter.Name == "strongroom_restarting")
+                );
             var state = isStarting ? HsmRunState.Starting : (HsmRunState)described.State;
 
             // strongroom.json may still contain the address that the HSM had before it started.

@@ -76,6 +76,20 @@ public sealed class RootOfTrustChange(Layout layout, IHsmCommands commands, IPro
         );
     }
 
+    /// <summary>Returns when an HSM has replaced the cluster key after a change. Another HSM's change may have come first, and then it tries again.</summary>
+    internal async Task AwaitFinishedAsync(HsmRecord hsm, CancellationToken cancel)
+    {
+        for (var poll = new PollTimer(TimeSpan.FromMinutes(1), time); !poll.IsOver; await poll.PauseAsync(cancel))
+        {
+            if (!(await _clusters.DescribeHsmAsync(hsm, cancel)).Counters.Any(counter => counter.Name == RootsOfTrust.UnfinishedChange))
+            {
+                break;
+            }
+        }
+
+        await RequireFinishedAsync(hsm, cancel);
+    }
+
     private async Task WarnOfSeededKeysAsync(DeployedCluster cluster, CancellationToken cancel)
     {
         if (new KmsFiles(layout).Read()?.Cluster != cluster.Cluster)

@@ -4,7 +4,9 @@ using Strongroom.Deployment.Clusters.Settings;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Procedures;
 using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Processes.Supervision;
+using Strongroom.Deployment.Servers.XksServing;
 
 namespace Strongroom.Deployment.Hsms.Restarting;
 
@@ -14,6 +16,11 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
 {
     // If the service has the passphrase, it unseals the HSM within a second.
     private static readonly TimeSpan ServiceUnsealsWithin = TimeSpan.FromSeconds(4);
+
+    private readonly HsmHandOver _handOver = new(layout, time);
+
+    /// <summary>False to refuse a restart after which a person would have to unseal the HSM.</summary>
+    internal bool MaySeal { get; init; } = true;
 
     /// <returns>Whether the HSM runs again.</returns>
     public async Task<bool> RunAsync(string? clusterId, string hsmId, CancellationToken cancel)
@@ -27,7 +34,7 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
         var hsm = clusters.Hsms(cluster).FirstOrDefault(known => known.Hsm == id.Value)
             ?? throw new RefusalException($"{cluster.Cluster} has no HSM {id} on this machine.", OwnCommand.In(layout, "hsm list"));
         await OwnService.RequireAsync(layout, time, cancel);
-        var seen = (await new StatusReader(layout, time).ReadHsmsAsync(hsm.Hsm, cancel)).Hsms.Single();
+        var seen = await ReadAsync(hsm, cancel);
         await RequireOthersAsync(cluster, hsm, seen, cancel);
         if (await new SupervisorControl(layout, time).TakeOverAsync(cancel) is { } otherVersion)
         {
@@ -35,6 +42,29 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
         }
 
         return await RestartAndUnsealAsync(cluster, hsm, seen.IsSilent, cancel);
+    }
+
+    /// <summary>Refuses if an HSM would not serve again after <see cref="RestartAsync"/>.</summary>
+    internal async Task RequireRestartableAsync(HsmRecord hsm, CancellationToken cancel)
+    {
+        var seen = await ReadAsync(hsm, cancel);
+        var needsPerson = RootsOfTrust.NeedsPerson(seen.RootOfTrust) || RootsOfTrust.IsTpmUnused(seen.Counters);
+        if (needsPerson && await _handOver.FindObstacleAsync(hsm, cancel) is { } obstacle && !MaySeal)
+        {
+            throw NeedsPerson(hsm, obstacle);
+        }
+
+        await RequireOthersAsync(new ClusterControl(layout).Find(hsm.Cluster), hsm, seen, cancel);
+    }
+
+    /// <summary>Restarts an HSM, and returns when it runs again. The caller must have the deployment's turn.</summary>
+    internal async Task RestartAsync(HsmRecord hsm, CancellationToken cancel)
+    {
+        if (!await RestartAndUnsealAsync(new ClusterControl(layout).Find(hsm.Cluster), hsm, isSilent: false, cancel))
+        {
+            var seen = await ReadAsync(hsm, cancel);
+            throw new RefusalException($"{hsm.Hsm} is {seen.State.ToText()} after its restart: {seen.Cause}", NextCommand.For(layout.Root, seen));
+        }
     }
 
     /// <summary>Moves an HSM to another address of this machine, and updates the configuration of the clients here.</summary>
@@ -49,8 +79,8 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
         if (cluster.Member is { } machine && hsm.Address == machine.Address && hsm.Address != address.ToString())
         {
             throw new RefusalException(
-                $"{hsm.Hsm} serves at the address of the machine {machine.Name}, which can't change.",
-                "Remove the machine, and let it join again with the new address."
+                $"{hsm.Hsm} serves at the address of the machine {machine.Name}, so it moves only with it.",
+                OwnCommand.In(layout, "machine set-address", "--address", address.ToString())
             );
         }
 
@@ -80,6 +110,13 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
         }
 
         var isBack = await RestartAndUnsealAsync(cluster, hsm, seen.IsSilent, cancel);
+
+        // The XKS proxy reads the HSMs' addresses only when it starts.
+        if (isBack && XksSetup.IsOn(layout))
+        {
+            await new SupervisorControl(layout, time).RestartAsync(ServersProgram.Name, cancel);
+        }
+
         if (isBack && !IPAddress.IsLoopback(address))
         {
             var all = string.Join(' ', (await clusters.DescribeAsync(cluster, cancel)).Hsms.Select(one => one.Address));
@@ -91,7 +128,10 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
         return isBack;
     }
 
-    /// <summary>Restarts an HSM, unseals it if it has a passphrase, and shows the status.</summary>
+    private async Task<HsmStatus> ReadAsync(HsmRecord hsm, CancellationToken cancel) =>
+        (await new StatusReader(layout, time).ReadHsmsAsync(hsm.Hsm, cancel)).Hsms.Single();
+
+    /// <summary>Restarts an HSM, and shows the status. If the HSM can't hand its root key over, a person unseals it.</summary>
     private async Task<bool> RestartAndUnsealAsync(DeployedCluster cluster, HsmRecord hsm, bool isSilent, CancellationToken cancel)
     {
         var id = hsm.Id;
@@ -104,7 +144,7 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
             new SharedSettings(layout).UpdateHsms(cluster.Cluster);
         }
 
-        var status = await RestartAsync();
+        var status = await StartAgainAsync();
         if (StateOf(status) == HsmRunState.Sealed)
         {
             progress.Note($"{id} of {cluster.Cluster} is sealed");
@@ -136,9 +176,18 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
 
         HsmRunState StateOf(DeploymentStatus seen) => seen.Hsms.First(other => other.Hsm == id.Value).State;
 
-        async Task<DeploymentStatus> RestartAsync()
+        async Task<DeploymentStatus> StartAgainAsync()
         {
-            await new SupervisorControl(layout, time).RestartAsync(id.Value, isSilent, cancel);
+            if ((isSilent ? "it does not answer" : await _handOver.TryAsync(hsm, cancel)) is { } obstacle)
+            {
+                if (RootsOfTrust.NeedsPerson(hsm.RootOfTrust))
+                {
+                    progress.Note(MaySeal ? $"The restart seals {id}, because {obstacle}." : throw NeedsPerson(hsm, obstacle));
+                }
+
+                await new SupervisorControl(layout, time).RestartAsync(id.Value, isSilent, cancel);
+            }
+
             var seen = await new Readiness(layout, time).StartAsync(cancel);
             for (var poll = new PollTimer(ServiceUnsealsWithin, time); StateOf(seen) == HsmRunState.Sealed && !poll.IsOver; await poll.PauseAsync(cancel))
             {
@@ -190,7 +239,7 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
             throw new RefusalException($"No other HSM of {cluster.Cluster} serves, so {hsm.Hsm} is not restarted.", OwnCommand.In(layout, "status"));
         }
 
-        if (WouldStaySealed(hsm))
+        if (WouldStaySealed(hsm) && await _handOver.FindObstacleAsync(hsm, cancel) is not null)
         {
             var secret = RootsOfTrust.HasPassphrase(hsm.RootOfTrust) ? "passphrase" : "shares";
             throw new RefusalException(
@@ -220,6 +269,9 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
         var isOnlyHsm = othersHere.Length == 0 && elsewhere.Length == 0;
         return isOnlyHsm && !WouldStaySealed(hsm);
     }
+
+    private static RefusalException NeedsPerson(HsmRecord hsm, string obstacle) =>
+        new($"{hsm.Hsm} needs its passphrase or shares after a restart, because {obstacle}.", Problem.NeedsPerson);
 
     private bool WouldStaySealed(HsmRecord hsm) => RootsOfTrust.NeedsPerson(hsm.RootOfTrust) && commands.Source == SecretSource.None;
 

@@ -104,7 +104,7 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
 
     private async Task KeepAsync(CancellationToken cancel)
     {
-        if (MachineList.Find(layout) is not { } found)
+        if (MachineList.Find(layout) is not { } found || new NextIdentity(found.Files).IsInUse)
         {
             return;
         }
@@ -304,7 +304,7 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
             foreach (var (member, _) in (await etcd.ListAlarmsAsync(voter, cancel)).Where(alarm => alarm.IsOfQuota && hasRoom))
             {
                 keeper.Begin("all members of etcd are below the quota again, so writes are allowed");
-                await etcd.EndQuotaAlarmAsync(voter, member, cancel);
+                await etcd.EndAlarmAsync(voter, member, isOfQuota: true, cancel);
             }
 
             return true;

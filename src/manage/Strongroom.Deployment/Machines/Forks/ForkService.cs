@@ -4,6 +4,7 @@ using Strongroom.Client;
 using Strongroom.Deployment.Backups.Contents;
 using Strongroom.Deployment.Clusters.Settings.Merging;
 using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Store;
 using Strongroom.Store.Anchors;
@@ -105,7 +106,7 @@ public sealed class ForkService(Layout layout, ILogger log) : IDisposable
 
     private async Task RepairMemberAsync(CancellationToken cancel)
     {
-        if (MachineList.Find(layout) is not { Member: { Peers: not null, Transfer: null, IsRecovering: false } } list)
+        if (MachineList.Find(layout) is not { Member: { Peers: not null, Transfer: null, IsRecovering: false } } list || new NextIdentity(list.Files).IsInUse)
         {
             return;
         }

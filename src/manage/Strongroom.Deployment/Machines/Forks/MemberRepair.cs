@@ -46,12 +46,13 @@ internal sealed class MemberRepair(Layout layout, MachineList list, TimeProvider
         _doubted = view.Voter is null || !(answers || list.Data.IsSuspended) ? time.GetTimestamp() : _doubted;
         var isUnfit = _progress.IsUnfit(view, Member.Name, view.Voter is null ? machines.Length : view.Voters, !answers && await IsCrashingAsync(cancel));
 
+        var damaged = await FindOwnAlarmAsync(view, machines, cancel);
         if (list.Data.IsSuspended)
         {
-            await ContinueAsync(cancel);
+            await ContinueAsync(view, damaged, cancel);
         }
         else if (
-            isUnfit
+            (isUnfit || damaged is not null)
             && list.Files.CanStart(Member.Store)
             && list.Data.HasDatabase
             && !DiskRoom.IsFull(list.Files.Folder)
@@ -71,9 +72,31 @@ internal sealed class MemberRepair(Layout layout, MachineList list, TimeProvider
 
     public void Dispose() => _etcd.Dispose();
 
-    private async Task ContinueAsync(CancellationToken cancel)
+    // Returns this member's id if etcd has found only it damaged, and the others are a majority without it.
+    private async Task<ulong?> FindOwnAlarmAsync(MemberView view, Machine[] machines, CancellationToken cancel)
+    {
+        var others = machines.Where(machine => machine.Name != Member.Name && view.Votes(machine)).ToArray();
+        if (!view.Answers.Values.Any(member => member.KnowsDamage) || others.Length <= view.Voters / 2)
+        {
+            return null;
+        }
+
+        var own = machines.Where(machine => machine.Name == Member.Name).Select(view.Find).FirstOrDefault()?.Id;
+        return (await _etcd.ListAlarmsAsync(others[0].EtcdAddress, cancel)).Where(alarm => !alarm.IsOfQuota).ToArray() is [var only] && only.Member == own
+            ? own
+            : null;
+    }
+
+    private async Task ContinueAsync(MemberView view, ulong? damaged, CancellationToken cancel)
     {
         await _supervisor.DropAsync([MemberProgram.Name], cancel);
+        if (damaged is { } id)
+        {
+            log.MachineStep("the damaged member of etcd has stopped, so the others may serve again");
+            await _etcd.EndAlarmAsync(view.RequireVoter(), id, isOfQuota: false, cancel);
+            _doubted = time.GetTimestamp();
+        }
+
         if (await ContainsAnchorsAsync(CheckedAfter, cancel))
         {
             log.MachineStep($"the majority's store contains this machine's anchors, so the member's old data is now in {list.Data.SetAside(time.GetUtcNow())}");

@@ -58,6 +58,12 @@ internal sealed class RepositoryCheck(Layout layout, HsmRecord hsm)
         {
             _isCompared = true;
             WarnOfUnproven(new(store.Epoch, store.Sequence));
+
+            // The HSM has reached that epoch, so the other HSM was a member that has come and gone.
+            if (_listed?.All(backup => backup.Entry!.Position!.Epoch <= store.Epoch) == true)
+            {
+                _files.WriteStrangers([]);
+            }
         }
     }
 
@@ -84,10 +90,11 @@ internal sealed class RepositoryCheck(Layout layout, HsmRecord hsm)
             var all = await ListedBackup.ListAsync(repository(), deadline.Token);
             _listed = Array.FindAll(all, backup => backup is { Fault: null, Entry: { Position: not null } entry } && entry.Content == hsm.Cluster);
             _proofs = [.. ProofsOf(_listed).Take(MaxProofs)];
+            RestoredElsewhere.Note(layout, hsm, _listed);
             cause = Array.Find(all, backup => backup.IsUnread)?.Fault;
         }
         catch (Exception failed)
-            when (failed is RefusalException or UnauthorizedAccessException or OperationCanceledException && !cancel.IsCancellationRequested)
+            when (failed is RefusalException or IOException or UnauthorizedAccessException or OperationCanceledException && !cancel.IsCancellationRequested)
         {
             cause = failed is OperationCanceledException ? "the repository does not answer" : failed.Message;
         }

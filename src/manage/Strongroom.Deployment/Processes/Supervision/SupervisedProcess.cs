@@ -115,6 +115,7 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
         if (program.IsReplaceable || (program.StandIn is not null && !ChildProgram.IsStandIn(found)))
         {
             await EndAsync(program, found, time, log);
+            found.ReapIfInherited();
             return await StartAsync(stop);
         }
 
@@ -125,6 +126,7 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
             await EndAsync(program, found, time, log);
         }
 
+        found.ReapIfInherited();
         return Describe("ended");
     }
 

@@ -33,12 +33,16 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
     private volatile string? _trouble;
 
     private volatile string _cause = "its program ends";
+    private volatile bool _isRenewalAsked;
 
     /// <summary>For <c>strongroom dev</c>, which runs the servers in this process. Its HSMs end with this process.</summary>
     public bool IsEmbedded { get; init; }
 
     /// <summary>Returns <see cref="ChildReport.PassphraseFault"/> for a child's name.</summary>
     public Func<string, string?> FindPassphraseFault { get; init; } = _ => null;
+
+    /// <summary>Whether it has ended after <see cref="SupervisorVerb.Renew"/>. The caller must then run the installed program.</summary>
+    public bool MustRenew { get; private set; }
 
     /// <summary>Supervises until a signal arrives. Returns false if another supervisor already runs for this DIR.</summary>
     public async Task<bool> RunAsync()
@@ -88,6 +92,16 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
         // The servers need an HSM to finish their calls, and to sign the end of the trail.
         var servers = Task.WhenAll(Children().Where(child => child.Process.Report.Name == ServersProgram.Name).Select(child => child.Run));
         await servers.WaitAsync(ServersEndWithin, time, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (_isRenewalAsked && !cancellation.IsCancellationRequested)
+        {
+            await Task.WhenAll(servers, serving, other);
+            MustRenew = !cancellation.IsCancellationRequested;
+            if (MustRenew)
+            {
+                return true;
+            }
+        }
+
         await stopHsms.CancelAsync();
         await Task.WhenAll([serving, looking, other, .. Children().Where(child => !child.IsEtcd).Select(child => child.Run)]);
 
@@ -101,6 +115,13 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
             if (!pidFile.IsInPlace())
             {
                 _cause = $"{layout.Root} was removed";
+                await stop.CancelAsync();
+                return;
+            }
+
+            if (_isRenewalAsked)
+            {
+                _cause = "it restarts into the installed program";
                 await stop.CancelAsync();
                 return;
             }
@@ -148,6 +169,7 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
 
     private ChildReport[] Answer(SupervisorVerb verb, Ends ends)
     {
+        _isRenewalAsked |= verb == SupervisorVerb.Renew && !IsEmbedded;
         if (verb == SupervisorVerb.Reload)
         {
             Reload(ends);

@@ -25,6 +25,12 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
             OwnEtcd.RequireInstalled();
         }
 
+        // HSMs that a command starts would run outside the service's sandbox.
+        if (RootCaller.StartsService && DeploymentFile.Exists(layout) && ServiceUnit.Running(layout) is null)
+        {
+            await RootCaller.AskAsync(RootRequest.StartService, cancel);
+        }
+
         Process? started = null;
         try
         {
@@ -58,15 +64,24 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
         );
     }
 
-    /// <summary>
-    /// Ends a supervisor whose program or libraries were replaced, so that <see cref="StartAsync"/> starts the new ones. The HSMs continue meanwhile.
-    /// </summary>
+    /// <summary>Makes the supervisor and the servers run the installed programs. The HSMs and etcd continue meanwhile.</summary>
     public async Task RenewAsync(CancellationToken cancel)
     {
         using var supervisor = ProcessHandle.Listening(layout.SupervisorSocket);
+        var before = await SupervisorSocket.AskAsync(layout, SupervisorVerb.Renew, cancel) ?? [];
+        if (Array.Find(before, child => child.Name == ServersProgram.Name) is not { } servers || supervisor is null)
+        {
+            return; // The HSMs of the first releases would end with their supervisor.
+        }
 
-        // If the supervisor is process 1, it is not ended, because its container would end too.
-        if (supervisor is null or { Id: 1 } || ReplacedCode.Of(supervisor.Id) is [] || !await LeavesItsHsmsAsync(cancel))
+        if (Version.TryParse(servers.SenderVersion, out var version) && version >= new Version(0, 11, 0))
+        {
+            await AwaitRenewalAsync(servers, cancel);
+            return;
+        }
+
+        // An earlier release must be ended instead. Process 1 can't be, because its container would end too.
+        if (supervisor.Id == 1 || ReplacedCode.Of(supervisor.Id) is [])
         {
             return;
         }
@@ -239,6 +254,21 @@ public sealed class SupervisorControl(Layout layout, TimeProvider? time = null)
         // A supervisor of an older release can only add HSMs. So stop everything and start the remaining HSMs again.
         await StopAsync(cancel);
         await StartAsync(cancel);
+    }
+
+    private async Task AwaitRenewalAsync(ChildReport former, CancellationToken cancel)
+    {
+        for (var poll = new PollTimer(StartWithin, _time); !poll.IsOver; await poll.PauseAsync(cancel))
+        {
+            if (await SupervisorSocket.AskAsync(layout, SupervisorVerb.Report, cancel) is [{ SenderStart: var start }, ..] && start != former.SenderStart)
+            {
+                return;
+            }
+        }
+
+        throw new RefusalException(
+            $"The supervisor of {layout.Root} did not restart. The end of {layout.SupervisorLog}:\n{string.Join('\n', LogTail.Read(layout.SupervisorLog, 10))}"
+        );
     }
 
     // Returns what the operator must do if this process can't replace the supervisor. Null if it can.

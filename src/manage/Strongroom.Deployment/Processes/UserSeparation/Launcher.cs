@@ -35,20 +35,36 @@ public sealed class Launcher(Layout layout, LauncherUnit unit, ILogger log)
     // A program starts only after the one before it has ended, also if that one's caller was killed. Each task ends with the newest program of its name.
     private readonly Dictionary<string, Task> _newest = [];
 
+    private Action _end = () => { };
+
     // Less than the supervisor waits for the caller.
     private static readonly TimeSpan StopWithin = SupervisedProcess.StopWithin - TimeSpan.FromSeconds(2),
         Interval = TimeSpan.FromMilliseconds(250);
 
     /// <summary>Runs until it is stopped. It waits until the owner has shared the folder, also after DIR was replaced.</summary>
-    public Task RunAsync(CancellationToken stop) =>
-        Background.RepeatAsync(
+    public async Task RunAsync(CancellationToken stop)
+    {
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        _end = ending.Cancel;
+        await Background.RepeatAsync(
             Interval,
             TimeProvider.System,
             ServeAsync,
             failed => failed is IOException or SocketException or UnauthorizedAccessException,
             log.LaunchFailed,
-            stop
+            ending.Token
         );
+    }
+
+    // Only root can restart a unit. But systemd starts it again when it ends, and its main program is away at this moment anyway.
+    private void EndIfOutdated()
+    {
+        var isIdle = _running.Values.All(part => part is "launcher" or LauncherUnit.PortPart or ConsoleProgram.Name);
+        if (isIdle && ServiceUnit.Of(Environment.ProcessId) is not null && ReplacedCode.Of(null) is not [])
+        {
+            _end();
+        }
+    }
 
     private async Task ServeAsync(CancellationToken stop)
     {
@@ -118,6 +134,11 @@ public sealed class Launcher(Layout layout, LauncherUnit unit, ILogger log)
         finally
         {
             own.SetResult();
+        }
+
+        if (part is LauncherUnit.EtcdPart or ServersProgram.Name)
+        {
+            EndIfOutdated();
         }
     }
 

@@ -7,7 +7,7 @@ using Strongroom.Deployment.Processes.Supervision;
 namespace Strongroom.Deployment.Processes.UserSeparation;
 
 /// <summary>
-/// Finds and restarts the processes of DIR that still run replaced code. HSMs are left out: nobody else can inspect them, and a restart would seal them.
+/// Finds and restarts the processes of DIR that still run replaced code. HSMs are left out, because nobody else can inspect them.
 /// </summary>
 public sealed class OutdatedProcesses(Layout layout, TimeProvider time)
 {
@@ -18,24 +18,29 @@ public sealed class OutdatedProcesses(Layout layout, TimeProvider time)
         return [.. own.Where(process => process.Files is not []), .. await children, .. await ofUnits];
     }
 
-    /// <summary>Whether a unit is the one that runs etcd.</summary>
-    public bool RunsEtcd(string unit) => unit == LauncherUnit.OfEtcd(layout).NameIn(layout);
+    private bool RunsEtcd(string unit) => unit == LauncherUnit.OfEtcd(layout).NameIn(layout);
 
-    /// <summary>Asks the launchers, because only a process's own user can inspect it. Only root can restart their units.</summary>
-    public async Task<OutdatedProcess[]> FindInUnitsAsync(CancellationToken cancel)
+    /// <summary>Asks the launchers, because only a process's own user can inspect it.</summary>
+    private async Task<OutdatedProcess[]> FindInUnitsAsync(CancellationToken cancel)
     {
         LauncherUnit[] units = ServiceUnit.Installed(layout) is null ? [] : [LauncherUnit.OfServers(layout), LauncherUnit.OfEtcd(layout)];
         var answers = await Task.WhenAll(units.Select(unit => LaunchedProgram.FindOutdatedAsync(unit, cancel)));
         return [.. units.Zip(answers).SelectMany(one => one.Second.Select(process => process with { Unit = one.First.NameIn(layout) }))];
     }
 
-    /// <summary>Restarts the outdated processes that run as DIR's owner.</summary>
-    public async Task RestartAsync(CancellationToken cancel)
+    /// <summary>Restarts the outdated processes. It leaves out a member that etcd needs for its majority.</summary>
+    /// <param name="alsoCurrentServers">Whether the supervisor and the servers restart in any case.</param>
+    public async Task RestartAsync(CancellationToken cancel, bool alsoCurrentServers = false)
     {
         var supervisor = new SupervisorControl(layout, time);
-        var hasOutdatedChildren = await FindChildrenAsync(cancel) is not [];
-        await supervisor.RenewAsync(cancel);
-        if (!hasOutdatedChildren)
+        var outdated = await FindAsync(cancel);
+        if (alsoCurrentServers || outdated.Any(process => !IsOfEtcd(process) || process.Name == LauncherUnit.PortPart))
+        {
+            // The servers' launcher ends with the servers if it is outdated.
+            await supervisor.RenewAsync(cancel);
+        }
+
+        if (outdated is [])
         {
             return;
         }
@@ -47,14 +52,12 @@ public sealed class OutdatedProcesses(Layout layout, TimeProvider time)
             await poll.PauseAsync(cancel);
         }
 
-        foreach (var child in await FindChildrenAsync(cancel))
-        {
-            if (child.Name != MemberProgram.Name || !await IsMemberNeededAsync(cancel))
-            {
-                await supervisor.RestartAsync(child.Name, cancel);
-            }
-        }
+        await RestartChildrenAsync(supervisor, cancel);
     }
+
+    /// <summary>Whether this machine's member of etcd must restart, but can't now.</summary>
+    public async Task<bool> IsOutdatedMemberNeededAsync(CancellationToken cancel) =>
+        (await FindAsync(cancel)).Any(IsOfEtcd) && await IsMemberNeededAsync(cancel);
 
     /// <summary>Whether etcd serves now, but would stop without this machine's member. With fewer than three voters, a restart can't avoid that.</summary>
     public async Task<bool> IsMemberNeededAsync(CancellationToken cancel)
@@ -67,6 +70,63 @@ public sealed class OutdatedProcesses(Layout layout, TimeProvider time)
         using var etcd = MemberView.Connect(list.Files);
         var view = await MemberView.ReadAsync(etcd, list.Known, cancel);
         return view is { Voters: >= 3, Spare: 0 } && view.Votes(own);
+    }
+
+    private bool IsOfEtcd(OutdatedProcess process) =>
+        process.Unit is { } unit ? RunsEtcd(unit) : process.Name.StartsWith(MemberProgram.Name, StringComparison.Ordinal);
+
+    private async Task RestartChildrenAsync(SupervisorControl supervisor, CancellationToken cancel)
+    {
+        // The launchers of release 0.10.0 don't end by themselves, so only root can restart them.
+        foreach (var unit in (await FindInUnitsAsync(cancel)).Select(process => process.Unit!).Distinct().Where(_ => RootCaller.IsWaiting))
+        {
+            if (!RunsEtcd(unit) || !await IsMemberNeededAsync(cancel))
+            {
+                await RestartAsync(
+                    unit,
+                    RunsEtcd(unit),
+                    () => RootCaller.AskAsync(RunsEtcd(unit) ? RootRequest.RestartEtcd : RootRequest.RestartServers, cancel),
+                    cancel
+                );
+            }
+        }
+
+        // etcd's launcher ends with etcd if it is outdated.
+        string[] launched = MachineList.Find(layout) is not null && (await FindInUnitsAsync(cancel)).Any(IsOfEtcd) ? [MemberProgram.Name] : [];
+        foreach (var name in (await FindChildrenAsync(cancel)).Select(child => child.Name).Union(launched))
+        {
+            if (name != MemberProgram.Name || !await IsMemberNeededAsync(cancel))
+            {
+                await RestartAsync(name, name == MemberProgram.Name, () => supervisor.RestartAsync(name, cancel), cancel);
+            }
+        }
+    }
+
+    // A member of etcd gives up its leadership first. Afterwards it must answer, so that the next machine can restart.
+    private async Task RestartAsync(string name, bool isEtcd, Func<Task> restart, CancellationToken cancel)
+    {
+        if (!isEtcd || MachineList.Find(layout) is not { } list || Array.Find(list.Known, machine => machine.Name == list.Member.Name) is not { } own)
+        {
+            await restart();
+            return;
+        }
+
+        using var etcd = MemberView.Connect(list.Files);
+        var before = await MemberView.ReadAsync(etcd, list.Known, cancel);
+        await before.HandOverAsync(etcd, own, cancel);
+        await restart();
+        for (
+            var poll = new PollTimer(TimeSpan.FromMinutes(2), time);
+            before.HasCaughtUp(own) && !(await MemberView.ReadAsync(etcd, list.Known, cancel)).HasCaughtUp(own);
+
+        )
+        {
+            await (
+                poll.IsOver
+                    ? throw new RefusalException($"{name} does not follow the other members after its restart. See {list.Files.Log}")
+                    : poll.PauseAsync(cancel)
+            );
+        }
     }
 
     private async Task<bool> IsSearchingAsync(CancellationToken cancel) =>

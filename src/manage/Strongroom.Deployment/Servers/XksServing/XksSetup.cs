@@ -54,6 +54,8 @@ public sealed class XksSetup(Layout layout, TimeProvider time)
         return served;
     }
 
+    internal static bool IsOn(Layout layout) => FileOf(layout).Read() is not null;
+
     /// <summary>Lets a proxy that listens on the endpoint's address follow a restored endpoint to its new one.</summary>
     internal void Move(IPAddress from, IPAddress to)
     {

@@ -35,7 +35,7 @@ internal static class RootRenewal
         return renewed.ExportCertificatePem() + "\n";
     }
 
-    private static X509SignatureGenerator SignerOf(X509Certificate2 root, RSA? rsa, ECDsa? ec)
+    public static X509SignatureGenerator SignerOf(X509Certificate2 root, RSA? rsa, ECDsa? ec)
     {
         if (rsa is not null)
         {

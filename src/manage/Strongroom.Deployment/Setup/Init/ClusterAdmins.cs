@@ -66,7 +66,7 @@ internal sealed class ClusterAdmins(
             var request = open.Single(one => ApprovalActs.Code(one.Acts) == HsmCauses.RequestCodeOf(refused.Cause));
             foreach (var admin in answers.Admins!.TakeWhile(_ => request.Missing > 0))
             {
-                request = await RequestApproval.ApproveAsync(client, cluster.Cluster, request, admin, Key(admin), certificates: null, cancel);
+                request = await RequestApproval.ApproveAsync(client, cluster.Cluster, request, admin, Key(admin), answer: "", cancel);
             }
 
             await operation();

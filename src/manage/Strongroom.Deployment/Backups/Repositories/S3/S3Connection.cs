@@ -15,7 +15,7 @@ internal sealed class S3Connection : HttpClientFactory, IDisposable
     /// <exception cref="IOException">The credentials can't be read.</exception>
     public S3Connection(RegionRecord store)
     {
-        var credentials = S3CredentialsFile.Read(store.Credentials!);
+        var credentials = store.S3AccessKey is { } id ? new BasicAWSCredentials(id, store.S3Secret) : S3CredentialsFile.Read(store.Credentials!);
         var handler = new Outgoing().CreateHandler();
         handler.UseProxy = true;
         handler.SslOptions.CertificateChainPolicy = store.S3Authorities is { } pem ? PrivateCa.Policy(pem) : MachineCas.Policy();

@@ -72,11 +72,15 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
     }
 
     /// <exception cref="RefusalException">The change was not committed, or it is not known whether it was.</exception>
-    public RecordSet Change(Func<RecordSet, RecordSet> change)
+    public RecordSet Change(Func<RecordSet, RecordSet> change) => Change(change, throughHsm: null);
+
+    /// <inheritdoc cref="Change(Func{RecordSet, RecordSet})"/>
+    /// <param name="throughHsm">The HSM that must commit it. Null: any of this machine.</param>
+    public RecordSet Change(Func<RecordSet, RecordSet> change, string? throughHsm)
     {
         for (var attempt = 0; attempt < Attempts; attempt++)
         {
-            var seen = Look() ?? throw NotCommitted($"The settings of {cluster} can't be read: {_failure?.Cause}. Nothing was changed");
+            var seen = Look(throughHsm) ?? throw NotCommitted($"The settings of {cluster} can't be read: {_failure?.Cause}. Nothing was changed");
             var changed = change(seen.Records);
             if (TryWrite(seen, seen.Records.WritesTo(changed)))
             {
@@ -87,10 +91,10 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
         throw NotCommitted($"Nothing was changed, because other changes of the settings of {cluster} came first");
     }
 
-    private Seen? Look()
+    private Seen? Look(string? only = null)
     {
         var failure = new Failure("it has no HSM of the cluster");
-        foreach (var hsm in Joined.OrderBy(hsm => hsm != _seen?.Hsm))
+        foreach (var hsm in Joined.Where(hsm => (only ?? hsm.Hsm) == hsm.Hsm).OrderBy(hsm => hsm != _seen?.Hsm))
         {
             var began = TimeProvider.System.GetTimestamp();
             try

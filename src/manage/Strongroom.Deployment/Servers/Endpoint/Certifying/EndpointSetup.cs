@@ -56,7 +56,9 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
     }
 
     /// <summary>Gives the endpoint another address, and a certificate for it.</summary>
-    internal EndpointRecord Move(IPAddress address) => Change(record => Issue(record with { Address = address.ToString() }));
+    /// <param name="keepsCertificate">Whether the operator must install a new certificate instead.</param>
+    internal EndpointRecord Move(IPAddress address, bool keepsCertificate = false) =>
+        Change(record => keepsCertificate ? record with { Address = address.ToString() } : Issue(record with { Address = address.ToString() }));
 
     /// <summary>Marks the endpoint of a server that joins others. Its clients need a certificate from the CA of those.</summary>
     public void AwaitCertificate() => Change(record => record with { AwaitsCertificate = true });

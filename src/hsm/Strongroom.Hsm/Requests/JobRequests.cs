@@ -1,0 +1,50 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json.Nodes;
+using Strongroom.Hsm.SharedRecords;
+using Strongroom.Store.Commits;
+
+namespace Strongroom.Hsm.Requests;
+
+/// <summary>Tells an HSM what admins and share holders have permitted it to do without a person.</summary>
+public sealed class JobRequests
+{
+    private const string ConsentPath = JobRules.MarkPrefix + "holders";
+
+    private static readonly Cause Unapproved = new(Rv.FunctionRejected, "the job is not open, or admins have not approved it");
+
+    private readonly ClusterView _state;
+    private readonly Committer _committer;
+    private readonly JobRules _rules;
+
+    internal JobRequests(ClusterView state, Committer committer, JobRules rules) => (_state, _committer, _rules) = (state, committer, rules);
+
+    /// <summary>Returns the arguments of an approved job, and a permission that ends when the job is cancelled.</summary>
+    /// <param name="content">The job's record as the caller knows it.</param>
+    public async ValueTask<Outcome<(JsonNode Arguments, Mandate Mandate)>> PermitAsync(string name, ReadOnlyMemory<byte> content, CancellationToken cancel)
+    {
+        if (await _committer.TryLookAsync(cancel) is { IsOk: false } away)
+        {
+            return away.Cause;
+        }
+
+        return Find() is { } arguments ? (arguments, new Mandate(Refuse)) : Unapproved;
+
+        JsonNode? Find() =>
+            _state.Shared.ByName.GetValueOrDefault(JobRules.Prefix + name)?.Content.Span.SequenceEqual(content.Span) == true ? _rules.FindApproved(name) : null;
+
+        Cause? Refuse(ISealedView view) => view.Version(JobRules.MarkPrefix + name) is null || Find() is null ? Unapproved : null;
+    }
+
+    /// <summary>Records that the holders of both sets have shown their shares to this HSM, to replace one by the other.</summary>
+    public async ValueTask<Outcome> NoteHoldersAsync(string presentSet, string newSet, CancellationToken cancel) =>
+        _rules.FindApproved(Files.JobNames.Shares) is null
+            ? Outcome.Ok
+            : await _committer.TryAsync(_ => Proposal.Write(Outcome.Ok, Change.Put(ConsentPath, HashOf(presentSet, newSet))), cancel);
+
+    /// <summary>Whether any HSM has called <see cref="NoteHoldersAsync"/> last for these sets.</summary>
+    public bool HaveHoldersAgreed(string presentSet, string newSet) =>
+        _state.ModuleRecords.GetValueOrDefault(ConsentPath)?.Content.Span.SequenceEqual(HashOf(presentSet, newSet)) == true;
+
+    private static byte[] HashOf(string presentSet, string newSet) => SHA256.HashData(Encoding.UTF8.GetBytes($"{presentSet}\n{newSet}"));
+}

@@ -1,0 +1,114 @@
+using System.Security.Cryptography;
+using System.Text.Json.Nodes;
+using Strongroom.Files;
+using Strongroom.Store.Commits;
+
+namespace Strongroom.Hsm.SharedRecords;
+
+/// <summary>
+/// Decides who can open and finish a job. Other machines act on a job without a person, so it needs an admin even in a cluster without a quorum.
+/// </summary>
+/// <param name="hsm">This HSM.</param>
+internal sealed class JobRules(ClusterView state, string hsm)
+{
+    public const string Prefix = "jobs/";
+
+    /// <summary>The records with the hash of each approved job. An HSM of release 0.10.0 stores any job, but never such a record.</summary>
+    public const string MarkPrefix = ModuleRecord.Prefix + "jobs/";
+
+    private const string PartPrefix = "job-parts/",
+        IdentityPrefix = "hsm-identities/";
+
+    private static readonly Cause NotOwnPart = new(Rv.ActionProhibited, "only an HSM's own machine can report its part of a job");
+    private static readonly Cause Unfinished = new(Rv.ActionProhibited, "an HSM has not finished its part of the job");
+    private static readonly Cause TooOld = new(Rv.FunctionNotSupported, "an HSM of the cluster is too old for jobs. Run `strongroom upgrade`");
+
+    public static bool IsMeant(string record) => record.StartsWith(Prefix, StringComparison.Ordinal) || IsOfOneHsm(record);
+
+    /// <summary>Returns the arguments of an open job that admins have approved. Otherwise returns null.</summary>
+    public JsonNode? FindApproved(string name) =>
+        state.Shared.ByName.GetValueOrDefault(Prefix + name) is { } job
+        && state.ModuleRecords.GetValueOrDefault(MarkPrefix + name)?.Content.Span.SequenceEqual(SHA256.HashData(job.Content.Span)) == true
+            ? ArgumentsOf(SharedJson.Read(job))
+            : null;
+
+    public Requirement Of(ISealedView view, SharedRecord record)
+    {
+        if (IsOfOneHsm(record.Name))
+        {
+            // Any machine can continue a job, by deleting the part that has failed.
+            return record.Content.IsEmpty || record.Name.EndsWith($"/{hsm}", StringComparison.Ordinal) ? Requirement.None : new(Refusal: NotOwnPart);
+        }
+
+        string name = record.Name[Prefix.Length..];
+        Requirement ending = new() { Changes = view.Version(MarkPrefix + name) is null ? [] : [Change.Delete(MarkPrefix + name)] };
+        if (SharedJson.Read(record) is not { } job)
+        {
+            return ending;
+        }
+
+        if ((string?)job["name"] != name)
+        {
+            throw new FormatException("its name is wrong");
+        }
+
+        if ((bool?)job["is_done"] == true)
+        {
+            return state.Membership.Members.Keys.All(member => HasFinished(name, member, job)) ? ending : new(Refusal: Unfinished);
+        }
+
+        if (name == JobNames.Restart)
+        {
+            return Requirement.None;
+        }
+
+        if (state.Membership.WrittenForm < ModuleRecord.Form)
+        {
+            return new(Refusal: TooOld);
+        }
+
+        string act = Describe(name, ArgumentsOf(job) ?? throw new FormatException("it has no arguments"));
+        return new(act) { Changes = [Change.Put(MarkPrefix + name, SHA256.HashData(record.Content.Span))] };
+    }
+
+    /// <summary>Whether a record only puts the repository of an approved job into effect.</summary>
+    public bool Permits(SharedRecord record) =>
+        FindApproved(JobNames.Repository) is { } job
+        && record.Name == RetentionRules.Regions + (string?)job["region"]
+        && SharedJson.ReadSetting(record) is { } after
+        && JsonNode.DeepEquals(after["store"], job["store"])
+        && JsonNode.DeepEquals(after["key"], SharedJson.ReadSetting(state.Shared.ByName.GetValueOrDefault(record.Name))?["key"]);
+
+    private static bool IsOfOneHsm(string record) =>
+        record.StartsWith(PartPrefix, StringComparison.Ordinal) || record.StartsWith(IdentityPrefix, StringComparison.Ordinal);
+
+    private static JsonNode? ArgumentsOf(JsonNode? job) => SharedJson.Parse((string?)job?["arguments"]);
+
+    private static string Describe(string name, JsonNode arguments) =>
+        name switch
+        {
+            JobNames.Shares => ApprovalActs.JobBeginning
+                + DescribeShares(SharedJson.Parse((string?)arguments["share_set"]) ?? throw new FormatException("it has no set")),
+            JobNames.Certificates => ApprovalActs.RenewCertificates(
+                (arguments["hsms"]?.AsArray() ?? []).Select(one => (string?)one ?? ""),
+                (bool?)arguments["with_cluster"] ?? false
+            ),
+            JobNames.Repository =>
+                $"{ApprovalActs.JobBeginning}move the backups of {arguments["region"]?.ToJsonString()} to this repository: {RetentionRules.DescribeStore(arguments["store"])}",
+            JobNames.Receiver =>
+                $"{ApprovalActs.JobBeginning}send the audit logs{((bool?)arguments["calls"] == true ? " and the trail" : "")} to the receiver {arguments["name"]?.ToJsonString()} at {arguments["to"]?.ToJsonString()} {RetentionRules.ConnectionOf(arguments)}",
+            _ => throw new FormatException("this release does not know the job"),
+        };
+
+    // The id is a hash of the set's public key, which each HSM checks.
+    private static string DescribeShares(JsonNode set)
+    {
+        string[] holders = [.. (set["holders"]?.AsArray() ?? []).Select(holder => (string?)holder?["name"] ?? "")];
+        return $"replace the shares by set {(string?)set["id"]} ({(int?)set["threshold"]} of {holders.Length}), held by {ApprovalActs.Escape(string.Join(", ", holders))}";
+    }
+
+    private bool HasFinished(string name, string member, JsonNode job) =>
+        SharedJson.Read(state.Shared.ByName.GetValueOrDefault($"{PartPrefix}{name}/{member}")) is { } part
+        && JsonNode.DeepEquals(part["job_id"], job["id"])
+        && (string?)part["state"] == "Finished";
+}

@@ -1,0 +1,73 @@
+using System.Buffers.Binary;
+using System.Runtime.InteropServices;
+
+namespace Strongroom.HsmHost.Hardening;
+
+/// <summary>Finds files that a user other than root could change or replace. It follows links, and checks every folder on the way.</summary>
+internal static partial class RootOnlyFiles
+{
+    private const int MaxLinks = 40;
+
+    // With an ACL, the group's bits are the most that any named user or group has.
+    private const UnixFileMode OthersWrite = UnixFileMode.GroupWrite | UnixFileMode.OtherWrite;
+
+    /// <summary>Returns the part of an absolute path that others can change, or null. A missing part counts too.</summary>
+    public static string? FindChangeable(string path) => Walk(path, MaxLinks);
+
+    /// <summary>Like <see cref="FindChangeable"/>, for a folder and everything in it.</summary>
+    public static string? FindChangeableIn(string folder) =>
+        FindChangeable(folder)
+        ?? Directory.EnumerateFileSystemEntries(folder, "*", SearchOption.AllDirectories).Select(FindChangeable).FirstOrDefault(found => found is not null);
+
+    private static string? Walk(string path, int linksLeft)
+    {
+        var (names, reached) = (path.Split('/', StringSplitOptions.RemoveEmptyEntries), "/");
+        if (!path.StartsWith('/'))
+        {
+            return path;
+        }
+
+        for (var i = 0; i < names.Length; i++)
+        {
+            // Only the owner can replace a file in a sticky folder such as /tmp.
+            if (ReadStatus(reached) is not (0, var folderMode) || ((folderMode & OthersWrite) != 0 && !folderMode.HasFlag(UnixFileMode.StickyBit)))
+            {
+                return reached;
+            }
+
+            var next = Path.GetFullPath(Path.Join(reached, names[i]));
+            if (ReadStatus(next) is not (0, _))
+            {
+                return next;
+            }
+
+            if (new FileInfo(next).LinkTarget is { } target)
+            {
+                return linksLeft == 0 ? next : Walk(string.Join('/', [Path.Combine(reached, target), .. names[(i + 1)..]]), linksLeft - 1);
+            }
+
+            reached = next;
+        }
+
+        return ReadStatus(reached) is (0, var mode) && (mode & OthersWrite) == 0 ? null : reached;
+    }
+
+    private static (uint Owner, UnixFileMode Mode)? ReadStatus(string path)
+    {
+        const int WorkingDirectory = -100,
+            NoFollow = 0x100,
+            OwnerAt = 20,
+            ModeAt = 28,
+            TypeModeAndOwner = 0xB; // statx(2)
+        Span<byte> status = stackalloc byte[256];
+        if (statx(WorkingDirectory, path, NoFollow, TypeModeAndOwner, status) != 0)
+        {
+            return null;
+        }
+
+        return (BinaryPrimitives.ReadUInt32LittleEndian(status[OwnerAt..]), (UnixFileMode)BinaryPrimitives.ReadUInt16LittleEndian(status[ModeAt..]));
+    }
+
+    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int statx(int directory, string path, int flags, uint mask, Span<byte> status);
+}

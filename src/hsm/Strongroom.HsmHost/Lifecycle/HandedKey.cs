@@ -1,0 +1,68 @@
+using System.Security.Cryptography;
+using Microsoft.Win32.SafeHandles;
+using Strongroom.HsmHost.Hardening;
+using Strongroom.Store.Heads;
+
+namespace Strongroom.HsmHost.Lifecycle;
+
+/// <summary>
+/// The root key that an HSM gets from its own earlier program, with what that program knew. The HSM's user can change all files during the restart. So the
+/// key opens the HSM only if the files agree with these facts.
+/// </summary>
+internal sealed class HandedKey : IDisposable
+{
+    // Later releases must read every earlier format.
+    private const string Format = "1";
+
+    // SecretBuffer needs libcrypto, which must not be loaded before the FIPS module is checked.
+    private readonly byte[] _key = GC.AllocateArray<byte>(Aead.KeySize, pinned: true);
+
+    private HandedKey() { }
+
+    /// <summary>The newest head that the HSM has seen.</summary>
+    public HeadId Head { get; private set; }
+
+    /// <inheritdoc cref="TrustInUse.IsRecovered"/>
+    public bool IsRecovered { get; private set; }
+
+    private string RootOfTrust { get; set; } = "";
+
+    /// <summary>Returns a pipe for <see cref="Receive"/>.</summary>
+    public static SafeFileHandle Send(RootKey root, HsmFile hsm, TrustInUse trust, HeadId head) =>
+        KeyPipe.Fill(root.Bytes, string.Join('\0', Format, Describe(hsm), trust.Name, trust.IsRecovered, head));
+
+    /// <summary>Call this before any other code is loaded. Returns null if hsm.json names another HSM or another FIPS module than before.</summary>
+    public static HandedKey? Receive(int descriptor, HsmFile hsm)
+    {
+        var handed = new HandedKey();
+        if (KeyPipe.Drain(descriptor, handed._key)?.Split('\0') is [Format, var before, var rootOfTrust, var recovered, var head] && before == Describe(hsm))
+        {
+            (handed.RootOfTrust, handed.IsRecovered, handed.Head) = (rootOfTrust, recovered == bool.TrueString, HeadId.Parse(head)!.Value);
+            return handed;
+        }
+
+        handed.Dispose();
+        return null;
+    }
+
+    /// <summary>Whether the key would be accepted with these settings.</summary>
+    public static bool Fits(HsmFile running, HsmFile next) => Describe(running) == Describe(next);
+
+    /// <summary>Returns the key once. Returns null if the files of the root of trust were changed.</summary>
+    public RootKey? Take(RootOfTrust trust, string hsm)
+    {
+        var root = new RootKey(SecretBuffer.CopyOf(_key), hsm);
+        Dispose();
+        if (trust.Name == RootOfTrust && trust.Described?.IsSignedBy(root) != false)
+        {
+            return root;
+        }
+
+        root.Dispose();
+        return null;
+    }
+
+    public void Dispose() => CryptographicOperations.ZeroMemory(_key);
+
+    private static string Describe(HsmFile hsm) => $"{hsm.Hsm}\n{hsm.Fips?.Module}\n{hsm.Fips?.Config}";
+}

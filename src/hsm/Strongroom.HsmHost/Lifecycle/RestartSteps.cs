@@ -1,0 +1,111 @@
+using Microsoft.Win32.SafeHandles;
+using Strongroom.Audit;
+using Strongroom.HsmHost.Hardening;
+
+namespace Strongroom.HsmHost.Lifecycle;
+
+/// <summary>
+/// A planned restart, in which the HSM hands its root key to the installed program. Anybody who can use the control socket may ask for it. So the caller
+/// chooses nothing: not the program, not its environment, and not the files that it loads.
+/// </summary>
+internal sealed class RestartSteps(StateDirectory state, RunningHsm running, TrustInUse trust, StepRunner steps)
+{
+    private readonly TaskCompletionSource _planned = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    public InstalledProgram Program { get; init; } = new(Environment.ProcessPath!);
+
+    /// <summary>Completes when the HSM must stop for the restart.</summary>
+    public Task Planned => _planned.Task;
+
+    /// <summary>The pipe with the root key. Null until the HSM has stopped serving for a restart.</summary>
+    public SafeFileHandle? Pipe { get; private set; }
+
+    /// <summary>Returns why the HSM can't stay unsealed. Otherwise returns null, and plans the restart.</summary>
+    /// <exception cref="NotNowException">The HSM would not start again, even with its root of trust.</exception>
+    public async Task<string?> PlanAsync(RestartRequest request, CancellationToken cancel)
+    {
+        if (FindObstacle(request.Program) is { } obstacle)
+        {
+            return StepRunner.Shorten(obstacle);
+        }
+
+        // This runs outside of a step, so that a slow start delays no other request.
+        var version = await TryStartAsync(cancel);
+        if (version < Version.Parse(Product.Version))
+        {
+            return $"the installed version {version} is older than the running {Product.Version}";
+        }
+
+        if (Program.FindHash() is not { } hash)
+        {
+            return $"{Program.Path}.sha256 is missing, so the log could not name the program";
+        }
+
+        return request.CheckOnly
+            ? null
+            : await steps.RunAsync(() => LogAndPlanAsync(request.Program, $"handed over to version {version}, SHA-256 {hash}"), cancel);
+    }
+
+    /// <summary>Call this after the last request, while the cluster is still open.</summary>
+    public void SendKeyIfPlanned()
+    {
+        if (Planned.IsCompleted && !steps.Failed.IsCompleted && running.Cluster is { Module.Newest: var (position, hash) })
+        {
+            Pipe = HandedKey.Send(running.Root!, state.Hsm, trust, new(position, hash));
+        }
+    }
+
+    private async Task<string?> LogAndPlanAsync(string expected, string text)
+    {
+        if (FindObstacle(expected) is { } obstacle)
+        {
+            return StepRunner.Shorten(obstacle);
+        }
+
+        await running.RecordAsync(AuditOperation.Unseal, text);
+        _planned.TrySetResult();
+        return null;
+    }
+
+    private async Task<Version> TryStartAsync(CancellationToken cancel)
+    {
+        try
+        {
+            return await Program.TryStartAsync(state.Path, cancel);
+        }
+        catch (StartRefusedException refused)
+        {
+            throw new NotNowException(StepRunner.Shorten(refused.Message));
+        }
+    }
+
+    private string? FindObstacle(string expected)
+    {
+        if (running is not { State: HsmState.Active or HsmState.Initialized, Cluster: { } cluster })
+        {
+            return "it does not serve";
+        }
+
+        if (!trust.Current.Kind.HasPassphrase() && trust.Current.Kind != RootOfTrustKind.Shares && !trust.IsRecovered)
+        {
+            return "it starts without a person";
+        }
+
+        if (!cluster.Module.Cluster.AllowsUnsealedRestart)
+        {
+            return "the cluster's setting restart-unsealed is off";
+        }
+
+        if (expected != Program.Path)
+        {
+            return $"it runs {Program.Path}, and hands its key to no other path";
+        }
+
+        if (cluster.Anchor.IsLost || state.Used.FindLost() is not [])
+        {
+            throw new NotNowException("files in its folder were deleted or changed. `strongroom status` says how to repair them");
+        }
+
+        return HandedKey.Fits(state.Hsm, state.ReadSettingsAgain()) ? Program.FindExposure(state.Hsm.Fips) : "hsm.json names another FIPS module";
+    }
+}

@@ -1,0 +1,118 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text.Json.Nodes;
+using Strongroom.Deployment.Clusters.Certificates;
+using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Disk.Setup;
+using Strongroom.Deployment.Hsms.Adding;
+using Strongroom.Deployment.Setup.Ceremony;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Clients.Approving;
+
+/// <summary>
+/// The request of <c>strongroom certificate renew</c>. Its question has the present certificates of the HSMs and of the cluster. The admin who has the CAs answers
+/// with new ones, so the CAs' keys never leave that admin's computer.
+/// </summary>
+public sealed record RenewalRequest(string[] Hsms, bool WithCluster)
+{
+    private const int MaxQuestionLength = 4096,
+        MaxAnswerLength = 8192;
+
+    internal string Act => ApprovalActs.RenewCertificates(Hsms, WithCluster);
+
+    /// <returns>Null for another kind of request.</returns>
+    public static RenewalRequest? Find(WirePendingRequest request)
+    {
+        string[] hsms = [.. request.Acts.Split([' ', ','], StringSplitOptions.RemoveEmptyEntries).Where(word => ResourceName.IsOf(word, "hsm-"))];
+        return new RenewalRequest[] { new(hsms, WithCluster: true), new(hsms, WithCluster: false) }.FirstOrDefault(one => one.Act == request.Acts);
+    }
+
+    /// <summary>Issues the new certificates. The CAs sign only names and keys that they have signed before.</summary>
+    /// <param name="customer">The CA of the cluster's certificate. It must have the same passphrase as the identity CAs, or none.</param>
+    /// <exception cref="RefusalException">A CA can't be opened, or has not signed the present certificate.</exception>
+    public string Answer(string question, CeremonyRoots roots, CustomerAuthority? customer, ReadOnlySpan<byte> passphrase, DateTimeOffset now)
+    {
+        var present = PackedCertificates.Unpack(question, Hsms.Length + (WithCluster ? 1 : 0));
+        foreach (var (hsm, certificate) in Hsms.Zip(present))
+        {
+            RequireIssuer(roots.Certificate(RootKind.Owner), certificate, hsm, "--ceremony");
+        }
+
+        string[] ofCluster = [];
+        if (WithCluster)
+        {
+            if (customer is not { Exists: true })
+            {
+                throw new RefusalException(
+                    "This request also needs your CA, which has signed the cluster's certificate.",
+                    "Add --ca with the folder of customerCA.crt and customerCA.key."
+                );
+            }
+
+            RequireIssuer(customer.ReadCertificate(), present[^1], "the cluster", "--ca");
+            ofCluster = [customer.Renew(present[^1], passphrase, now), customer.ReadCertificate()];
+        }
+
+        roots.RenewIfShort(passphrase, now);
+        List<string> all = [roots.Certificate(RootKind.Owner), roots.Certificate(RootKind.Manufacturer)];
+        foreach (var certificate in present[..Hsms.Length])
+        {
+            var issued = roots.CertifyAgain(certificate, passphrase, now);
+            all.AddRange([issued.Owner, issued.Manufacturer]);
+        }
+
+        return Pack([.. all, .. ofCluster], MaxAnswerLength);
+    }
+
+    /// <param name="present">The certificates of the HSMs, and then the cluster's.</param>
+    internal static string QuestionOf(IEnumerable<string> present) => Pack(present, MaxQuestionLength);
+
+    /// <summary>Returns the arguments of the job, as the HSMs read them.</summary>
+    internal JsonObject ToArguments(string answer)
+    {
+        var all = PackedCertificates.Unpack(answer, 2 + (2 * Hsms.Length) + (WithCluster ? 2 : 0));
+        return new()
+        {
+            ["hsms"] = new JsonArray([.. Hsms.Select(hsm => JsonValue.Create(hsm))]),
+            ["with_cluster"] = WithCluster,
+            ["owner_root"] = all[0],
+            ["manufacturer_root"] = all[1],
+            ["identities"] = new JsonObject(Hsms.Zip(all[2..].Chunk(2), (hsm, pair) => KeyValuePair.Create(hsm, (JsonNode?)new JsonArray(pair[0], pair[1])))),
+            ["cluster"] = WithCluster ? all[^2] : null,
+            ["customer_ca"] = WithCluster ? all[^1] : null,
+        };
+    }
+
+    private static string Pack(IEnumerable<string> certificates, int maxLength)
+    {
+        var packed = PackedCertificates.Pack(certificates);
+        return packed.Length <= maxLength
+            ? packed
+            : throw new RefusalException("The cluster has too many certificates for one request.", "Renew them on each machine: docs/operate/certificates.md");
+    }
+
+    private static void RequireIssuer(string authority, string certificate, string owner, string option)
+    {
+        try
+        {
+            using var parsed = X509Certificate2.CreateFromPem(certificate);
+            if (
+                HsmCertificates.IsIssuer(authority, certificate)
+                && (!ResourceName.IsOf(owner, "hsm-") || parsed.Subject.Contains(owner, StringComparison.Ordinal))
+            )
+            {
+                return;
+            }
+        }
+        catch (CryptographicException)
+        {
+            // A damaged certificate gets the same refusal.
+        }
+
+        throw new RefusalException(
+            $"The CA in {option} has not signed the present certificate of {owner}. The request was not approved.",
+            $"Name the right folder with {option}."
+        );
+    }
+}

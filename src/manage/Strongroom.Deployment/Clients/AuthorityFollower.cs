@@ -1,0 +1,38 @@
+using Strongroom.Client;
+using Strongroom.Deployment.Disk.Clients;
+using Strongroom.Deployment.Disk.Clusters;
+
+namespace Strongroom.Deployment.Clients;
+
+/// <summary>Gives this machine's clients the cluster's CA after admins have changed it on another machine.</summary>
+public sealed class AuthorityFollower(Layout layout)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
+
+    // A sealed HSM refuses, and the next look tries again.
+    public Task RunAsync(CancellationToken stop) =>
+        Background.RepeatAsync(
+            Interval,
+            TimeProvider.System,
+            FollowAsync,
+            failed => failed is RefusalException or HsmRefusedException or HsmUnreachableException or IOException or UnauthorizedAccessException,
+            _ => { },
+            stop
+        );
+
+    private async Task FollowAsync(CancellationToken cancel)
+    {
+        var deployment = DeploymentFile.Read(layout);
+        foreach (var cluster in deployment.Clusters.Where(new ClientFolder(layout).IsOf))
+        {
+            if (
+                deployment
+                    .Hsms.Where(hsm => hsm.Cluster == cluster.Cluster)
+                    .Any(hsm => new ClientFolder(layout).Lacks(new HsmClusterFiles(layout, hsm.Id).TrustAnchorFile))
+            )
+            {
+                await ClientFiles.FollowAuthorityAsync(layout, cluster, cancel);
+            }
+        }
+    }
+}

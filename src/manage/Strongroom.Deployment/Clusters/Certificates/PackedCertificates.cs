@@ -1,0 +1,55 @@
+using System.Formats.Asn1;
+using System.IO.Compression;
+using System.Security.Cryptography;
+
+namespace Strongroom.Deployment.Clusters.Certificates;
+
+/// <summary>A list of certificates that fits into a request for approvals: their DER forms, compressed with Deflate, in Base64.</summary>
+internal static class PackedCertificates
+{
+    private const string Beginning = "certificates ";
+    private const int MaxBytes = 64 << 10;
+
+    public static bool IsPacked(string text) => text.StartsWith(Beginning, StringComparison.Ordinal);
+
+    /// <param name="certificates">Each in PEM.</param>
+    public static string Pack(IEnumerable<string> certificates)
+    {
+        using var packed = new MemoryStream();
+        using (var deflate = new DeflateStream(packed, CompressionLevel.SmallestSize))
+        {
+            foreach (var pem in certificates)
+            {
+                deflate.Write(Convert.FromBase64String(pem[PemEncoding.Find(pem).Base64Data]));
+            }
+        }
+
+        return Beginning + Convert.ToBase64String(packed.ToArray());
+    }
+
+    /// <returns>Each certificate in PEM.</returns>
+    /// <exception cref="RefusalException">The text is not a result of <see cref="Pack"/>, or has another number of certificates.</exception>
+    public static string[] Unpack(string text, int count)
+    {
+        try
+        {
+            using var deflate = new DeflateStream(
+                new MemoryStream(Convert.FromBase64String(IsPacked(text) ? text[Beginning.Length..] : "")),
+                CompressionMode.Decompress
+            );
+            var all = new byte[MaxBytes];
+            var reader = new AsnReader(all.AsMemory(0, deflate.ReadAtLeast(all, all.Length, throwOnEndOfStream: false)), AsnEncodingRules.DER);
+            string[] found = [.. Enumerable.Range(0, count).Select(_ => PemEncoding.WriteString("CERTIFICATE", reader.ReadEncodedValue().Span) + "\n")];
+            reader.ThrowIfNotEmpty();
+            return found;
+        }
+        catch (Exception broken) when (broken is FormatException or InvalidDataException or AsnContentException)
+        {
+            throw new RefusalException(
+                "The request does not have the certificates that its text names.",
+                "Reject it, and repeat the command that opened it.",
+                broken
+            );
+        }
+    }
+}

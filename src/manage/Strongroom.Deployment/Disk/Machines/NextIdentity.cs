@@ -1,0 +1,45 @@
+using System.Net;
+
+namespace Strongroom.Deployment.Disk.Machines;
+
+/// <summary>The key and certificate with which this machine will serve at another address. Admins approve the certificate, so a repeated command keeps it.</summary>
+internal sealed class NextIdentity(MemberFiles files)
+{
+    private const string KeyBeginning = "-----BEGIN PRIVATE KEY";
+
+    /// <summary>Whether the change has begun. The servers then leave the member of etcd alone.</summary>
+    public bool IsInUse => File.Exists(MarkFile);
+
+    /// <summary>The address that the machine had when the change began, and its next one. Null if there is no next identity.</summary>
+    public (string From, string To)? Addresses => ReadText()?.Split('\n')[0].Split(' ') is [var from, var to] ? (from, to) : null;
+
+    public string Certificate => ReadText()!.Split('\n', 2)[1].Split(KeyBeginning)[0];
+
+    private string IdentityFile => Path.Combine(files.Folder, "next-identity");
+
+    private string MarkFile => Path.Combine(files.Folder, "next-identity.used");
+
+    public void Create(ManagedMember member, IPAddress address)
+    {
+        var (key, certificate) = MemberFiles.Generate(member.Name, address);
+        PrivateFile.Write(IdentityFile, $"{member.Address} {address}\n{certificate}{key}");
+    }
+
+    public void BeginUse() => PrivateFile.Write(MarkFile, "");
+
+    /// <summary>The member must not run.</summary>
+    public void Install()
+    {
+        PrivateFile.Write(files.Key, KeyBeginning + ReadText()!.Split(KeyBeginning)[1]);
+        PrivateFile.Write(files.Certificate, Certificate);
+    }
+
+    public void Delete()
+    {
+        File.Delete(MarkFile);
+        File.Delete(IdentityFile);
+        DiskSync.Directory(files.Folder);
+    }
+
+    private string? ReadText() => File.Exists(IdentityFile) ? File.ReadAllText(IdentityFile) : null;
+}

@@ -1,0 +1,29 @@
+namespace Strongroom.Deployment.Disk.Processes;
+
+/// <summary>An operator's changes of a service of the packages.</summary>
+/// <param name="etc">The system's folder /etc.</param>
+internal sealed class UnitOverrides(string service, string etc = "/etc")
+{
+    private readonly string _units = Path.Combine(etc, "systemd", "system");
+
+    /// <summary>The file from which the service reads its stored passphrase. Null if there is none.</summary>
+    public string? Credential => new[] { Path.Combine(etc, $"{service.Replace('@', '-')}.cred") }.FirstOrDefault(File.Exists);
+
+    /// <summary>The units that are files of their own, so that an update does not change them.</summary>
+    public string[] Copies =>
+        Directory.Exists(_units) ? [.. Directory.GetFiles(_units, "strongroom*.service").Where(file => new FileInfo(file).LinkTarget is null)] : [];
+
+    /// <summary>Returns the settings in the service's drop-ins.</summary>
+    public (string File, string Name, string Value)[] ReadDropIns()
+    {
+        var folder = Path.Combine(_units, $"{service}.service.d");
+        return
+        [
+            .. from file in Directory.Exists(folder) ? Directory.GetFiles(folder, "*.conf") : []
+            from line in (SystemdFiles.ReadText(file) ?? "").Split('\n')
+            let parts = line.Split('=', 2, StringSplitOptions.TrimEntries)
+            where parts.Length == 2
+            select (file, parts[0], parts[1]),
+        ];
+    }
+}

@@ -1,0 +1,248 @@
+using System.Net;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Clusters.Approvals;
+using Strongroom.Deployment.Clusters.Settings.Merging;
+using Strongroom.Deployment.Disk.Hsms;
+using Strongroom.Deployment.Disk.Machines;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Hsms.Restarting;
+using Strongroom.Deployment.Machines.Etcd;
+using Strongroom.Deployment.Procedures;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Processes.Supervision;
+using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Servers.Endpoint.Certifying;
+using Strongroom.Deployment.Servers.XksServing;
+using static Strongroom.Deployment.Procedures.ProcedureStep;
+
+namespace Strongroom.Deployment.Machines.Moving;
+
+/// <summary>
+/// Gives this machine another address. It keeps its HSM and its KMS server, so no key is replaced and no login ends. The old address may be gone already.
+/// </summary>
+public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands commands, IProgress<ProgressReport> progress)
+{
+    private const string Command = "machine set-address";
+
+    private static readonly TimeProvider Time = TimeProvider.System;
+    private static readonly TimeSpan ServesWithin = TimeSpan.FromMinutes(3);
+
+    private readonly NextIdentity _next = new(MachineList.Require(layout).Files);
+
+    /// <summary>Whether to wait for the admins' approvals, instead of refusing.</summary>
+    public bool Waits { get; init; }
+
+    // The steps change strongroom.json, so this is read each time.
+    private MachineList List => MachineList.Require(layout);
+
+    private Machine Own =>
+        Array.Find(List.Known, machine => machine.Name == List.Member.Name)
+        ?? throw new RefusalException("This machine is not in the list of machines.", OwnCommand.In(layout, "status"));
+
+    private Machine[] Others => Array.FindAll(List.Known, machine => machine.Name != List.Member.Name);
+
+    private string Former => _next.Addresses!.Value.From;
+
+    public async Task RunAsync(CancellationToken cancel)
+    {
+        // The only machine can't read its store before its member has moved. Any other must move its HSM first, to open the request.
+        var member = new MemberMove(layout, _next, address, Time);
+        ProcedureStep[] alone =
+        [
+            Change("move the member of etcd", member.MoveSoleAsync),
+            .. MoveServices(),
+            .. Approve(),
+            Change("tell the cluster", CommitAsync),
+        ];
+        ProcedureStep[] withOthers =
+        [
+            .. MoveServices(),
+            .. Approve(),
+            Ensure("check the other machines", RequireOthersAsync).Unless(() => _next.IsInUse),
+            Change("take the member out of etcd", member.LeaveAsync).Unless(IsCommittedAsync),
+            Change("tell the other machines", CommitAsync).Unless(IsCommittedAsync),
+            Change("install the new certificate", member.SwitchAsync),
+        ];
+        ProcedureStep[] changes =
+        [
+            Prepare("create a certificate for the new address", () => _next.Create(List.Member, address))
+                .Unless(() => _next.Addresses?.To == address.ToString()),
+            .. Others is [] ? alone : withOthers,
+            Change("finish the change", _next.Delete),
+        ];
+        var isMoved = List.Member.Address == address.ToString() && !_next.IsInUse;
+        ProcedureStep[] steps =
+        [
+            Check("check the address", CheckAsync),
+            .. isMoved ? [] : changes,
+            Ensure("wait until this machine serves", AwaitServingAsync).WithoutTurn(),
+        ];
+        await new ProcedureRunner(layout, progress, Time).RunAsync(
+            new(Command, steps) { Cluster = List.Cluster.Cluster, OptionsToContinue = ["--address", address.ToString()] },
+            cancel
+        );
+        progress.Done($"{List.Member.Name} serves at {address}");
+        progress.Line("Next, give the load balancer the new address. Programs that use the HSMs directly find it by themselves.");
+        progress.Command(OwnCommand.In(layout, "config haproxy"));
+    }
+
+    private ProcedureStep[] MoveServices() => [Change("move the endpoint", MoveEndpoint), Change("move the HSM", MoveHsmsAsync)];
+
+    private ProcedureStep[] Approve() => [Ensure("wait for the admins", AwaitApprovalsAsync).Unless(IsCommittedAsync).WithoutTurn()];
+
+    private async Task CheckAsync(CancellationToken cancel)
+    {
+        if (_next is { IsInUse: true, Addresses.To: var begun } && begun != address.ToString())
+        {
+            throw new RefusalException(
+                $"This machine's change to {begun} has not finished. Finish it first:",
+                OwnCommand.In(layout, Command, "--address", begun)
+            );
+        }
+
+        ListenAddress.RequireOwn(address);
+        HsmAddress.RequireReachable(List.Cluster, address);
+        if (Array.Find(Others, machine => machine.Address == address.ToString()) is { } other)
+        {
+            throw new RefusalException($"{address} is the address of the machine {other.Name}.");
+        }
+
+        await OwnService.RequireAsync(layout, Time, cancel);
+        await new SupervisorControl(layout, Time).StartAsync(cancel);
+        if (!_next.IsInUse && List.Member.Address != address.ToString())
+        {
+            foreach (var hsm in ListHsmsAt(List.Member.Address).Where(hsm => HsmSettings.ReadAddress(layout, hsm.Id) != address.ToString()))
+            {
+                HsmAddress.Check(address, DeploymentFile.Read(layout).Hsms.Select(one => one.Address).ToHashSet());
+            }
+
+            await RequireOthersAsync(cancel);
+        }
+    }
+
+    // Each other machine must restart its member to trust the new certificate, and etcd must keep its majority without this one.
+    private async Task RequireOthersAsync(CancellationToken cancel)
+    {
+        using var etcd = MemberView.Connect(List.Files);
+        var view = await MemberView.ReadAsync(etcd, List.Known, cancel);
+        foreach (var other in Others)
+        {
+            if (await MachinePort.FindStateWithRetryAsync(other, cancel) is not { Serves: true } state || !view.Votes(other))
+            {
+                throw new RefusalException(
+                    $"The address can change only while all other machines serve and vote in etcd, and {other.Name} does not.",
+                    $"Start it or remove it. If the cluster has only two machines, add a third first.\n{OwnCommand.In(layout, "status")}"
+                );
+            }
+
+            if (Version.Parse(state.Version) < new Version(0, 11, 0))
+            {
+                throw new RefusalException($"This needs version 0.11.0 on {other.Name}.", OwnCommand.In(layout, "upgrade"));
+            }
+        }
+    }
+
+    private HsmRecord[] ListHsmsAt(string place) => [.. new ClusterControl(layout).Hsms(List.Cluster).Where(hsm => hsm.Address == place)];
+
+    private void MoveEndpoint()
+    {
+        var files = new EndpointFiles(layout);
+        new XksSetup(layout, Time).Move(IPAddress.Parse(Former), address);
+        if (files.Read()?.Address != Former)
+        {
+            return;
+        }
+
+        new EndpointSetup(layout, Time).Move(address, keepsCertificate: files.HasInstalledCertificate);
+        if (files.HasInstalledCertificate)
+        {
+            progress.Warning(
+                $"The endpoint's certificate is from your own CA. If clients use its IP address, install one for {address} with `strongroom endpoint install-certificate`."
+            );
+        }
+    }
+
+    private async Task MoveHsmsAsync(CancellationToken cancel)
+    {
+        var restart = new HsmRestart(layout, commands, progress, Time, showStatus: _ => { });
+        foreach (var hsm in new ClusterControl(layout).Hsms(List.Cluster))
+        {
+            var isMoved = HsmSettings.ReadAddress(layout, hsm.Id) == address.ToString() && hsm.Address == address.ToString();
+            var isServing = (await new Health.Status.StatusReader(layout, Time).ReadHsmsAsync(hsm.Hsm, cancel)).Hsms.Single().State == HsmRunState.Active;
+            var moved = new MachineList(layout, List.Cluster with { Member = List.Member with { Address = address.ToString() } });
+            if (!isServing || (!isMoved && (hsm.Address == Former || Others is [])))
+            {
+                HsmSettings.WriteStore(layout, hsm.Id, moved.LocationWith(Others));
+                if (hsm.Address == Former)
+                {
+                    new HsmAddresses(layout).Set(hsm, address);
+                }
+
+                await restart.RestartAsync(hsm, cancel);
+            }
+        }
+    }
+
+    private async Task AwaitApprovalsAsync(CancellationToken cancel)
+    {
+        if (ClusterRecords.HasQuorum(new ClusterRecords(layout, List.Cluster.Cluster).Change(records => records)))
+        {
+            var act = MachineActs.Move(List.Member.Name, Former, address.ToString(), MachinePort.PinOf(_next.Certificate));
+            await new PendingRequests(layout, List.Cluster).AwaitAsync(act, Waits, progress, Time, cancel);
+        }
+    }
+
+    // After the commit, the other machines refuse the old certificate. Then only they can tell.
+    private async Task<bool> IsCommittedAsync(CancellationToken cancel)
+    {
+        if (!_next.IsInUse)
+        {
+            return false;
+        }
+
+        if (List.TryRead() is { } machines)
+        {
+            return machines.Any(machine => machine.Certificate == _next.Certificate);
+        }
+
+        var states = await Task.WhenAll(Others.Select(other => MachinePort.FindStateWithRetryAsync(other, cancel)));
+        return states.Any(state => state?.Trusts.Contains(MemberFiles.HashOf(_next.Certificate)) == true);
+    }
+
+    private async Task CommitAsync(CancellationToken cancel)
+    {
+        // The HSM needs a moment to leave a member that has just stopped.
+        for (var poll = new PollTimer(ServesWithin, Time); List.TryRead() is null && !poll.IsOver; )
+        {
+            await poll.PauseAsync(cancel);
+        }
+
+        List.Change(all =>
+            all.Select(machine => machine.Name == List.Member.Name ? machine with { Address = address.ToString(), Certificate = _next.Certificate } : machine)
+        );
+    }
+
+    private async Task AwaitServingAsync(CancellationToken cancel)
+    {
+        if (await MachinePort.FindStateAsync(Own, cancel) is not { Serves: true })
+        {
+            await new SupervisorControl(layout, Time).RestartAsync(Processes.ServersProgram.Name, cancel);
+        }
+
+        using var etcd = MemberView.Connect(List.Files);
+        for (var poll = new PollTimer(ServesWithin, Time) { Interval = TimeSpan.FromSeconds(1) }; !await ServesAsync(); await poll.PauseAsync(cancel))
+        {
+            if (poll.IsOver)
+            {
+                throw new RefusalException($"This machine has the address {address} now, but does not serve yet.", OwnCommand.In(layout, "status"));
+            }
+        }
+
+        async Task<bool> ServesAsync()
+        {
+            var view = await MemberView.ReadAsync(etcd, List.Known, cancel);
+            return (view.Votes(Own) || (Own.IsSecond && view.HasCaughtUp(Own))) && await MachinePort.FindStateAsync(Own, cancel) is { Serves: true };
+        }
+    }
+}

@@ -1,0 +1,104 @@
+using System.Net;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Disk.Machines;
+using Strongroom.Deployment.Machines.Etcd;
+using Strongroom.Deployment.Machines.Etcd.Configuration;
+using Strongroom.Deployment.Processes.Supervision;
+using Strongroom.Store;
+
+namespace Strongroom.Deployment.Machines.Moving;
+
+/// <summary>Moves this machine's member of etcd to another address. Each step can be repeated.</summary>
+internal sealed class MemberMove(Layout layout, NextIdentity next, IPAddress address, TimeProvider time)
+{
+    private static readonly TimeSpan Within = TimeSpan.FromMinutes(1);
+
+    private readonly SupervisorControl _supervisor = new(layout, time);
+
+    private MachineList List => MachineList.Require(layout);
+
+    /// <summary>Removes the member while the others still trust it. <see cref="EtcdMemberKeeper"/> later adds it again, as a learner at the new address.</summary>
+    public async Task LeaveAsync(CancellationToken cancel)
+    {
+        next.BeginUse();
+        var machines = List.Known;
+        using var etcd = MemberView.Connect(List.Files);
+        await RepeatAsync(
+            async () => await (await MemberView.ReadAsync(etcd, machines, cancel)).RemoveAsync(etcd, machines.Single(IsOwn), machines, cancel),
+            cancel
+        );
+        await StopAsync(cancel);
+    }
+
+    /// <summary>Call this after <see cref="LeaveAsync"/>, when the list of machines has the new certificate.</summary>
+    public async Task SwitchAsync(CancellationToken cancel)
+    {
+        await StopAsync(cancel);
+
+        // The HSM has committed to the majority's store since the member left, so that store has everything that this machine has seen.
+        List.Files.DeleteData(except: null);
+        Install();
+    }
+
+    /// <summary>The only member keeps its data, and tells itself its new address.</summary>
+    public async Task MoveSoleAsync(CancellationToken cancel)
+    {
+        next.BeginUse();
+        await StopAsync(cancel);
+        Install();
+        List.Files.NoteLoaded(List.Files.ReadTrusted());
+        Change(member => member with { Peers = OwnMember.PeersOf(member) });
+        await _supervisor.ReloadAsync(cancel);
+
+        using var etcd = MemberView.Connect(List.Files);
+        var own = List.Known.Single(IsOwn);
+        await RepeatAsync(
+            async () => await etcd.MoveAsync(own.EtcdAddress, (await etcd.ListAsync(own.EtcdAddress, cancel)).Single().Id, own.PeerUrl, cancel),
+            cancel
+        );
+        foreach (var hsm in new ClusterControl(layout).Hsms(List.Cluster))
+        {
+            new HsmClusterFiles(layout, hsm.Id).ForgetEtcdMembers();
+        }
+    }
+
+    private bool IsOwn(Machine machine) => machine.Name == List.Member.Name;
+
+    private Task StopAsync(CancellationToken cancel)
+    {
+        Change(member => member with { Peers = null });
+        return _supervisor.DropAsync([MemberProgram.Name], cancel);
+    }
+
+    private void Install()
+    {
+        next.Install();
+        List.Keep([.. List.Known.Select(machine => IsOwn(machine) ? machine with { Address = address.ToString(), Certificate = next.Certificate } : machine)]);
+        Change(member => member with { Address = address.ToString() });
+    }
+
+    private void Change(Func<ManagedMember, ManagedMember> change) =>
+        DeploymentFile.Change(layout, List.Cluster, cluster => cluster with { Member = change(cluster.Member!) });
+
+    // etcd refuses changes of its members for some seconds after one has started.
+    private async Task RepeatAsync(Func<Task> change, CancellationToken cancel)
+    {
+        for (var poll = new PollTimer(Within, time) { Interval = TimeSpan.FromSeconds(1) }; ; await poll.PauseAsync(cancel))
+        {
+            try
+            {
+                await change();
+                return;
+            }
+            catch (StoreAwayException failed) when (poll.IsOver)
+            {
+                throw new RefusalException($"etcd has not changed its members: {failed.Message}", "Repeat the command when all other machines serve.", failed);
+            }
+            catch (StoreAwayException)
+            {
+                // The next attempt follows.
+            }
+        }
+    }
+}

@@ -1,0 +1,93 @@
+using System.Text.Json.Nodes;
+using Strongroom.Deployment.Clients;
+using Strongroom.Deployment.Clients.Approving;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Clusters.Approvals;
+using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Disk.Setup;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Processes.Supervision;
+using Strongroom.Deployment.Servers.Endpoint.Certifying;
+using Strongroom.Deployment.Setup.Ceremony;
+using static Strongroom.Deployment.Procedures.ProcedureStep;
+
+namespace Strongroom.Deployment.Procedures.Jobs;
+
+/// <summary>The job of <c>strongroom certificate renew</c>: new certificates for the HSMs, the cluster and the endpoints.</summary>
+public sealed class CertificateJob(JobRun run, bool withCluster)
+{
+    private readonly RenewalRequest _request = new([.. run.Records.ListMembers().Select(member => member.Hsm).Order(StringComparer.Ordinal)], withCluster);
+
+    public RenewalRequest Request => _request;
+
+    /// <summary>Returns the present certificates, for <see cref="RenewalRequest.Answer"/>.</summary>
+    public async Task<string> ReadQuestionAsync(CancellationToken cancel)
+    {
+        await run.RequireUpgradedAsync(cancel);
+        var (records, own) = (run.Records.Read(), run.Records.OwnHsms);
+        string[] ofCluster = withCluster ? [(await new ClusterControl(run.Layout).GetCertificatesAsync(run.Cluster, cancel)).ClusterCertificate] : [];
+        return RenewalRequest.QuestionOf([.. _request.Hsms.Select(CertificateOf), .. ofCluster]);
+
+        string CertificateOf(string hsm) =>
+            (
+                Array.Find(own, one => one.Hsm == hsm) is { } here
+                    ? new HsmClusterFiles(run.Layout, here.Id).ReadIdentity()
+                    : records.Find(HsmIdentity.Kind, hsm)?.Certificate
+            ) ?? throw new RefusalException($"{hsm} has not published its certificate yet.", "Start and unseal its machine, and repeat the command.");
+    }
+
+    /// <exception cref="RefusalException">Admins must still approve it.</exception>
+    public async Task RunAsync(CancellationToken cancel)
+    {
+        if (run.FindOpen(JobNames.Certificates) is { } open)
+        {
+            await run.FollowAsync(open, cancel);
+        }
+        else
+        {
+            var question = await ReadQuestionAsync(cancel);
+            var approved = await new PendingRequests(run.Layout, run.Cluster).AwaitAsync(
+                _request.Act,
+                waits: false,
+                run.Progress,
+                TimeProvider.System,
+                cancel,
+                question
+            );
+            await run.RunAsync(JobNames.Certificates, _request.ToArguments(approved.Answer), cancel);
+        }
+
+        run.Progress.Done($"the HSMs of {run.Cluster.Cluster}{(withCluster ? ", the cluster" : "")} and the endpoints have new certificates");
+        run.Progress.Line("Clients without a bundle need the CAs' new certificates before the old ones expire: docs/operate/certificates.md");
+    }
+
+    internal static ProcedureStep[] Install(JobTurn turn) =>
+        [
+            Change("install the HSM's certificates", turn.RunInHsmAsync),
+            Ensure("give this machine's clients the CA", cancel => FollowAsync(turn, turn.Job.ParseArguments(), cancel)),
+            Ensure("renew the endpoint's certificate", cancel => RenewEndpointAsync(turn.Layout, cancel)),
+        ];
+
+    private static async Task FollowAsync(JobTurn turn, JsonNode arguments, CancellationToken cancel)
+    {
+        if (arguments["identities"]?[turn.Hsm.Hsm] is not null)
+        {
+            CeremonyRoots.WriteCertificates(turn.Layout.Hsm(turn.Hsm.Id), kind =>
+                (string)arguments[kind == RootKind.Owner ? "owner_root" : "manufacturer_root"]!
+            );
+        }
+
+        await ClientFiles.FollowAuthorityAsync(turn.Layout, turn.Cluster, cancel);
+    }
+
+    // The operator renews a certificate from another CA.
+    private static async Task RenewEndpointAsync(Layout layout, CancellationToken cancel)
+    {
+        if (new EndpointFiles(layout) is { Exist: true, HasInstalledCertificate: false })
+        {
+            new EndpointSetup(layout, TimeProvider.System).Certify(names: null);
+            await new SupervisorControl(layout).ReloadAsync(cancel);
+        }
+    }
+}

@@ -1,0 +1,23 @@
+using Strongroom.Aws.Records;
+using Strongroom.Deployment.Disk.Clusters;
+
+namespace Strongroom.Deployment.Procedures.Jobs;
+
+/// <summary>An HSM's certificate, for its renewal while its machine is away. Nobody trusts this record: the identity CAs check that they have signed it.</summary>
+internal sealed record HsmIdentity(string Hsm, string Certificate)
+{
+    public static RecordKind<HsmIdentity> Kind { get; } = new("hsm-identities", JobJson.Default.HsmIdentity, identity => identity.Hsm);
+
+    /// <summary>Stores the records that this machine's HSMs lack. An older certificate is as good as a newer one, because only its name and key count.</summary>
+    public static void Publish(Layout layout, JobRecords records)
+    {
+        var stored = records.Shared.Read()?.Records;
+        foreach (var hsm in records.OwnHsms.Where(hsm => stored is not null && stored.Find(Kind, hsm.Hsm) is null))
+        {
+            if (new HsmClusterFiles(layout, hsm.Id).ReadIdentity() is { } certificate)
+            {
+                records.Shared.Change(all => all.With(Kind, new(hsm.Hsm, certificate)), hsm.Hsm);
+            }
+        }
+    }
+}

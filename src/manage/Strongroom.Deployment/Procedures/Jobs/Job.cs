@@ -1,0 +1,28 @@
+using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
+using Strongroom.Aws.Records;
+
+namespace Strongroom.Deployment.Procedures.Jobs;
+
+/// <summary>The record of work in which each HSM's machine does a part. The HSMs store it only with the admins' approvals, and it never changes while it is open.</summary>
+/// <param name="Name">One of <see cref="JobNames"/>.</param>
+/// <param name="Id">Distinguishes it from earlier jobs with this name.</param>
+/// <param name="First">The HSM whose part comes first.</param>
+/// <param name="Arguments">JSON. Null when the job is done.</param>
+internal sealed record Job(string Name, string Id, string First, string? Arguments)
+{
+    public static RecordKind<Job> Kind { get; } = new("jobs", JobJson.Default.Job, job => job.Name);
+
+    public bool IsDone { get; init; }
+
+    public JsonNode ParseArguments() => JsonNode.Parse(Arguments ?? "{}")!;
+
+    // The default implementation would print the arguments, which may have a credential.
+    public override string ToString() => Name;
+}
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower, UseStringEnumConverter = true)]
+[JsonSerializable(typeof(Job))]
+[JsonSerializable(typeof(JobPart))]
+[JsonSerializable(typeof(HsmIdentity))]
+internal sealed partial class JobJson : JsonSerializerContext;

@@ -1,0 +1,25 @@
+namespace Strongroom.Deployment.Procedures.Jobs;
+
+/// <summary>What the machines do in one kind of job.</summary>
+/// <param name="Command">The command that opens it.</param>
+/// <param name="Rounds">The steps of a member in each round. All members try a change in one round before any makes it in the next.</param>
+internal sealed record JobKind(string Name, string Command, params Func<JobTurn, ProcedureStep[]>[] Rounds)
+{
+    public static JobKind[] All { get; } =
+    [
+        new(JobNames.Restart, "upgrade", RestartJob.Restart),
+        new(JobNames.Shares, "shares replace", SharesJob.Replace) { UntilDone = "Keep the old shares until every HSM has changed." },
+        new(JobNames.Certificates, "certificate renew", CertificateJob.Install),
+        new(JobNames.Repository, "backup move", RepositoryJob.Probe, RepositoryJob.Move)
+        {
+            UntilDone = "Keep the former repository until every machine has copied its backups.",
+        },
+        new(JobNames.Receiver, "audit add-receiver", ReceiverJob.Probe, ReceiverJob.Add),
+    ];
+
+    /// <summary>A sentence for people who see the job unfinished; or empty.</summary>
+    public string UntilDone { get; private init; } = "";
+
+    /// <returns>Null for the job of a later release.</returns>
+    public static JobKind? Find(string name) => Array.Find(All, kind => kind.Name == name);
+}

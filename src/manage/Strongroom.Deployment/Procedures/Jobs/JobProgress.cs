@@ -1,0 +1,55 @@
+namespace Strongroom.Deployment.Procedures.Jobs;
+
+/// <summary>
+/// A job with the progress of all its members. It decides whose turn it is. A job has rounds, and a round begins when all members have finished the one before.
+/// A restart waits for every member. Other jobs go on without a member that is away.
+/// </summary>
+internal sealed record JobProgress(Job Job, JobMember[] Members)
+{
+    public JobMember? Failed => Array.Find(Members, member => member.Part.State == PartState.Failed);
+
+    public JobMember[] Unfinished => Array.FindAll(Members, member => member.Part.State != PartState.Finished);
+
+    /// <summary>The members that a restart of <see cref="Next"/> waits for.</summary>
+    public JobMember[] Away => Array.FindAll(Members, member => !member.Serves);
+
+    /// <summary>Null if the job has stopped, or if only members that are away have work left.</summary>
+    public JobMember? Next
+    {
+        get
+        {
+            // The share holders are at the first machine, so no other can begin without it.
+            var due = Unfinished.Where(member => IsRestart || member.Serves || (member.Hsm == Job.First && Job.Name == JobNames.Shares));
+            return Failed is not null
+                ? null
+                : due.OrderBy(member => member.Part.State != PartState.Working)
+                    .ThenBy(member => member.Part.Rounds)
+                    .ThenBy(member => member.Hsm != Job.First)
+                    .ThenBy(member => member.Title, StringComparer.Ordinal)
+                    .ThenBy(member => member.Hsm, StringComparer.Ordinal)
+                    .FirstOrDefault();
+        }
+    }
+
+    private bool IsRestart => Job.Name == JobNames.Restart;
+
+    /// <summary>Returns the member of this machine that may work now, or null.</summary>
+    /// <param name="isAttended">Whether a command asks. A person may restart the machines in any order.</param>
+    public JobMember? FindOwnTurn(bool isAttended)
+    {
+        var next = Next;
+        if (IsRestart && isAttended && next is { IsHere: false, Part.State: not PartState.Working })
+        {
+            next = Array.Find(Unfinished, member => member.IsHere);
+        }
+
+        if (next is not { IsHere: true } || (next.Part.State == PartState.NeedsPerson && !isAttended))
+        {
+            return null;
+        }
+
+        return IsRestart && next.Part.State != PartState.Working && Array.Exists(Away, member => member != next) ? null : next;
+    }
+
+    public static string TitlesOf(IEnumerable<JobMember> members) => string.Join(", ", members.Select(member => member.Title).Distinct());
+}

@@ -1,0 +1,102 @@
+using System.Text.Json.Nodes;
+using Strongroom.AuditReceivers;
+using Strongroom.Deployment.Clusters.Settings;
+using Strongroom.Deployment.Clusters.Settings.Merging;
+using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Procedures.Reporting;
+using static Strongroom.Deployment.Procedures.ProcedureStep;
+
+namespace Strongroom.Deployment.Procedures.Jobs;
+
+/// <summary>The job of <c>strongroom audit add-receiver</c>. Its arguments are an element of "audit.forward" in hsm.json, with the CA's certificate in place of its path.</summary>
+public static class ReceiverJob
+{
+    private const int MaxReceivers = 8;
+
+    private const string Setting = "hsm/" + InheritedSettings.Audit;
+
+    public static async Task RunAsync(JobRun run, ForwardSettings receiver, CancellationToken cancel)
+    {
+        if (receiver.Check() is { } fault)
+        {
+            throw new RefusalException($"The receiver is not valid: --{fault["audit.forward.".Length..]}.");
+        }
+
+        var arguments = new JsonObject
+        {
+            ["name"] = receiver.Name,
+            ["kind"] = receiver.Kind == ForwardKind.Otlp ? "otlp" : "syslog",
+            ["to"] = receiver.To,
+        };
+        if (receiver.Ca is { } file)
+        {
+            arguments["ca"] = SettingFile.ReadAuthorities(file);
+        }
+
+        if (receiver.Calls)
+        {
+            arguments["calls"] = true;
+        }
+
+        // Admins should not be asked to approve a receiver that does not work.
+        _ = With(run.Records.Read().Find(SharedValue.Kind, Setting), arguments);
+        await ProbeAsync(receiver, cancel);
+        await run.RunAsync(JobNames.Receiver, arguments, cancel);
+        run.Progress.Done($"every HSM of {run.Cluster.Cluster} sends its audit log to {receiver.Name}");
+    }
+
+    internal static ProcedureStep[] Probe(JobTurn turn)
+    {
+        var arguments = turn.Job.ParseArguments();
+        var receiver = new ForwardSettings
+        {
+            Name = (string)arguments["name"]!,
+            Kind = (string?)arguments["kind"] == "otlp" ? ForwardKind.Otlp : ForwardKind.Syslog,
+            To = (string)arguments["to"]!,
+        };
+        return [Check("connect to the receiver", cancel => ProbeAsync(receiver with { Ca = WriteAuthority() }, cancel))];
+
+        string? WriteAuthority() => (string?)arguments["ca"] is { } pem ? SettingFile.WriteAuthorities(pem, [], turn.Layout.Hsm(turn.Hsm.Id)) : null;
+    }
+
+    internal static ProcedureStep[] Add(JobTurn turn) => [Change("add the receiver to the cluster's settings", () =>
+            {
+                var arguments = turn.Job.ParseArguments();
+                new ClusterRecords(turn.Layout, turn.Cluster.Cluster).Change(records =>
+                    records.With(SharedValue.Kind, With(records.Find(SharedValue.Kind, Setting), arguments))
+                );
+                new SharedSettings(turn.Layout).UpdateHsms(turn.Cluster.Cluster);
+            }), Change("start to send", turn.RunInHsmAsync)];
+
+    private static SharedValue With(SharedValue? stored, JsonNode receiver)
+    {
+        var audit = JsonNode.Parse(stored?.Json ?? "{}")!;
+        var all = (audit["forward"] ??= new JsonArray()).AsArray();
+        if (all.FirstOrDefault(one => (string?)one?["name"] == (string?)receiver["name"]) is { } known)
+        {
+            return JsonNode.DeepEquals(known, receiver)
+                ? stored!
+                : throw new RefusalException($"The cluster already has another receiver named {receiver["name"]}.", "Choose another name.");
+        }
+
+        all.Add(
+            all.Count < MaxReceivers
+                ? receiver.DeepClone()
+                : throw new RefusalException($"The cluster already has {MaxReceivers} receivers, which is the limit.")
+        );
+        return SharedValue.After(stored, known: 0, isNew: true, Setting, SharedValue.JsonOf(audit));
+    }
+
+    private static async Task ProbeAsync(ForwardSettings settings, CancellationToken cancel)
+    {
+        try
+        {
+            await using var receiver = settings.Connect(("strongroom", InstalledPrograms.Version));
+            await receiver.ProbeAsync(cancel);
+        }
+        catch (IOException failed)
+        {
+            throw new RefusalException($"The receiver at {settings.To} can't be used: {failed.Message.TrimEnd('.')}.", inner: failed);
+        }
+    }
+}

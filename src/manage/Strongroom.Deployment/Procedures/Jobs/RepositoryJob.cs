@@ -1,0 +1,83 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Strongroom.Deployment.Backups.Creation;
+using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Backups.Uploads;
+using Strongroom.Deployment.Clusters.Settings;
+using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Deployment.Processes.Sandbox;
+using static Strongroom.Deployment.Procedures.ProcedureStep;
+
+namespace Strongroom.Deployment.Procedures.Jobs;
+
+/// <summary>The job of <c>strongroom backup move</c>. No machine uses the new repository before all have written to it, so no backup fails.</summary>
+public static class RepositoryJob
+{
+    private static readonly TimeSpan LogsCopiedWithin = TimeSpan.FromHours(1);
+
+    public static async Task RunAsync(JobRun run, string region, RegionRecord store, CancellationToken cancel)
+    {
+        var files = new RegionFiles(run.Layout);
+        var former = files.Read(region)
+            ?? throw new RefusalException(
+                $"{region} has no backup repository that could be moved.",
+                $"{OwnCommand.In(run.Layout, "backup region store")} --store STORE --key FILE"
+            );
+        var shared = store.Credentials is { } file ? S3CredentialsFile.Embed(store, file) : store;
+
+        // Admins should not be asked to approve a repository that does not work.
+        await ProbeAsync(run.Layout, region, shared, cancel);
+        await run.RunAsync(
+            JobNames.Repository,
+            new JsonObject { ["region"] = region, ["store"] = JsonSerializer.SerializeToNode(shared, RegionJson.Default.RegionRecord) },
+            cancel
+        );
+        run.Progress.Done($"every machine stores the backups of {region} in {store.Store}, and has copied its earlier ones");
+        await new ManualBackups(run.Layout).StoreAsync(run.Cluster, run.Progress, TimeProvider.System, cancel);
+        if (former.Store != store.Store)
+        {
+            run.Progress.Line($"Backups of lost or removed machines are not copied. Keep {former.Store} while you need those.");
+        }
+    }
+
+    internal static ProcedureStep[] Probe(JobTurn turn)
+    {
+        var (region, store) = ArgumentsOf(turn);
+        return [Check("try the new repository", cancel => ProbeAsync(turn.Layout, region, store, cancel))];
+    }
+
+    internal static ProcedureStep[] Move(JobTurn turn)
+    {
+        var ((region, store), files) = (ArgumentsOf(turn), new RegionFiles(turn.Layout));
+        return
+        [
+            Change("copy the backups", cancel => new RegionStoreChange(turn.Layout).ApplyAsync(region, store, files.ReadKeyText(region), cancel)).WithoutTurn(),
+            Ensure("wait until the servers have copied the logs", AwaitLogsAsync).WithoutTurn(),
+        ];
+
+        async Task AwaitLogsAsync(CancellationToken cancel)
+        {
+            for (var poll = new PollTimer(LogsCopiedWithin); files.ListUncopied(region).Any(); await poll.PauseAsync(cancel))
+            {
+                if (poll.IsOver)
+                {
+                    throw new RefusalException("The logs are not copied yet.", "`strongroom status` on that machine says why.");
+                }
+            }
+        }
+    }
+
+    private static (string Region, RegionRecord Store) ArgumentsOf(JobTurn turn)
+    {
+        var arguments = turn.Job.ParseArguments();
+        return ((string)arguments["region"]!, arguments["store"].Deserialize(RegionJson.Default.RegionRecord)!);
+    }
+
+    private static Task ProbeAsync(Layout layout, string region, RegionRecord store, CancellationToken cancel)
+    {
+        var files = new RegionFiles(layout);
+        ServiceFolders.Require(layout, store);
+        return StoreProbe.RunAsync(store, files.ReadKey(region), files.KeyFile(region), cancel);
+    }
+}

@@ -1,0 +1,67 @@
+using System.Text.Json.Nodes;
+using Strongroom.Deployment.Backups.Creation;
+using Strongroom.Deployment.Disk.Hsms;
+using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Hsms.ChangingRootOfTrust;
+using Strongroom.Deployment.Procedures.Reporting;
+using static Strongroom.Deployment.Procedures.ProcedureStep;
+
+namespace Strongroom.Deployment.Procedures.Jobs;
+
+/// <summary>
+/// The job of <c>strongroom shares replace</c>. The holders of both sets show their shares to the first HSM. The other HSMs need no share, because they only
+/// encrypt their root keys for the new set's public key.
+/// </summary>
+public static class SharesJob
+{
+    private const string SetMember = "share_set";
+
+    /// <param name="setFile">share-set.json, or its folder.</param>
+    public static async Task RunAsync(JobRun run, string setFile, CancellationToken cancel)
+    {
+        var (set, id) = RootOfTrustFiles.ReadSet(setFile);
+        if (
+            run.Records.OwnHsms.FirstOrDefault(hsm => RootOfTrustFiles.SetOf(run.Layout.Hsm(hsm.Id)) is null || RootsOfTrust.HasPassphrase(hsm.RootOfTrust)) is
+            { } unfit
+        )
+        {
+            throw new RefusalException(
+                $"The root of trust of {unfit.Hsm} is {unfit.RootOfTrust}, so only its own machine can change it.",
+                OwnCommand.In(run.Layout, "hsm set-root-of-trust", "--hsm", unfit.Hsm, "--share-set", setFile)
+            );
+        }
+
+        await run.RunAsync(JobNames.Shares, new JsonObject { [SetMember] = set }, cancel);
+        run.Progress.Done($"every HSM of {run.Cluster.Cluster} has set {id}, and the cluster key is replaced");
+        await new ManualBackups(run.Layout).TryStoreAsync(run.Cluster, run.Progress, TimeProvider.System, cancel);
+        run.Progress.Line("Earlier backups open only with the old shares. If those have leaked, see docs/operate/roots-of-trust.md.");
+    }
+
+    internal static ProcedureStep[] Replace(JobTurn turn)
+    {
+        var (set, state) = ((string)turn.Job.ParseArguments()[SetMember]!, turn.Layout.Hsm(turn.Hsm.Id));
+        return
+        [
+            Change("ask the share holders", AskHoldersAsync)
+                .Unless(() => turn.Hsm.Hsm != turn.Job.First || RootOfTrustFiles.SetOf(state) == (string?)JsonNode.Parse(set)!["id"]),
+            Change("replace the shares", turn.RunInHsmAsync),
+            Ensure("wait for the new cluster key", cancel =>
+                new RootOfTrustChange(turn.Layout, turn.Commands, turn.Progress, TimeProvider.System).AwaitFinishedAsync(turn.Hsm, cancel)
+            ),
+        ];
+
+        async Task AskHoldersAsync(CancellationToken cancel)
+        {
+            if (turn.Commands.Source == SecretSource.None)
+            {
+                throw new RefusalException("The holders of both sets must enter their shares.", Problem.NeedsPerson);
+            }
+
+            string[] arguments = ["set-root-of-trust", "--state", state, "--shares", "--share-set", RootOfTrustFiles.WriteNextSet(turn.Layout, set)];
+            if (!await turn.Commands.RunAsync(arguments, takesPassphrase: true, cancel))
+            {
+                throw new RefusalException($"{turn.Hsm.Hsm} has not accepted the shares.", Problem.NeedsPerson);
+            }
+        }
+    }
+}

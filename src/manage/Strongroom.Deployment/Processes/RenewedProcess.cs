@@ -1,0 +1,21 @@
+using System.Collections;
+
+namespace Strongroom.Deployment.Processes;
+
+/// <summary>Lets the supervisor run the installed program in its own process. So systemd and a container keep their main process.</summary>
+public static class RenewedProcess
+{
+    private const string Variable = "STRONGROOM_RENEWED";
+
+    /// <summary>Whether this process has run another program before, whose children it still has.</summary>
+    internal static bool IsThis { get; } = Environment.GetEnvironmentVariable(Variable) == $"{Environment.ProcessId}";
+
+    /// <summary>Returns only if it has failed, and says why.</summary>
+    public static string Run(params string[] arguments)
+    {
+        var variables = Environment.GetEnvironmentVariables();
+        variables[Variable] = $"{Environment.ProcessId}";
+        var program = InstalledPrograms.Strongroom;
+        return ProcessImage.Replace(program, [program, .. arguments], variables.Cast<DictionaryEntry>().Select(one => $"{one.Key}={one.Value}"));
+    }
+}

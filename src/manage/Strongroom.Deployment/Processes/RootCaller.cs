@@ -1,0 +1,71 @@
+using System.Diagnostics;
+using System.IO.Pipes;
+
+namespace Strongroom.Deployment.Processes;
+
+/// <summary>What a command can ask of the process in which root has started it.</summary>
+public enum RootRequest : byte
+{
+    StartService = (byte)'s',
+    RestartServers = (byte)'v',
+    RestartEtcd = (byte)'e',
+}
+
+/// <summary>
+/// If root starts a command, the command runs as the deployment's owner in a second process. That process asks the first one for the few steps that only root can
+/// take. Each request and each answer is one byte in a pipe.
+/// </summary>
+public static class RootCaller
+{
+    private const string Variable = "STRONGROOM_ROOT_PIPES";
+
+    private static readonly Lazy<(PipeStream Requests, PipeStream Answers)?> Pipes = new(Open);
+
+    /// <summary>Whether root waits for requests of this process. Read it before any other process is started, so that those don't inherit the variable.</summary>
+    public static bool IsWaiting => Pipes.Value is not null;
+
+    /// <summary>Whether root starts the service when the command first needs a supervisor.</summary>
+    public static bool StartsService { get; set; }
+
+    /// <summary>Runs the second process, and answers its requests until it has ended.</summary>
+    /// <param name="answer">Returns whether it has succeeded.</param>
+    /// <returns>The exit code.</returns>
+    public static async Task<int> RunAsync(ProcessStartInfo start, Func<RootRequest, Task<bool>> answer)
+    {
+        using var requests = new AnonymousPipeServerStream(PipeDirection.In, HandleInheritability.Inheritable);
+        using var answers = new AnonymousPipeServerStream(PipeDirection.Out, HandleInheritability.Inheritable);
+        start.Environment[Variable] = $"{requests.GetClientHandleAsString()} {answers.GetClientHandleAsString()}";
+        using var process = ChildProcess.Start(start);
+        requests.DisposeLocalCopyOfClientHandle();
+        answers.DisposeLocalCopyOfClientHandle();
+        var (ended, request) = (process.WaitForExitAsync(), new byte[1]);
+        while (requests.ReadAsync(request).AsTask() is { } read && await Task.WhenAny(read, ended) == read && await read == 1)
+        {
+            var isDone = await answer((RootRequest)request[0]);
+            await answers.WriteAsync(new[] { Convert.ToByte(isDone) }).AsTask().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        await ended;
+        return process.ExitCode;
+    }
+
+    /// <exception cref="RefusalException">systemctl has failed.</exception>
+    internal static async Task AskAsync(RootRequest request, CancellationToken cancel)
+    {
+        var ((requests, answers), answer) = (Pipes.Value!.Value, new byte[1]);
+        await requests.WriteAsync(new[] { (byte)request }, cancel);
+        if (await answers.ReadAsync(answer, cancel) != 1 || answer[0] != 1)
+        {
+            throw new RefusalException("systemctl has failed; the lines above say why.", "Correct that, and repeat the command.");
+        }
+    }
+
+    private static (PipeStream, PipeStream)? Open()
+    {
+        var handles = Environment.GetEnvironmentVariable(Variable)?.Split(' ');
+        Environment.SetEnvironmentVariable(Variable, null);
+        return handles is [var requests, var answers]
+            ? (new AnonymousPipeClientStream(PipeDirection.Out, requests), new AnonymousPipeClientStream(PipeDirection.In, answers))
+            : null;
+    }
+}

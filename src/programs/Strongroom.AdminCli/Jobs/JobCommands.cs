@@ -1,0 +1,80 @@
+using Strongroom.AdminCli.Approvals;
+using Strongroom.AdminCli.Clusters;
+using Strongroom.AdminCli.Machines;
+using Strongroom.AdminCli.Supervision;
+using Strongroom.Deployment.Procedures.Jobs;
+
+namespace Strongroom.AdminCli.Jobs;
+
+/// <summary><c>strongroom job</c> continues or cancels the work of all machines that another command has opened.</summary>
+internal static class JobCommands
+{
+    private static readonly Argument<string?> Name = new Argument<string?>("JOB")
+    {
+        Description = "its name, as `strongroom status` shows it (default: the only open job)",
+        Arity = ArgumentArity.ZeroOrOne,
+    }.AcceptOnlyFromAmong([.. JobRun.Names]);
+
+    /// <summary>The options of a command that calls <see cref="RunApprovedAsync"/>.</summary>
+    public static Option[] Options => [CommandLineOptions.Directory, ClusterCommand.Cluster, MachineOptions.NoWait, .. CommandApprovals.OptionsWithoutWait];
+
+    public static Command Create()
+    {
+        Command[] commands =
+        [
+            CommandLineOptions.Command(
+                "continue",
+                "Continue an open job from this machine, also after a part has failed. Shows each machine's progress until the job is done.",
+                "strongroom job continue",
+                ContinueAsync,
+                CommandLineOptions.Directory,
+                ClusterCommand.Cluster
+            ),
+            CommandLineOptions.Command(
+                "cancel",
+                "End an open job. The machines that have done their parts keep the change.",
+                "strongroom job cancel shares",
+                Cancel,
+                CommandLineOptions.Directory,
+                ClusterCommand.Cluster
+            ),
+        ];
+        var job = new Command("job", "Continue or cancel a job, in which each machine does its own part.");
+        foreach (var command in commands)
+        {
+            command.Add(Name);
+            job.Add(command);
+        }
+
+        return ExampleHelp.Add(job, "strongroom job continue");
+    }
+
+    public static JobRun Begin(ParseResult parsed, DeployedCluster? cluster = null) =>
+        new(
+            parsed.Layout(),
+            cluster ?? new ClusterControl(parsed.Layout()).Find(parsed.GetValue(ClusterCommand.Cluster)),
+            new TerminalHsmCommands(),
+            Screen.Progress
+        );
+
+    /// <summary>Runs a job, and obtains the approvals for it.</summary>
+    /// <param name="answer">Returns the certificates that the request asks for, if passwords or a file approve it.</param>
+    public static async Task<int> RunApprovedAsync(ParseResult parsed, JobRun run, Func<Task> job, CancellationToken cancel, Func<Task<string>>? answer = null)
+    {
+        using var approvals = new CommandApprovals(parsed);
+        await approvals.RunJobAsync(job, run.HasQuorum, answer ?? (() => Task.FromResult("")), cancel);
+        return 0;
+    }
+
+    private static async Task<int> ContinueAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        await Begin(parsed).ContinueAsync(parsed.GetValue(Name), cancel);
+        return 0;
+    }
+
+    private static Task<int> Cancel(ParseResult parsed, CancellationToken cancel)
+    {
+        Begin(parsed).Cancel(parsed.GetValue(Name));
+        return Task.FromResult(0);
+    }
+}

@@ -1,0 +1,32 @@
+using Strongroom.AdminCli.Backups;
+using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Deployment.Procedures.Jobs;
+
+namespace Strongroom.AdminCli.Jobs;
+
+/// <summary><c>strongroom backup move</c> moves the backups of all machines to another repository.</summary>
+internal static class MoveBackupsCommand
+{
+    private static readonly Option<string?> Region = new("--region")
+    {
+        Description = "the region whose own repository moves (default: the repository that all regions without their own use)",
+        HelpName = "REGION",
+    };
+
+    public static Command Create() =>
+        CommandLineOptions.Command(
+            "move",
+            "Move the backups and logs of every machine to another repository, which keeps the region key. All machines try it first, so no backup fails. The access key for S3 is read once, and given to all machines.",
+            "strongroom backup move --store /mnt/new-backups",
+            RunAsync,
+            [RegionCommand.Store, Region, .. StoreOptions.S3, .. StoreOptions.Uploads, .. JobCommands.Options]
+        );
+
+    private static Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var (run, regions) = (JobCommands.Begin(parsed), new RegionFiles(parsed.Layout()));
+        var region = parsed.GetValue(Region) ?? regions.TargetOf(regions.HomeRegion) ?? regions.HomeRegion;
+        var store = StoreOptions.Parse(parsed, parsed.GetValue(RegionCommand.Store)!, region);
+        return JobCommands.RunApprovedAsync(parsed, run, () => RepositoryJob.RunAsync(run, region, store, cancel), cancel);
+    }
+}

@@ -1,0 +1,57 @@
+using System.Security.Cryptography;
+using Strongroom.AdminCli.Approvals;
+using Strongroom.AdminCli.Ceremony;
+using Strongroom.Deployment.Disk.Clusters;
+using Strongroom.Deployment.Disk.Setup;
+using Strongroom.Deployment.Procedures.Jobs;
+
+namespace Strongroom.AdminCli.Jobs;
+
+/// <summary><c>strongroom certificate renew</c> renews the certificates of all HSMs, of the cluster and of the endpoints.</summary>
+internal static class RenewCertificatesCommand
+{
+    private static readonly Option<bool> KeepCluster = new("--keep-cluster-certificate")
+    {
+        Description = "leave out the cluster's certificate, because a CA that you can't use here signs it",
+    };
+
+    public static Command Create() =>
+        CommandLineOptions.Command(
+            "renew",
+            "Renew the certificates of all HSMs, of the cluster and of the endpoints, on every machine. The admin who has the CAs signs them while approving the request. With passwords or a token file, name the CAs here.",
+            "strongroom certificate renew",
+            RunAsync,
+            [KeepCluster, .. JobCommands.Options, .. RootsOption.All, RootsOption.CustomerCa]
+        );
+
+    private static Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var run = JobCommands.Begin(parsed);
+        var job = new CertificateJob(run, withCluster: !parsed.GetValue(KeepCluster));
+        using var approvals = new CommandApprovals(parsed);
+        if (run.HasQuorum && !approvals.AreChosen && (RootsOption.Again(parsed).Any() || RootsOption.FindCustomerCa(parsed) is not null))
+        {
+            throw new RefusalException(
+                "The CAs are not needed on this machine.",
+                "Leave out --ceremony and --ca. The admin who has the CAs gives them to `strongroom approve`."
+            );
+        }
+
+        return JobCommands.RunApprovedAsync(parsed, run, () => job.RunAsync(cancel), cancel, AnswerAsync);
+
+        async Task<string> AnswerAsync()
+        {
+            var (question, folder) = (await job.ReadQuestionAsync(cancel), RootsOption.Find(parsed));
+            var passphrase = RootsOption.ReadPassphrase(parsed, folder);
+            try
+            {
+                var customer = RootsOption.FindCustomerCa(parsed) ?? new CustomerAuthority(parsed.Layout().Customer);
+                return job.Request.Answer(question, new CeremonyRoots(folder), customer, passphrase, DateTimeOffset.UtcNow);
+            }
+            finally
+            {
+                CryptographicOperations.ZeroMemory(passphrase);
+            }
+        }
+    }
+}

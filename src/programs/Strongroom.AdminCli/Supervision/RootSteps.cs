@@ -1,0 +1,31 @@
+using System.Diagnostics;
+using Strongroom.Deployment.Processes;
+
+namespace Strongroom.AdminCli.Supervision;
+
+/// <summary>Root's answers to a command that runs as the deployment's owner. They concern only that deployment's own units.</summary>
+internal static class RootSteps
+{
+    public static async Task<bool> RunAsync(Layout layout, RootRequest request)
+    {
+        string[]? arguments = (request, ServiceUnit.Installed(layout)) switch
+        {
+            (_, null) => null,
+            (RootRequest.StartService, var service) => ["start", service],
+            (RootRequest.RestartServers, _) => ["try-restart", LauncherUnit.OfServers(layout).NameIn(layout)],
+            (RootRequest.RestartEtcd, _) => ["try-restart", LauncherUnit.OfEtcd(layout).NameIn(layout)],
+            _ => null,
+        };
+        if (arguments is null || await ChildProcess.RunAsync(new ProcessStartInfo("systemctl", arguments), CancellationToken.None) != 0)
+        {
+            return false;
+        }
+
+        if (request != RootRequest.StartService)
+        {
+            Screen.Done($"restarted {arguments[1]}, which ran replaced code");
+        }
+
+        return true;
+    }
+}
