@@ -7,6 +7,7 @@ using Strongroom.Hsm.Authorization;
 using Strongroom.Hsm.KmsKeys;
 using Strongroom.Hsm.Membership;
 using Strongroom.Hsm.Quorum;
+using Strongroom.Hsm.SharedRecords;
 using Strongroom.Hsm.Time;
 using Strongroom.Hsm.Users;
 using Strongroom.Store;
@@ -80,6 +81,7 @@ public sealed partial class Module
             string[] deleted = [.. store.Damaged, .. AcceptedKmsRecords.Reports(state.Kms)];
             await EpochStart.CommitAsync(store.Committer, state.Membership, key, members, deleted, cancel);
             await AcceptedRequests.EndAsync(store.Committer, state, cancel);
+            await JobRules.CancelAllAsync(store.Committer, state, cancel);
             await AcceptedKmsRecords.RestartPeriodsAsync(store.Committer, state, options.Clock.GetUtcNow(), cancel);
         }
 

@@ -9,6 +9,7 @@ from checks.findings import Findings
 from commands.clusters import BACKUPS, DISASTERS, HSMS, MACHINES, RETIREMENT, TRUST
 from commands.examples import PAGES, read_blocks, read_examples
 from commands.identities import CONTROL, IAM, USERS
+from commands.jobs import ADDRESS, ROUTINE
 from commands.keys import KMS, TRANSFERS, VOLUMES
 from commands.row import Chain, read_commands
 from commands.servers import DATABASES, ENDPOINT
@@ -19,7 +20,7 @@ from machines.lab import Lab
 from machines.machine import ROOT
 from snapshots import Snapshots
 
-CHAINS = [IAM, USERS, CONTROL, ENDPOINT, DATABASES, KMS, TRANSFERS, VOLUMES, MACHINES, DISASTERS, TRUST, BACKUPS, HSMS, RETIREMENT, BY_HAND, SETUPS]
+CHAINS = [IAM, USERS, CONTROL, ENDPOINT, DATABASES, KMS, TRANSFERS, VOLUMES, MACHINES, DISASTERS, TRUST, BACKUPS, HSMS, RETIREMENT, ROUTINE, ADDRESS, BY_HAND, SETUPS]
 ROWS = [row for chain in CHAINS for row in chain.rows]
 EXAMPLES = [(example, example.find_row(ROWS)) for page in PAGES for example in read_examples(page)]
 INPUT = re.compile(r"(strongroom|cloudhsm-cli|login|quorum|user) |quit$|etcd://|[A-Z_]+=")

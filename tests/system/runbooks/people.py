@@ -14,7 +14,7 @@ from pathlib import Path
 
 SILENCE_SECONDS = int(os.environ.get("STORY_PATIENCE", "300"))
 # A command that exits instead of waiting has its advice in the next line.
-WAITING = re.compile(r"The request \d+ \(code ([0-9-]+)[^\n]*waits for 2 admins\. \w")
+WAITING = re.compile(r"The request \d+ \(code ([0-9-]+)[^\n]*waits for 2 admins( and for the identity CAs)?\. \w")
 holders = itertools.cycle(["share-1-ana.txt", "share-2-ben.txt"])
 
 
@@ -33,13 +33,15 @@ def approve(token):
     return ""
 
 
-def approve_request(code):
-    for admin in ("alice", "bob"):
-        subprocess.run(["strongroom", "approve", "--key", f"vault/admins/{admin}.key", "--request", code], check=True, stdout=sys.stderr)
+def approve_request(code, needs_cas):
+    cas = ["--ceremony", "vault/roots", "--ca", "vault/ca", "--ceremony-passphrase-file", path("roots")] if needs_cas else []
+    for admin, options in (("alice", cas), ("bob", [])):
+        subprocess.run(["strongroom", "approve", "--key", f"vault/admins/{admin}.key", "--request", code, *options], check=True, stdout=sys.stderr)
 
 
 ANSWERS = {
     r"Set up the cluster\? \[y/N\] ?": lambda: "y",
+    r"Is this a drill.*\[y/N\] ?": lambda: "n",
     r"When (\S+) is signed, press Enter: ": approve,
     r"New password of (\w+).*: ": lambda user: last_line(path(user, True)),
     r"Password of (\w+).*: ": lambda user: last_line(path(user)),
@@ -64,8 +66,8 @@ while select.select([terminal], [], [], SILENCE_SECONDS)[0]:
         sys.exit(os.waitstatus_to_exitcode(os.waitpid(child, 0)[1]))
     print(text, end="", file=sys.stderr, flush=True)
     ended, _, line = (line + text).rpartition("\n")
-    for code in WAITING.findall(ended):
-        approve_request(code)
+    for code, needs_cas in WAITING.findall(ended):
+        approve_request(code, needs_cas)
     for prompt, answer in ANSWERS.items():
         if found := re.search(f"(?:{prompt})$", line):
             if re.search("[Pp]assword|[Pp]assphrase|Share|The same", found[0]) and termios.tcgetattr(terminal)[3] & termios.ECHO:

@@ -116,9 +116,9 @@ public sealed partial class FolderOrderTests
             "Machines/Recovering",
             "Processes/UserSeparation",
             "Servers/Trail/Reading",
-            "Servers/Trail/Delivering",
             "Machines/Moving",
             "Procedures/Jobs",
+            "Servers/Trail/Delivering",
             "Health/Rules",
         ],
     };

@@ -9,8 +9,6 @@ namespace Strongroom.Hsm.Requests;
 /// <summary>Tells an HSM what admins and share holders have permitted it to do without a person.</summary>
 public sealed class JobRequests
 {
-    private const string ConsentPath = JobRules.MarkPrefix + "holders";
-
     private static readonly Cause Unapproved = new(Rv.FunctionRejected, "the job is not open, or admins have not approved it");
 
     private readonly ClusterView _state;
@@ -40,11 +38,16 @@ public sealed class JobRequests
     public async ValueTask<Outcome> NoteHoldersAsync(string presentSet, string newSet, CancellationToken cancel) =>
         _rules.FindApproved(Files.JobNames.Shares) is null
             ? Outcome.Ok
-            : await _committer.TryAsync(_ => Proposal.Write(Outcome.Ok, Change.Put(ConsentPath, HashOf(presentSet, newSet))), cancel);
+            : await _committer.TryAsync(_ => Proposal.Write(Outcome.Ok, Change.Put(JobRules.ConsentPath, HashOf(presentSet, newSet))), cancel);
 
     /// <summary>Whether any HSM has called <see cref="NoteHoldersAsync"/> last for these sets.</summary>
     public bool HaveHoldersAgreed(string presentSet, string newSet) =>
-        _state.ModuleRecords.GetValueOrDefault(ConsentPath)?.Content.Span.SequenceEqual(HashOf(presentSet, newSet)) == true;
+        _state.ModuleRecords.GetValueOrDefault(JobRules.ConsentPath)?.Content.Span.SequenceEqual(HashOf(presentSet, newSet)) == true;
 
-    private static byte[] HashOf(string presentSet, string newSet) => SHA256.HashData(Encoding.UTF8.GetBytes($"{presentSet}\n{newSet}"));
+    // The holders agree to one job. After its cancellation, they must be asked again.
+    private byte[] HashOf(string presentSet, string newSet) =>
+        SHA256.HashData([
+            .. Encoding.UTF8.GetBytes($"{presentSet}\n{newSet}\n"),
+            .. _state.Shared.ByName.GetValueOrDefault(JobRules.Prefix + Files.JobNames.Shares)?.Content.ToArray() ?? [],
+        ]);
 }

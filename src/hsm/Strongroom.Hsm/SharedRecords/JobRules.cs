@@ -16,6 +16,9 @@ internal sealed class JobRules(ClusterView state, string hsm)
     /// <summary>The records with the hash of each approved job. An HSM of release 0.10.0 stores any job, but never such a record.</summary>
     public const string MarkPrefix = ModuleRecord.Prefix + "jobs/";
 
+    /// <summary>The record which shows that the share holders have agreed to the open job.</summary>
+    public const string ConsentPath = MarkPrefix + JobNames.Shares + "/holders";
+
     private const string PartPrefix = "job-parts/",
         IdentityPrefix = "hsm-identities/";
 
@@ -24,6 +27,22 @@ internal sealed class JobRules(ClusterView state, string hsm)
     private static readonly Cause TooOld = new(Rv.FunctionNotSupported, "an HSM of the cluster is too old for jobs. Run `strongroom upgrade`");
 
     public static bool IsMeant(string record) => record.StartsWith(Prefix, StringComparison.Ordinal) || IsOfOneHsm(record);
+
+    /// <summary>For an accepted store, which may lack the cancellation of a job.</summary>
+    public static async Task CancelAllAsync(Committer committer, ClusterView state, CancellationToken cancel)
+    {
+        Change[] jobs =
+        [
+            .. state
+                .Shared.ByName.Keys.Where(name => name.StartsWith(Prefix, StringComparison.Ordinal))
+                .Select(name => Change.Delete(SharedRecord.Prefix + name)),
+            .. state.ModuleRecords.Keys.Where(path => path.StartsWith(MarkPrefix, StringComparison.Ordinal)).Select(Change.Delete),
+        ];
+        if (jobs is not [])
+        {
+            await committer.CommitAsync(_ => Proposal.Write(true, jobs), cancel);
+        }
+    }
 
     /// <summary>Returns the arguments of an open job that admins have approved. Otherwise returns null.</summary>
     public JsonNode? FindApproved(string name) =>
@@ -41,13 +60,19 @@ internal sealed class JobRules(ClusterView state, string hsm)
         }
 
         string name = record.Name[Prefix.Length..];
-        Requirement ending = new() { Changes = view.Version(MarkPrefix + name) is null ? [] : [Change.Delete(MarkPrefix + name)] };
-        if (SharedJson.Read(record) is not { } job)
+        if (name is not (JobNames.Restart or JobNames.Shares or JobNames.Certificates or JobNames.Repository or JobNames.Receiver))
+        {
+            return record.Content.IsEmpty ? Requirement.None : throw new FormatException("this release does not know the job");
+        }
+
+        string[] marks = name == JobNames.Shares ? [MarkPrefix + name, ConsentPath] : [MarkPrefix + name];
+        Requirement ending = new() { Changes = [.. marks.Where(mark => view.Version(mark) is not null).Select(Change.Delete)] };
+        if (record.Content.IsEmpty)
         {
             return ending;
         }
 
-        if ((string?)job["name"] != name)
+        if (SharedJson.Read(record) is not { } job || (string?)job["name"] != name)
         {
             throw new FormatException("its name is wrong");
         }

@@ -34,6 +34,9 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
     /// </summary>
     public static bool KeepsNoLog => AppContext.TryGetSwitch("Strongroom.NoAuditLog", out var off) && off;
 
+    /// <inheritdoc cref="Lifecycle.RunningHsm.HandedAnchor"/>
+    public HeadId? HandedAnchor { get; init; }
+
     /// <summary>Creates a new cluster with its first records, head and anchor.</summary>
     /// <returns>The cluster, and the one-time code that activates it.</returns>
     public async Task<(OpenCluster Cluster, string Code)> CreateAsync(ClusterIdentity identity, ClusterMode mode, CancellationToken cancel)
@@ -211,6 +214,16 @@ internal sealed class ClusterOpener(StateDirectory state, RootKey root, Hardware
             async Task<WitnessedHead[]> PrepareAsync(IStore store, Anchor anchor)
             {
                 own = anchor.Newest;
+
+                // This comes before any commit, so that repeated attempts can't move an old anchor forward.
+                if (
+                    HandedAnchor is { } handed
+                    && (decision is not null || (own.Position <= handed.Position && (own.Position, own.Hash) != (handed.Position, handed.Hash)))
+                )
+                {
+                    throw new StateException("the HSM's files were put back during its restart. Unseal it only if you know why");
+                }
+
                 await new EpochKeys(state, root, hardware, identity).CatchUpAsync(store, token);
 
                 // If admins have accepted the store, their decision applies, even if other HSMs have seen newer records since.

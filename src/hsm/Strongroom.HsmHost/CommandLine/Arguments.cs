@@ -38,6 +38,7 @@ internal sealed class Arguments
         ["set-root-of-trust"] = ["--root-of-trust", "--share-set", "--tpm", "--pcrs", "--external-key", "--external-key-env"],
         ["zeroize"] = ["--reason"],
         ["run"] = ["--key-from"],
+        ["try-start"] = ["--fips-module", "--fips-config"],
         ["restore"] = ["--root-key", "--kms-store", "--kms-files", "--at-least"],
     };
 

@@ -2,7 +2,6 @@ using System.Runtime.InteropServices;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Console;
-using Strongroom.Files;
 using Strongroom.HsmHost.Control;
 using Strongroom.HsmHost.Hardening;
 using Strongroom.HsmHost.Lifecycle;
@@ -25,23 +24,12 @@ internal static class RunCommand
     {
         var state = Path.GetFullPath(arguments["--state"]);
         var (exitCode, restart) = await ServeAsync(state, arguments);
-        if (restart?.Pipe is not { } pipe)
+        if (restart?.Pipe is null)
         {
             return exitCode;
         }
 
-        Directory.SetCurrentDirectory("/");
-        string[] command =
-        [
-            restart.Program.Path,
-            "run",
-            "--state",
-            state,
-            "--key-from",
-            $"{KeyPipe.PassOn(pipe)}",
-            .. arguments.Has("--exit-with-parent") ? ["--exit-with-parent"] : (string[])[],
-        ];
-        throw new StartRefusedException(ProcessImage.Replace(command[0], command, ClosedStart.ListCleanVariables()));
+        throw new StartRefusedException(restart.Run(["run", "--state", state, .. arguments.Has("--exit-with-parent") ? ["--exit-with-parent"] : (string[])[]]));
     }
 
     private static async Task<(int ExitCode, RestartSteps? Restart)> ServeAsync(string folder, Arguments arguments)
@@ -122,6 +110,7 @@ internal static class RunCommand
             return null;
         }
 
+        InstalledProgram.RestoreName();
         return ushort.TryParse(text, out var descriptor) && File.Exists($"/proc/self/fd/{descriptor}")
             ? HandedKey.Receive(descriptor, hsm)
             : throw new UsageException("--key-from is only for an HSM that restarts itself");

@@ -7,7 +7,11 @@ internal static class TryStartCommand
     {
         var state = Path.GetFullPath(arguments["--state"]);
         var hsm = HsmFile.Read(Path.Combine(state, StateDirectory.HsmFileName));
-        hsm.Fips?.Load();
+        if (arguments.Find("--fips-module") is { } module)
+        {
+            new FipsSettings { Module = module, Config = arguments.Find("--fips-config") ?? "" }.Load();
+        }
+
         SecretArena.Initialize();
         SelfTests.Run();
         _ = RootOfTrust.Of(hsm.RootOfTrust, state, hsm.Hsm);

@@ -30,7 +30,7 @@ internal static class Usage
             With --unattended, a device gets only a PIN that it has accepted before, and none after it has counted a wrong one.
         strongroom-hsm try-fips --fips-module FILE --fips-config FILE
             Loads a FIPS provider, runs the self-tests, and prints its name. "strongroom doctor" calls it for you.
-        strongroom-hsm try-start --state DIRECTORY
+        strongroom-hsm try-start --state DIRECTORY [--fips-module FILE --fips-config FILE]
             Reads an HSM's settings, runs the self-tests, and prints the version. An HSM calls it before a planned restart.
         strongroom-hsm zeroize --state DIRECTORY --hsm ID [--reason TEXT]
             Destroys the HSM's root key at once and without a question, also if the HSM is sealed or stopped.

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
+using Microsoft.Win32.SafeHandles;
 using Strongroom.Files;
 
 namespace Strongroom.HsmHost.Hardening;
@@ -14,6 +15,24 @@ internal sealed partial class InstalledProgram(string path)
     private static readonly TimeSpan StartsWithin = TimeSpan.FromSeconds(45);
 
     public string Path => path;
+
+    /// <summary>Names the calling thread after the program. The kernel has named the process after the descriptor through which it was started.</summary>
+    public static void RestoreName()
+    {
+        const int SetName = 15; // PR_SET_NAME
+        _ = prctl(SetName, "strongroom-hsm", 0, 0, 0);
+    }
+
+    /// <summary>Opens the present file without reading it, so that the process can run it later. The handle is invalid if the file is missing.</summary>
+    public SafeFileHandle Pin()
+    {
+        const int PathOnly = 0x200000,
+            CloseOnExec = 0x80000; // open(2)
+        return new(open(path, PathOnly | CloseOnExec), ownsHandle: true);
+    }
+
+    /// <summary>Whether the path still leads to the result of <see cref="Pin"/>.</summary>
+    public bool IsStill(SafeFileHandle pinned) => new FileInfo($"/proc/self/fd/{pinned.DangerousGetHandle()}").LinkTarget == path;
 
     /// <summary>Returns how a user other than root could get a key that this program receives. Returns null if nobody could.</summary>
     public string? FindExposure(FipsSettings? fips)
@@ -48,9 +67,11 @@ internal sealed partial class InstalledProgram(string path)
     /// <summary>Lets the program read the HSM's settings and run its self-tests, without a key.</summary>
     /// <returns>The program's version.</returns>
     /// <exception cref="StartRefusedException">The program does not start.</exception>
-    public async Task<Version> TryStartAsync(string stateDirectory, CancellationToken cancel)
+    public async Task<Version> TryStartAsync(string stateDirectory, FipsSettings? fips, CancellationToken cancel)
     {
-        var start = new ProcessStartInfo(path, ["try-start", "--state", stateDirectory]);
+        // The module is not taken from hsm.json, because another one could print any version.
+        string[] module = fips is null ? [] : ["--fips-module", fips.Module, "--fips-config", fips.Config];
+        var start = new ProcessStartInfo(path, ["try-start", "--state", stateDirectory, .. module]);
         start.Environment.Clear();
         foreach (var (name, value) in ClosedStart.CleanEnvironment())
         {
@@ -66,10 +87,7 @@ internal sealed partial class InstalledProgram(string path)
                 return version;
             }
 
-            var cause = errors.Split('\n')[0];
-            throw new StartRefusedException(
-                cause.Contains("try-start", StringComparison.Ordinal) ? $"{path} is older than the running HSM" : $"{path} does not start: {cause}"
-            );
+            throw new StartRefusedException($"{path} does not start, or is older than 0.11.0: {errors.Split('\n')[0]}");
         }
         catch (Exception failed)
             when (failed is System.ComponentModel.Win32Exception || (failed is OperationCanceledException && !cancel.IsCancellationRequested))
@@ -95,4 +113,10 @@ internal sealed partial class InstalledProgram(string path)
 
     [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
     private static partial int access(string path, int mode);
+
+    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int open(string path, int flags);
+
+    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int prctl(int option, string name, nuint b, nuint c, nuint d);
 }

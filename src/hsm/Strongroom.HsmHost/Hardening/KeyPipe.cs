@@ -30,12 +30,9 @@ internal static partial class KeyPipe
         return new SafeFileHandle(ends[0], ownsHandle: true);
     }
 
-    /// <summary>Keeps the pipe open in the next program, and returns its descriptor.</summary>
-    public static int PassOn(SafeFileHandle pipe)
-    {
-        var descriptor = (int)pipe.DangerousGetHandle();
-        return fcntl(descriptor, SetDescriptorFlags, 0) == 0 ? descriptor : throw new IOException($"fcntl: {Marshal.GetLastPInvokeErrorMessage()}");
-    }
+    /// <summary>Keeps a descriptor open in the next program, and returns it.</summary>
+    public static int PassOn(int descriptor) =>
+        fcntl(descriptor, SetDescriptorFlags, 0) == 0 ? descriptor : throw new IOException($"fcntl: {Marshal.GetLastPInvokeErrorMessage()}");
 
     /// <summary>Empties and closes a pipe that <see cref="PassOn"/> has kept open. Returns null if it has too few bytes.</summary>
     public static string? Drain(int descriptor, Span<byte> key)

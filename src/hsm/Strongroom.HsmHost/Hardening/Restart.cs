@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using Strongroom.Files;
 
 namespace Strongroom.HsmHost.Hardening;

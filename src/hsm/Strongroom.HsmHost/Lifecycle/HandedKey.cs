@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Security.Cryptography;
 using Microsoft.Win32.SafeHandles;
 using Strongroom.HsmHost.Hardening;
@@ -19,8 +20,8 @@ internal sealed class HandedKey : IDisposable
 
     private HandedKey() { }
 
-    /// <summary>The newest head that the HSM has seen.</summary>
-    public HeadId Head { get; private set; }
+    /// <summary>The head in the HSM's anchor when it stopped.</summary>
+    public HeadId Anchor { get; private set; }
 
     /// <inheritdoc cref="TrustInUse.IsRecovered"/>
     public bool IsRecovered { get; private set; }
@@ -28,16 +29,21 @@ internal sealed class HandedKey : IDisposable
     private string RootOfTrust { get; set; } = "";
 
     /// <summary>Returns a pipe for <see cref="Receive"/>.</summary>
-    public static SafeFileHandle Send(RootKey root, HsmFile hsm, TrustInUse trust, HeadId head) =>
-        KeyPipe.Fill(root.Bytes, string.Join('\0', Format, Describe(hsm), trust.Name, trust.IsRecovered, head));
+    /// <param name="program">The descriptor of the next program, which that closes.</param>
+    public static SafeFileHandle Send(RootKey root, HsmFile hsm, TrustInUse trust, HeadId anchor, int program) =>
+        KeyPipe.Fill(root.Bytes, string.Join('\0', Format, Describe(hsm), trust.Name, trust.IsRecovered, anchor, program));
 
     /// <summary>Call this before any other code is loaded. Returns null if hsm.json names another HSM or another FIPS module than before.</summary>
     public static HandedKey? Receive(int descriptor, HsmFile hsm)
     {
         var handed = new HandedKey();
-        if (KeyPipe.Drain(descriptor, handed._key)?.Split('\0') is [Format, var before, var rootOfTrust, var recovered, var head] && before == Describe(hsm))
+        if (
+            KeyPipe.Drain(descriptor, handed._key)?.Split('\0') is [Format, var before, var rootOfTrust, var recovered, var anchor, var program]
+            && before == Describe(hsm)
+        )
         {
-            (handed.RootOfTrust, handed.IsRecovered, handed.Head) = (rootOfTrust, recovered == bool.TrueString, HeadId.Parse(head)!.Value);
+            new SafeFileHandle(int.Parse(program, CultureInfo.InvariantCulture), ownsHandle: true).Dispose();
+            (handed.RootOfTrust, handed.IsRecovered, handed.Anchor) = (rootOfTrust, recovered == bool.TrueString, HeadId.Parse(anchor)!.Value);
             return handed;
         }
 

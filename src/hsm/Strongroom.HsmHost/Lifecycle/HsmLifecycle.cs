@@ -210,8 +210,8 @@ internal sealed class HsmLifecycle : IAsyncDisposable
         if (_running.Cluster is { } cluster)
         {
             _ = !Failed.IsCompleted && _counting.CountNewHead();
-            Restarts.SendKeyIfPlanned();
             await cluster.DisposeAsync();
+            Restarts.SendKeyIfPlanned();
         }
 
         Unsealing.ForgetShares();

@@ -2,7 +2,6 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Strongroom.Audit;
 using Strongroom.Files;
-using Strongroom.HsmHost.RootsOfTrust.Shares;
 
 namespace Strongroom.HsmHost.Lifecycle;
 

@@ -59,9 +59,17 @@ internal sealed class Renewals(HardwareIdentity identity, OpenCluster cluster, V
     public async Task<Outcome> OfJobAsync(string hsm, JsonNode arguments, Mandate mandate, CancellationToken cancel)
     {
         // An HSM that has joined since has new certificates anyway.
-        if (arguments["identities"]?[hsm] is JsonArray and [var owner, var manufacturer] && EndsLater((string)owner!, identity.OwnerCertificate))
+        if (arguments["hsms"]!.AsArray().Any(named => (string?)named == hsm) && arguments["identities"]?[hsm] is JsonArray and [var owner, var manufacturer])
         {
-            await OfIdentityAsync(new((string)owner!, (string)manufacturer!, (string)arguments["owner_root"]!, (string)arguments["manufacturer_root"]!));
+            var request = new RenewIdentityRequest(
+                (string)owner!,
+                (string)manufacturer!,
+                (string)arguments["owner_root"]!,
+                (string)arguments["manufacturer_root"]!
+            );
+            HardwareProof.RequireRenewal(identity.OwnerCertificate, request.Owner, request.OwnerRoot, "owner's", clock.GetUtcNow());
+            HardwareProof.RequireRenewal(identity.ManufacturerCertificate, request.Manufacturer, request.ManufacturerRoot, "manufacturer's", clock.GetUtcNow());
+            await (EndsLater(request.Owner, identity.OwnerCertificate) ? OfIdentityAsync(request) : Task.CompletedTask);
         }
 
         if ((bool?)arguments["with_cluster"] != true || !EndsLater((string)arguments["cluster"]!, cluster.Identity.Certificate))

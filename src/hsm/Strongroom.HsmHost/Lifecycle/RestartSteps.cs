@@ -1,5 +1,6 @@
 using Microsoft.Win32.SafeHandles;
 using Strongroom.Audit;
+using Strongroom.Files;
 using Strongroom.HsmHost.Hardening;
 
 namespace Strongroom.HsmHost.Lifecycle;
@@ -12,7 +13,10 @@ internal sealed class RestartSteps(StateDirectory state, RunningHsm running, Tru
 {
     private readonly TaskCompletionSource _planned = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    public InstalledProgram Program { get; init; } = new(Environment.ProcessPath!);
+    // The descriptor of the next program. It is set once, before the restart is planned.
+    private int _next;
+
+    private InstalledProgram Program { get; } = new(Environment.ProcessPath!);
 
     /// <summary>Completes when the HSM must stop for the restart.</summary>
     public Task Planned => _planned.Task;
@@ -24,6 +28,8 @@ internal sealed class RestartSteps(StateDirectory state, RunningHsm running, Tru
     /// <exception cref="NotNowException">The HSM would not start again, even with its root of trust.</exception>
     public async Task<string?> PlanAsync(RestartRequest request, CancellationToken cancel)
     {
+        // All checks are about this file, whatever root installs later. The HSM's user can pause the process for any time.
+        using var pinned = Program.Pin();
         if (FindObstacle(request.Program) is { } obstacle)
         {
             return StepRunner.Shorten(obstacle);
@@ -43,27 +49,42 @@ internal sealed class RestartSteps(StateDirectory state, RunningHsm running, Tru
 
         return request.CheckOnly
             ? null
-            : await steps.RunAsync(() => LogAndPlanAsync(request.Program, $"handed over to version {version}, SHA-256 {hash}"), cancel);
+            : await steps.RunAsync(() => LogAndPlanAsync(request.Program, pinned, $"handed over to version {version}, SHA-256 {hash}"), cancel);
     }
 
-    /// <summary>Call this after the last request, while the cluster is still open.</summary>
+    /// <summary>Call this after the cluster's last commit.</summary>
     public void SendKeyIfPlanned()
     {
-        if (Planned.IsCompleted && !steps.Failed.IsCompleted && running.Cluster is { Module.Newest: var (position, hash) })
+        if (Planned.IsCompleted && !steps.Failed.IsCompleted)
         {
-            Pipe = HandedKey.Send(running.Root!, state.Hsm, trust, new(position, hash));
+            Pipe = HandedKey.Send(running.Root!, state.Hsm, trust, running.Cluster!.Anchor.Newest, _next);
         }
     }
 
-    private async Task<string?> LogAndPlanAsync(string expected, string text)
+    /// <summary>Runs the next program with the root key. Returns only if that has failed, and says why.</summary>
+    public string Run(string[] arguments)
+    {
+        Directory.SetCurrentDirectory("/");
+        string[] command = [Program.Path, .. arguments, "--key-from", $"{KeyPipe.PassOn((int)Pipe!.DangerousGetHandle())}"];
+        return ProcessImage.Replace($"/proc/self/fd/{KeyPipe.PassOn(_next)}", command, ClosedStart.ListCleanVariables());
+    }
+
+    private async Task<string?> LogAndPlanAsync(string expected, SafeFileHandle pinned, string text)
     {
         if (FindObstacle(expected) is { } obstacle)
         {
             return StepRunner.Shorten(obstacle);
         }
 
+        if (!Program.IsStill(pinned) || Planned.IsCompleted)
+        {
+            throw new NotNowException("the program is being replaced, or the HSM restarts already. Try again");
+        }
+
         await running.RecordAsync(AuditOperation.Unseal, text);
-        _planned.TrySetResult();
+        _next = (int)pinned.DangerousGetHandle();
+        pinned.SetHandleAsInvalid();
+        _planned.SetResult();
         return null;
     }
 
@@ -71,7 +92,7 @@ internal sealed class RestartSteps(StateDirectory state, RunningHsm running, Tru
     {
         try
         {
-            return await Program.TryStartAsync(state.Path, cancel);
+            return await Program.TryStartAsync(state.Path, state.Hsm.Fips, cancel);
         }
         catch (StartRefusedException refused)
         {

@@ -43,7 +43,8 @@ internal sealed class RootOfTrustSteps(
 
         if (present.Statement != ShareSet.Parse(shareSet, "the job's set").Statement)
         {
-            await SetAsync(new SetRootOfTrustRequest(trust.Name, shareSet, null, null, default, default, default, default), default, cancel, isOfJob: true);
+            _ = await SetAsync(new SetRootOfTrustRequest(trust.Name, shareSet, null, null, default, default, default, default), default, cancel, isOfJob: true)
+                ?? throw new NotNowException("its root of trust does not open its root key");
         }
     }
 
@@ -57,7 +58,8 @@ internal sealed class RootOfTrustSteps(
                 try
                 {
                     var choice = ChoiceOf(request, external);
-                    if (!isOfJob && !await IsProvenAsync(request, choice, cancel))
+                    // A TPM or external key must open the present root key in a job too. Otherwise the HSM's user could put in their own.
+                    if (!(isOfJob && choice.Kind == RootOfTrustKind.Shares) && !await IsProvenAsync(request, choice, cancel))
                     {
                         await guesses.PunishAsync(cancel);
                         Log.WrongPassphrase(logger, guesses.Wrong);

@@ -47,8 +47,8 @@ internal sealed class RunningHsm(
     /// <summary>The state of the store that admins must accept before the cluster can be opened.</summary>
     public Acceptance? Unaccepted => _unaccepted;
 
-    /// <summary>After a planned restart, the head that the store must have. No person has unsealed the HSM, so nobody may accept an earlier state.</summary>
-    public Store.Heads.HeadId? HandedHead { get; set; }
+    /// <summary>After a planned restart, the head that the anchor had. No person has unsealed the HSM, so nobody may accept an earlier state.</summary>
+    public Store.Heads.HeadId? HandedAnchor { get; set; }
 
     /// <summary>Why the HSM is sealed or unaccepted.</summary>
     public string WaitsFor
@@ -112,7 +112,7 @@ internal sealed class RunningHsm(
         _identity = identity;
         try
         {
-            if (ClusterIdentity.Exists(state) || HandedHead is not null)
+            if (ClusterIdentity.Exists(state) || HandedAnchor is not null)
             {
                 await OpenClusterAsync(root, cancel);
             }
@@ -134,18 +134,18 @@ internal sealed class RunningHsm(
         OpenCluster cluster;
         try
         {
-            cluster = await new ClusterOpener(state, root, _identity!, clock, logger).OpenAsync(Backups, cancel);
+            cluster = await new ClusterOpener(state, root, _identity!, clock, logger) { HandedAnchor = HandedAnchor }.OpenAsync(Backups, cancel);
         }
-        catch (UnacceptedStoreException e) when (e.Acceptable is { } acceptable && HandedHead is null)
+        catch (UnacceptedStoreException e) when (e.Acceptable is { } acceptable && HandedAnchor is null)
         {
             WaitForAcceptance(acceptable, e.Message, root);
             return;
         }
 
-        if (HandedHead is { } handed && cluster.Module.Lacks(new(WitnessedHead.Own, handed)))
+        if (HandedAnchor is not null && !cluster.Module.Cluster.AllowsUnsealedRestart)
         {
             await cluster.DisposeAsync();
-            throw new StateException("the store was put back during the HSM's restart. Unseal the HSM only if you know why");
+            throw new StateException("admins have turned restart-unsealed off during the HSM's restart");
         }
 
         _unaccepted = null;

@@ -121,7 +121,7 @@ internal sealed class UnsealingSteps(
             return;
         }
 
-        (trust.IsRecovered, running.HandedHead) = (handed.IsRecovered, handed.Head);
+        (trust.IsRecovered, running.HandedAnchor) = (handed.IsRecovered, handed.Anchor);
         await running.WhenPossibleAsync(() => OpenAsync(root, cancel), cancel);
         running.LogState();
     }

@@ -161,10 +161,10 @@ internal sealed partial class ProcessHandle : SafeHandleMinusOneIsInvalid
     }
 
     /// <summary>Removes an ended child that this process has started before it ran another program. .NET waits only for the children that it knows.</summary>
-    public void ReapIfInherited()
+    public void Reap()
     {
         const int NoHang = 1;
-        _ = RenewedProcess.IsThis ? waitpid(Id, 0, NoHang) : 0;
+        _ = waitpid(Id, 0, NoHang);
     }
 
     protected override bool ReleaseHandle() => close((int)handle) == 0;

@@ -17,12 +17,14 @@ public enum RootRequest : byte
 /// </summary>
 public static class RootCaller
 {
-    private const string Variable = "STRONGROOM_ROOT_PIPES";
+    /// <summary>Gives the second process the pipes.</summary>
+    public const string Variable = "STRONGROOM_ROOT_PIPES";
 
-    private static readonly Lazy<(PipeStream Requests, PipeStream Answers)?> Pipes = new(Open);
+    // It is set once, at the start of the process.
+    private static (PipeStream Requests, PipeStream Answers)? _pipes;
 
-    /// <summary>Whether root waits for requests of this process. Read it before any other process is started, so that those don't inherit the variable.</summary>
-    public static bool IsWaiting => Pipes.Value is not null;
+    /// <summary>Whether root waits for requests of this process.</summary>
+    public static bool IsWaiting => _pipes is not null;
 
     /// <summary>Whether root starts the service when the command first needs a supervisor.</summary>
     public static bool StartsService { get; set; }
@@ -52,7 +54,7 @@ public static class RootCaller
     /// <exception cref="RefusalException">systemctl has failed.</exception>
     internal static async Task AskAsync(RootRequest request, CancellationToken cancel)
     {
-        var ((requests, answers), answer) = (Pipes.Value!.Value, new byte[1]);
+        var ((requests, answers), answer) = (_pipes!.Value, new byte[1]);
         await requests.WriteAsync(new[] { (byte)request }, cancel);
         if (await answers.ReadAsync(answer, cancel) != 1 || answer[0] != 1)
         {
@@ -60,12 +62,9 @@ public static class RootCaller
         }
     }
 
-    private static (PipeStream, PipeStream)? Open()
-    {
-        var handles = Environment.GetEnvironmentVariable(Variable)?.Split(' ');
-        Environment.SetEnvironmentVariable(Variable, null);
-        return handles is [var requests, var answers]
+    /// <param name="variable">The value of <see cref="Variable"/>.</param>
+    public static void Open(string? variable) =>
+        _pipes = variable?.Split(' ') is [var requests, var answers]
             ? (new AnonymousPipeClientStream(PipeDirection.Out, requests), new AnonymousPipeClientStream(PipeDirection.In, answers))
             : null;
-    }
 }

@@ -168,7 +168,7 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
     private async Task ApproveAsync(HsmClient client, string cluster, WirePendingRequest request, string? roots, CancellationToken cancel)
     {
         _key ??= openKey();
-        var (answer, result) = roots is not null && request.Question is not "" ? Certify(request, cluster, roots) : ("", "");
+        var (answer, result) = roots is not null && request.Question is not "" ? await CertifyAsync(client, request, cluster, roots, cancel) : ("", "");
         var after = await RequestApproval.ApproveAsync(client, cluster, request, admin, _key, answer, cancel);
         Screen.Done($"{admin} has approved request {request.Number}{result}");
         if (PendingRequests.WaitOf(after) is { } text)
@@ -177,14 +177,21 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
         }
     }
 
-    private (string Answer, string Result) Certify(WirePendingRequest request, string cluster, string roots)
+    private async Task<(string Answer, string Result)> CertifyAsync(
+        HsmClient client,
+        WirePendingRequest request,
+        string cluster,
+        string roots,
+        CancellationToken cancel
+    )
     {
         IdentityCaId.Require(roots, IdentityQuestion.FindIdentityCa(request.Question));
         _passphrase ??= RootsOption.ReadPassphrase(parsed, roots);
         if (RenewalRequest.Find(request) is { } renewal)
         {
+            var key = (await client.CallAsync<GetClusterTrustRequest, GetClusterTrustReply>(new(), cancel)).Key;
             return (
-                renewal.Answer(request.Question, new(roots), RootsOption.FindCustomerCa(parsed), _passphrase, DateTimeOffset.UtcNow),
+                renewal.Answer(request.Question, key, new(roots), RootsOption.FindCustomerCa(parsed), _passphrase, DateTimeOffset.UtcNow),
                 ", and the CAs have signed the new certificates"
             );
         }

@@ -1,4 +1,3 @@
-using Strongroom.AuditReceivers;
 using Strongroom.Deployment.Procedures.Jobs;
 
 namespace Strongroom.AdminCli.Jobs;
@@ -39,15 +38,12 @@ internal static class AddReceiverCommand
 
     private static Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var (run, to) = (JobCommands.Begin(parsed), parsed.GetValue(To)!);
-        var receiver = new ForwardSettings
-        {
-            Name = parsed.GetValue(Name)!,
-            Kind = to.Contains("://", StringComparison.Ordinal) ? ForwardKind.Otlp : ForwardKind.Syslog,
-            To = to,
-            Ca = parsed.GetValue(Authority),
-            Calls = parsed.GetValue(Calls),
-        };
-        return JobCommands.RunApprovedAsync(parsed, run, () => ReceiverJob.RunAsync(run, receiver, cancel), cancel);
+        var run = JobCommands.Begin(parsed);
+        return JobCommands.RunApprovedAsync(
+            parsed,
+            run,
+            () => ReceiverJob.RunAsync(run, parsed.GetValue(Name)!, parsed.GetValue(To)!, parsed.GetValue(Authority), parsed.GetValue(Calls), cancel),
+            cancel
+        );
     }
 }

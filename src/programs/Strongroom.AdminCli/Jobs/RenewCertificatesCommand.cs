@@ -41,12 +41,12 @@ internal static class RenewCertificatesCommand
 
         async Task<string> AnswerAsync()
         {
-            var (question, folder) = (await job.ReadQuestionAsync(cancel), RootsOption.Find(parsed));
+            var folder = RootsOption.Find(parsed);
             var passphrase = RootsOption.ReadPassphrase(parsed, folder);
             try
             {
                 var customer = RootsOption.FindCustomerCa(parsed) ?? new CustomerAuthority(parsed.Layout().Customer);
-                return job.Request.Answer(question, new CeremonyRoots(folder), customer, passphrase, DateTimeOffset.UtcNow);
+                return await job.AnswerAsync(new CeremonyRoots(folder), customer, passphrase, cancel);
             }
             finally
             {

@@ -205,6 +205,7 @@ internal static class SupervisorCommands
         )
         {
             FindPassphraseFault = service.FindFault,
+            IsRenewed = RenewedProcess.IsThis,
         };
 
         // If a command has started a supervisor, the service or the container's first process ends it and takes over the HSMs.

@@ -26,6 +26,9 @@ internal static partial class DeploymentOwner
     /// <returns>The command's exit code. Null if the command must run in this process.</returns>
     public static async Task<int?> RunAsync(ParseResult parsed, string[] arguments)
     {
+        // Further processes must not take the pipes for their own.
+        RootCaller.Open(Environment.GetEnvironmentVariable(RootCaller.Variable));
+        Environment.SetEnvironmentVariable(RootCaller.Variable, null);
         RootCaller.StartsService = RootCaller.IsWaiting && ServiceHandOver.Follows && ServiceHandOver.BeginsWithService(parsed.CommandResult.Command);
         if (WasRoot && parsed.CommandResult.Command.Options.Contains(CommandLineOptions.Directory) && IsHidden(parsed.Layout().Root))
         {

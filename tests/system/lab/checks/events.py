@@ -5,7 +5,8 @@ from collections.abc import Callable
 from checks import harms
 from checks.harms import Harm, drop, nothing, on_each, send, shell, steps
 from checks.load import Load, assert_answers_in_time
-from machines.admins import ADMINS, ALICE, ROOTS, VAULT, key_of
+from commands import jobs
+from machines.admins import ADMINS, ALICE, VAULT, key_of
 from machines.lab import Lab, find
 from machines.machine import ETCD, HSM, SERVERS, Machine
 from machines.network import ADDRESSES
@@ -61,6 +62,21 @@ def replace_machine(scene: Scene, machine: Machine) -> None:
     lab.balance()
 
 
+def run_job(job: jobs.Job) -> Harm:
+    def run(scene: Scene, machine: Machine) -> None:
+        job.before(scene)
+        approved(job.line)(scene, machine)
+        job.after(scene)
+
+    return run
+
+
+def change_address(scene: Scene, _: Machine) -> None:
+    jobs.add_address(scene)
+    approved(jobs.SET_ADDRESS)(scene, scene.lab["c"])
+    scene.lab.balance()
+
+
 def certify_cluster(ca: str, key: str) -> Harm:
     return steps(
         shell(f"strongroom certificate request --out cluster.csr && openssl x509 -req -in cluster.csr -CA {ca} {key} -days 999 -out cluster.crt"),
@@ -112,13 +128,9 @@ EVENTS: dict[str, Event] = {
     "new-metadata-key": planned(approved(f"kms rotate-key {ALICE}")),
     "new-root-keys": planned(on_each("abc", approved("hsm set-root-of-trust"))),
     "new-credentials": planned(approved(f"app rotate web --out next.bundle {ALICE}")),
-    "new-certificates": planned(
-        steps(
-            certify_cluster(f"{VAULT}/ca/customerCA.crt", CA),
-            approved(f"certificate renew-roots {ROOTS}"),
-            on_each("abc", steps(approved(f"certificate renew-hsms {ROOTS}"), approved("endpoint certificate"))),
-        )
-    ),
+    "new-cluster-certificate": planned(certify_cluster(f"{VAULT}/ca/customerCA.crt", CA)),
+    **{f"job-{job.name}": planned(run_job(job)) for job in jobs.JOBS},
+    "new-address": planned(change_address),
     "new-tls-key": planned(replace_tls_key),
     "new-customer-ca": planned(steps(create_ca, certify_cluster("/media/next.crt", "-CAkey next.key"))),
 }

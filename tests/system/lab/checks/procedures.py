@@ -5,6 +5,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Literal
 
+from commands import jobs
 from commands.clusters import USES_NEW_REPOSITORY, follow_machines, follow_removal, lose, lose_majority
 from commands.row import save
 from commands.setups import write_other_answers
@@ -62,7 +63,17 @@ def check_advice_keeps_stolen(scene: Scene) -> None:
     assert "machine-leaving" not in status or "machine remove c --stolen" in status, status
 
 
+def of_job(job: jobs.Job) -> Procedure:
+    def check_all(scene: Scene) -> None:
+        wait_for(job.name, lambda: all(job.effect(scene, scene.lab[name]) for name in scene.lab.members), seconds=30)
+        job.after(scene)
+
+    return Procedure(f"job-{job.name}", job.line, before=job.before, after=check_all, rival_on="b", makes_another=True)
+
+
 PROCEDURES = [
+    *map(of_job, jobs.JOBS),
+    Procedure("new-address", jobs.SET_ADDRESS, "c", before=jobs.add_address, after=lambda scene: follow_machines(scene, "abc"), makes_another=True),
     Procedure("init", "init --answers answers.json --yes", "y", "single", before=write_other_answers, after=check("y", "strongroom status")),
     Procedure("store-move", "store move", start="single", after=check("a", "strongroom status | grep leader"), makes_another=True),
     Procedure("join", "join 10.0.0.11 --zone d --token $TOKEN --no-wait", "d", before=invite, after=lambda scene: follow_machines(scene, "abcd")),
@@ -79,7 +90,7 @@ PROCEDURES = [
     Procedure("restore", f"{RESTORE} --store etcd", "x", before=lambda scene: lose(scene, "abc", "x"), after=lambda scene: follow_machines(scene, "x")),
     Procedure(
         "drill",
-        f"{RESTORE} --without-region-store",
+        f"{RESTORE} --drill",
         "x",
         "single",
         after=check("x", "strongroom ready && ! strongroom backup region list | grep offsite"),

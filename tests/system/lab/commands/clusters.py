@@ -135,7 +135,7 @@ TRUST = Chain(
         Row(f"cluster rotate-key {ALICE}", changes(EPOCH), "--every 0", needs_approval=True, makes_another=True),
         Row(
             f"hsm restart {OWN_HSM}",
-            changes("pgrep -o strongroom-hsm"),
+            changes("stat -c %y strongroom/hsms/*/control.sock"),
             "--hsm hsm-aaaaaaaaaaa",
             on="b",
             seen_on="b",

@@ -14,6 +14,20 @@ def released_packages(version: str) -> Path:
     return ROOT / f"artifacts/release-{version}-packages/artifacts/packages"
 
 
+def later_packages(folder: Path) -> Path:
+    """Returns this build's packages under a higher version. They have the same programs, so apt replaces each file by an equal one."""
+    later = folder / "later-packages"
+    for package in [] if later.exists() else PACKAGES.glob("strongroom*.deb"):
+        tree = later / package.stem
+        tree.mkdir(parents=True)
+        system("dpkg-deb", "--raw-extract", package, tree)
+        version = subprocess.check_output(["dpkg-deb", "--field", package, "Version"], text=True).strip()
+        control = tree / "DEBIAN/control"
+        control.write_text(control.read_text().replace(version, f"{version}.1"))
+        system("dpkg-deb", "-Zgzip", "-z1", "--build", tree, later / package.name)
+    return later
+
+
 class Host(Machine):
     """Commands run in root's shell, without DIR/env. The machine's `disk` is at /srv, and the lab's media at /media."""
 

@@ -24,13 +24,15 @@ COMMAND_SECONDS = 400
 # Patterns for the command lines of a machine's processes.
 HSM, SERVERS, SUPERVISOR, ETCD = "^[^ ]*strongroom-hsm ", "^[^ ]*strongroom serve ", "^[^ ]*strongroom supervise ", "^[^ ]*etcd "
 
-# The programs have the same path in every lab, so that snapshots work with other builds.
+# The programs have the same path in every lab, so that snapshots work with other builds. Each machine can replace its own.
 BOOT = """
 set -e
 mount --bind media /media
 mount --bind "$1.hosts" /etc/hosts
 mount --bind "$1" /srv
-mkdir -p /srv/.programs && mount --bind -o ro "$2" /srv/.programs
+mkdir -p /srv/.programs && mount -t tmpfs -o mode=755 programs /srv/.programs
+mkdir -m 755 /srv/.programs/{built,changes,work} && mount --bind -o ro "$2" /srv/.programs/built
+mount -t overlay programs -o lowerdir=/srv/.programs/built,upperdir=/srv/.programs/changes,workdir=/srv/.programs/work /srv/.programs
 hostname "$1"
 ip link set lo up
 echo booted
@@ -147,6 +149,15 @@ class Machine:
     def signal(self, name: str, process: str) -> None:
         """The machine sees only its own processes."""
         self.run(f"pkill -{name} -f '{process}'")
+
+    def patch(self) -> None:
+        """Replaces the programs' files, as an update does. The running processes keep the old code."""
+        self.run("cd .programs; for file in strongroom strongroom-hsm; do cp -p $file $file.new && mv $file.new $file; done")
+
+    def add_address(self, address: str) -> None:
+        """Further commands use it as the machine's address, also after a boot."""
+        self.run(f"ip address add {address}/24 dev eth0")
+        self.address = address
 
     def drop(self, *rules: str) -> None:
         """Drops the arriving packets that match one of these rules of nftables. A call without rules ends that."""

@@ -4,7 +4,7 @@ import re
 from pathlib import Path
 
 from machines.admins import REQUEST
-from machines.host import Host
+from machines.host import PACKAGES, Host
 from machines.lab import ANSWERS, STATUS, Lab, page, token_in
 from machines.manual import blocks, quoted
 from machines.waiting import wait_for
@@ -61,7 +61,8 @@ def join(lab: Lab, name: str, command: str) -> None:
 
 
 def restart_service(lab: Lab, name: str) -> None:
-    lab[name].run(quoted(MACHINES, "Build", "systemctl restart"))
+    """Releases before 0.11.0 start their HSMs outside the sandbox."""
+    lab[name].run("systemctl restart strongroom")
     lab.unseal(name)
     lab.wait_until_healthy()
 
@@ -72,7 +73,7 @@ def build(lab: Lab, snapshots: Snapshots, packages: Path) -> Scene:
     for name in "bc":
         install(host(lab, name), packages)
         join(lab, name, page(name, "join", token))
-    for name in lab.members:
+    for name in lab.members if packages != PACKAGES else "":
         restart_service(lab, name)
     lab["a"].run(quoted(MACHINES, "Build", "strongroom backup"))
     lab["a"].run(page("a", "endpoint proxies"))
@@ -97,13 +98,20 @@ def follow(lab: Lab, name: str, commands: str) -> str:
     return "".join(machine.run(f"cd /srv/packages; {line}", lab.shares) for line in commands.splitlines())
 
 
-def change_version(lab: Lab, name: str, packages: Path, is_older: bool = False) -> None:
-    _, installation, *restarts, check = blocks(UPGRADING, "How to upgrade a service")
+def install_version(lab: Lab, name: str, packages: Path) -> str:
+    """Returns what `upgrade --check` has printed."""
+    check, installation = blocks(UPGRADING, "How to upgrade a service")
     host(lab, name).offer(packages)
-    follow(lab, name, blocks(UPGRADING, "Going back")[0] if is_older else installation)
-    follow(lab, name, "".join(restarts))
+    printed = follow(lab, name, check)
+    follow(lab, name, installation)
+    return printed
+
+
+def go_back(lab: Lab, name: str, packages: Path) -> None:
+    host(lab, name).offer(packages)
+    follow(lab, name, blocks(UPGRADING, "Going back")[0])
     lab.wait_until_healthy()
-    lab[name].wait_until_succeeds(check)
+    lab[name].wait_until_succeeds("strongroom doctor")
 
 
 def remove(lab: Lab, name: str, member: str) -> None:

@@ -8,13 +8,14 @@ import pytest
 from checks.load import no_call_fails
 from commands.examples import shown_status
 from machines.container import Container
-from machines.host import PACKAGES, released_packages
+from machines.host import PACKAGES, later_packages, released_packages
 from machines.lab import STATUS, Lab, page, token_in
 from machines.manual import blocks, quoted
 from snapshots import Scene, Snapshots
-from stories.servers import HOSTS, MACHINES, UPGRADING, add_keys, build, change_version, create, findings_on, follow, host, join, outdated_on, remove
+from stories.servers import HOSTS, MACHINES, UPGRADING, add_keys, build, create, findings_on, follow, go_back, host, install_version, join, outdated_on, remove
 
 PREVIOUS = released_packages("0.10.0")
+DOWNGRADE = blocks(UPGRADING, "Going back")[0].splitlines(keepends=True)[0]
 
 
 @pytest.fixture
@@ -23,39 +24,67 @@ def lab(snapshots: Snapshots) -> Iterator[Lab]:
         yield empty
 
 
-def upgrade(scene: Scene, names: str) -> None:
-    for name in names:
-        change_version(scene.lab, name, PACKAGES)
-        assert not outdated_on(host(scene.lab, name))
+def upgrade_with_shares(scene: Scene) -> None:
+    """An earlier release can neither restart by itself nor stay unsealed, so the command runs on each machine."""
+    lab = scene.lab
+    for name in lab.members:
+        assert "can't hand their keys over" in install_version(lab, name, PACKAGES)
+    for name, following in zip(lab.members, [*lab.members[1:], ""]):
+        result = lab[name].attempt("strongroom upgrade", lab.shares)
+        assert (result.code, f"continues on {following}" in result.text) == ((1, True) if following else (0, False)), result.text
+        assert ("verified" in result.text) == (name == lab.members[0]) and not outdated_on(host(lab, name))
         add_keys(scene, name, f"key-{len(scene.promises.hsm_keys)}")
 
 
-def go_back(scene: Scene, names: str) -> None:
+def upgrade_alone(lab: Lab) -> None:
+    """One command restarts all machines. Nobody has a share, and the HSMs keep their processes."""
+    hsms = [lab[name].run("pgrep -x strongroom-hsm") for name in lab.members]
+    assert all(outdated_on(host(lab, name)) for name in lab.members)
+    lab["b"].run("strongroom upgrade </dev/null")
+    assert [lab[name].run("pgrep -x strongroom-hsm") for name in lab.members] == hsms
+    lab.wait_until_healthy()
+    for name in lab.members:
+        assert not outdated_on(host(lab, name)) and "older-program" not in findings_on(lab, name)
+
+
+def return_to_previous(scene: Scene, names: str) -> None:
     for name in names:
-        change_version(scene.lab, name, PREVIOUS, is_older=True)
+        go_back(scene.lab, name, PREVIOUS)
         assert "0.10.0" in scene.lab[name].run("strongroom version")
         add_keys(scene, name, f"key-{len(scene.promises.hsm_keys)}")
 
 
-def patch(lab: Lab, name: str) -> None:
+def patch(lab: Lab) -> None:
     """needrestart is in its automatic mode. Installing the same version again replaces the files as an update does."""
-    machine = host(lab, name)
-    hsm = machine.run("pgrep -x strongroom-hsm")
-    said = machine.run("apt-get install --reinstall libssl3t64 etcd-server")
-    assert "systemctl restart strongroom.service" in said.partition("being deferred")[2]
-    assert machine.run("pgrep -x strongroom-hsm") == hsm and "etcd" in outdated_on(machine)
-    shown_status("hosts.md").assert_matches(machine.run(STATUS))
+    for machine in (host(lab, name) for name in lab.members):
+        said = machine.run("apt-get install --reinstall libssl3t64 etcd-server")
+        assert "systemctl restart strongroom.service" in said.partition("being deferred")[2] and "etcd" in outdated_on(machine)
+        shown_status("hosts.md").assert_matches(machine.run(STATUS))
+    assert blocks(HOSTS, "Install updates")[1] == "strongroom upgrade\n"
+    upgrade_alone(lab)
 
-    follow(lab, name, blocks(HOSTS, "Install updates")[1])
-    lab.wait_until_healthy()
-    assert not outdated_on(machine) and "update has replaced" not in machine.run(STATUS)
+
+def reload(lab: Lab, name: str) -> None:
+    """The HSM's own user can read neither the program nor the process, and gets no key for a program that it could have changed."""
+    machine = host(lab, name)
+    started, as_user = f"stat -c %y {machine.dir}/hsms/*/control.sock", "setpriv --reuid strongroom --regid strongroom --clear-groups"
+    before = machine.run(started)
+    machine.run("systemctl reload strongroom; strongroom ready")
+    assert machine.run(started) != before
+    assert not machine.succeeds(f"{as_user} head -c 1 /usr/lib/strongroom/strongroom-hsm")
+    for weaken, repair, cause in [
+        ("chmod 755 strongroom-hsm", "chmod 711 strongroom-hsm", "user can read"),
+        ("chown strongroom libe_sqlite3.so", "chown root libe_sqlite3.so", "users other than root can change"),
+    ]:
+        machine.assert_refuses(f"cd /usr/lib/strongroom; {weaken}; strongroom machine restart </dev/null", cause)
+        machine.run(f"cd /usr/lib/strongroom; {repair}; strongroom ready")
 
 
 def keep_majority(lab: Lab) -> None:
     """`up` leaves the member of a running while c is down."""
     member = lab["a"].run("pgrep -x etcd")
     host(lab, "c").shut_down()
-    assert "would lose its majority" in lab["a"].run("apt-get install --reinstall etcd-server; strongroom up")
+    assert "older-program" in lab["a"].run("apt-get install --reinstall etcd-server; strongroom up; strongroom status || :")
     assert lab["a"].run("pgrep -x etcd") == member
     lab["c"].boot()
     lab.unseal("c")
@@ -71,7 +100,7 @@ def reboot(lab: Lab, name: str) -> None:
 
 
 def replace(lab: Lab) -> None:
-    """The machine a joins again, as it does for a new address. Its folder is gone, and root's `join` names none."""
+    """The machine a joins again. Its folder is gone, and root's `join` names none."""
     remove(lab, "a", "b")
     lab["a"].run(quoted(MACHINES, "Replace a machine", "systemctl stop"))
     lab["a"].run(quoted(MACHINES, "Replace a machine", "mv "))
@@ -108,22 +137,20 @@ def move(lab: Lab, name: str) -> None:
 def test_short_story(lab: Lab, snapshots: Snapshots) -> None:
     scene = build(lab, snapshots, PREVIOUS)
     with no_call_fails(scene):
-        upgrade(scene, "ab")
-        patch(lab, "a")
-        go_back(scene, "b")
+        upgrade_with_shares(scene)
+        patch(lab)
+        return_to_previous(scene, "b")
     scene.settle()
 
 
 def test_whole_story(lab: Lab, snapshots: Snapshots) -> None:
     scene = build(lab, snapshots, PREVIOUS)
     with no_call_fails(scene):
-        lab["a"].run("install -d -o strongroom /mnt/usb")
-        assert "verified" in follow(lab, "a", blocks(UPGRADING, "How to upgrade a service")[0])
-        upgrade(scene, "abc")
-        go_back(scene, "abc")
-        upgrade(scene, "abc")
-        for name in "abc":
-            patch(lab, name)
+        upgrade_with_shares(scene)
+        return_to_previous(scene, "abc")
+        upgrade_with_shares(scene)
+        patch(lab)
+        reload(lab, "b")
         keep_majority(lab)
         for name in "abc":
             reboot(lab, name)
@@ -139,7 +166,18 @@ def test_new_cluster_needs_no_edit_of_its_units(lab: Lab, snapshots: Snapshots) 
         assert not lab[name].run("find /etc/systemd/system -path '*strongroom*' -type f")
         lab[name].run("strongroom backup --region xx-central-1")
         lab[name].wait_until_succeeds("strongroom doctor")
-        lab[name].assert_refuses("nsenter --mount --target $(systemctl show --value -p MainPID strongroom) touch /etc/new /usr/new", "Read-only")
+        for process in ("$(systemctl show --value -p MainPID strongroom)", "$(pgrep -x strongroom-hsm)"):
+            lab[name].assert_refuses(f"nsenter --mount --target {process} touch /etc/new /usr/new", "Read-only")
+    scene.settle()
+
+
+def test_new_cluster_is_upgraded_to_a_later_version_without_shares(lab: Lab, snapshots: Snapshots) -> None:
+    scene = build(lab, snapshots, PACKAGES)
+    with no_call_fails(scene):
+        for name in lab.members:
+            assert "without further steps" in install_version(lab, name, later_packages(lab.folder))
+        upgrade_alone(lab)
+        reload(lab, "c")
     scene.settle()
 
 
@@ -164,7 +202,7 @@ def test_each_way_to_store_a_passphrase_survives_failures_and_going_back(lab: La
         a.run(change)
         for packages in (PACKAGES, PREVIOUS):
             a.offer(packages)
-            a.run(f"cd /srv/packages; {blocks(UPGRADING, 'Going back')[0]}systemctl daemon-reload; systemctl restart strongroom strongroom-etcd")
+            a.run(f"cd /srv/packages; {DOWNGRADE}systemctl daemon-reload; systemctl restart strongroom strongroom-etcd")
             if not is_unattended:
                 a.wait_until_shows(STATUS, "hsm-sealed")
                 a.wait_until_succeeds("strongroom unseal </srv/secret")
@@ -194,12 +232,12 @@ def test_release_0_9_is_upgraded_and_comes_back(lab: Lab, snapshots: Snapshots) 
     older = released_packages("0.9.0")
     scene = build(lab, snapshots, older)
     with no_call_fails(scene):
-        upgrade(scene, "abc")
+        upgrade_with_shares(scene)
         lab["a"].run("pgrep -x -u sr-etcd etcd && dpkg --search /usr/lib/strongroom/strongroom | grep ^strongroom-client:")
 
         lab["a"].run(quoted("reference/upgrade-steps", "Going back", "systemctl stop"))
         host(lab, "a").offer(older)
-        follow(lab, "a", f"{blocks(UPGRADING, 'Going back')[0]}systemctl start strongroom")
+        follow(lab, "a", f"{DOWNGRADE}systemctl start strongroom")
         lab.unseal("a")
         lab.wait_until_healthy()
         assert "0.9.0" in lab["a"].run("strongroom version")

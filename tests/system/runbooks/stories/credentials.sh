@@ -40,7 +40,7 @@ keys_work
 entry "Renew certificates"
 strongroom certificate list --json >dates.old
 cat srv/a/endpoint/*.crt >endpoint.old
-block 1 2 3
+block 1 2
 refused differ cmp endpoint.old <(cat srv/a/endpoint/*.crt)
 strongroom certificate list --json | jq -e --slurpfile old dates.old '[.[] | select(.expires | IN($old[0][].expires)) | .certificate] | ., sort == ["endpoint", "endpoint-ca"]'
 

@@ -30,8 +30,16 @@ public sealed record RenewalRequest(string[] Hsms, bool WithCluster)
 
     /// <summary>Issues the new certificates. The CAs sign only names and keys that they have signed before.</summary>
     /// <param name="customer">The CA of the cluster's certificate. It must have the same passphrase as the identity CAs, or none.</param>
+    /// <param name="clusterKey">The SHA-256 of the key with which the cluster serves this admin. The CA may have signed other servers too.</param>
     /// <exception cref="RefusalException">A CA can't be opened, or has not signed the present certificate.</exception>
-    public string Answer(string question, CeremonyRoots roots, CustomerAuthority? customer, ReadOnlySpan<byte> passphrase, DateTimeOffset now)
+    public string Answer(
+        string question,
+        string clusterKey,
+        CeremonyRoots roots,
+        CustomerAuthority? customer,
+        ReadOnlySpan<byte> passphrase,
+        DateTimeOffset now
+    )
     {
         var present = PackedCertificates.Unpack(question, Hsms.Length + (WithCluster ? 1 : 0));
         foreach (var (hsm, certificate) in Hsms.Zip(present))
@@ -51,6 +59,15 @@ public sealed record RenewalRequest(string[] Hsms, bool WithCluster)
             }
 
             RequireIssuer(customer.ReadCertificate(), present[^1], "the cluster", "--ca");
+            using var shown = X509Certificate2.CreateFromPem(present[^1]);
+            if (Client.ClusterTrust.KeySha256(shown) != clusterKey)
+            {
+                throw new RefusalException(
+                    "The request asks your CA to certify another key than the cluster's. It was not approved.",
+                    "Reject it, and ask the requester."
+                );
+            }
+
             ofCluster = [customer.Renew(present[^1], passphrase, now), customer.ReadCertificate()];
         }
 

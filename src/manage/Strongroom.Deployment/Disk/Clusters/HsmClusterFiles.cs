@@ -10,9 +10,6 @@ internal sealed class HsmClusterFiles(Layout layout, HsmId hsm)
     /// <summary>When the HSM last started. Each start creates its socket again.</summary>
     public DateTime LastStart => File.GetLastWriteTimeUtc(layout.ControlSocket(hsm));
 
-    /// <summary>Whether hsm.json has changed since then.</summary>
-    public bool HasNewerSettings => File.GetLastWriteTimeUtc(layout.HsmSettings(hsm)) > LastStart;
-
     public string CertificateFile => PathOf("cluster.crt");
 
     public string TrustAnchorFile => PathOf("customerCA.crt");

@@ -42,7 +42,8 @@ public static class RestoredElsewhere
     /// <param name="backups">The cluster's backups, each with its id, its HSM and its epoch.</param>
     internal static string[] FindStrangers((string Id, string Hsm, ulong Epoch)[] backups, string[] known)
     {
-        var newest = backups.Where(backup => backup.Epoch == backups.Max(one => one.Epoch)).ToArray();
+        var epoch = backups.Select(backup => backup.Epoch).DefaultIfEmpty().Max();
+        var newest = Array.FindAll(backups, backup => backup.Epoch == epoch);
 
         // Without a backup of a known HSM, nothing shows that this machine's epoch is the earlier one.
         var isOutranked = backups.Any(backup => known.Contains(backup.Hsm)) && !newest.Any(backup => known.Contains(backup.Hsm));

@@ -75,6 +75,7 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
         ProcedureStep[] steps =
         [
             Check("check the address", CheckAsync),
+            Change("undo an earlier change of the address", UndoEarlierAsync).Unless(() => (_next.Addresses?.To ?? address.ToString()) == address.ToString()),
             .. isMoved ? [] : changes,
             Ensure("wait until this machine serves", AwaitServingAsync).WithoutTurn(),
         ];
@@ -87,7 +88,17 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
         progress.Command(OwnCommand.In(layout, "config haproxy"));
     }
 
-    private ProcedureStep[] MoveServices() => [Change("move the endpoint", MoveEndpoint), Change("move the HSM", MoveHsmsAsync)];
+    private ProcedureStep[] MoveServices() =>
+        [Change("move the endpoint", () => MoveEndpoint(Former, address)), Change("move the HSM", cancel => MoveHsmsAsync(Former, address, cancel))];
+
+    // Admins may have rejected an earlier address, after the endpoint and the HSM had moved there.
+    private async Task UndoEarlierAsync(CancellationToken cancel)
+    {
+        var (former, given) = _next.Addresses!.Value;
+        MoveEndpoint(given, IPAddress.Parse(former));
+        await MoveHsmsAsync(given, IPAddress.Parse(former), cancel, onlyWrites: former != address.ToString());
+        _next.Delete();
+    }
 
     private ProcedureStep[] Approve() => [Ensure("wait for the admins", AwaitApprovalsAsync).Unless(IsCommittedAsync).WithoutTurn()];
 
@@ -145,41 +156,43 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
 
     private HsmRecord[] ListHsmsAt(string place) => [.. new ClusterControl(layout).Hsms(List.Cluster).Where(hsm => hsm.Address == place)];
 
-    private void MoveEndpoint()
+    private void MoveEndpoint(string from, IPAddress to)
     {
         var files = new EndpointFiles(layout);
-        new XksSetup(layout, Time).Move(IPAddress.Parse(Former), address);
-        if (files.Read()?.Address != Former)
+        new XksSetup(layout, Time).Move(IPAddress.Parse(from), to);
+        if (files.Read()?.Address != from)
         {
             return;
         }
 
-        new EndpointSetup(layout, Time).Move(address, keepsCertificate: files.HasInstalledCertificate);
+        new EndpointSetup(layout, Time).Move(to, keepsCertificate: files.HasInstalledCertificate);
         if (files.HasInstalledCertificate)
         {
             progress.Warning(
-                $"The endpoint's certificate is from your own CA. If clients use its IP address, install one for {address} with `strongroom endpoint install-certificate`."
+                $"The endpoint's certificate is from your own CA. If clients use its IP address, install one for {to} with `strongroom endpoint install-certificate`."
             );
         }
     }
 
-    private async Task MoveHsmsAsync(CancellationToken cancel)
+    // With onlyWrites, a later step moves the HSMs again, and restarts them.
+    private async Task MoveHsmsAsync(string from, IPAddress to, CancellationToken cancel, bool onlyWrites = false)
     {
-        var restart = new HsmRestart(layout, commands, progress, Time, showStatus: _ => { });
+        var store = new MachineList(layout, List.Cluster with { Member = List.Member with { Address = to.ToString() } }).LocationWith(Others);
         foreach (var hsm in new ClusterControl(layout).Hsms(List.Cluster))
         {
-            var isMoved = HsmSettings.ReadAddress(layout, hsm.Id) == address.ToString() && hsm.Address == address.ToString();
-            var isServing = (await new Health.Status.StatusReader(layout, Time).ReadHsmsAsync(hsm.Hsm, cancel)).Hsms.Single().State == HsmRunState.Active;
-            var moved = new MachineList(layout, List.Cluster with { Member = List.Member with { Address = address.ToString() } });
-            if (!isServing || (!isMoved && (hsm.Address == Former || Others is [])))
+            HsmSettings.WriteStore(layout, hsm.Id, store);
+            if (HsmSettings.ReadAddress(layout, hsm.Id) == from)
             {
-                HsmSettings.WriteStore(layout, hsm.Id, moved.LocationWith(Others));
-                if (hsm.Address == Former)
-                {
-                    new HsmAddresses(layout).Set(hsm, address);
-                }
+                HsmSettings.WriteAddress(layout, hsm.Id, to);
+            }
 
-                await restart.RestartAsync(hsm, cancel);
+            if (
+                !onlyWrites
+                && (await new Health.Status.StatusReader(layout, Time).ReadHsmsAsync(hsm.Hsm, cancel)).Hsms.Single()
+                    is not { IsServing: true, NextAddress: null }
+            )
+            {
+                await new HsmRestart(layout, commands, progress, Time, showStatus: _ => { }).RestartAsync(hsm, cancel);
             }
         }
     }

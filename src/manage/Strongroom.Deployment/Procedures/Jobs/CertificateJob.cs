@@ -19,10 +19,14 @@ public sealed class CertificateJob(JobRun run, bool withCluster)
 {
     private readonly RenewalRequest _request = new([.. run.Records.ListMembers().Select(member => member.Hsm).Order(StringComparer.Ordinal)], withCluster);
 
-    public RenewalRequest Request => _request;
+    /// <summary>Issues the certificates on this machine, for admins who approve with passwords or a file.</summary>
+    public async Task<string> AnswerAsync(CeremonyRoots roots, CustomerAuthority customer, byte[] passphrase, CancellationToken cancel)
+    {
+        var (question, (_, key)) = (await ReadQuestionAsync(cancel), await new ClusterControl(run.Layout).ReachAsync(run.Cluster, cancel));
+        return _request.Answer(question, key, roots, customer, passphrase, DateTimeOffset.UtcNow);
+    }
 
-    /// <summary>Returns the present certificates, for <see cref="RenewalRequest.Answer"/>.</summary>
-    public async Task<string> ReadQuestionAsync(CancellationToken cancel)
+    private async Task<string> ReadQuestionAsync(CancellationToken cancel)
     {
         await run.RequireUpgradedAsync(cancel);
         var (records, own) = (run.Records.Read(), run.Records.OwnHsms);
@@ -33,7 +37,7 @@ public sealed class CertificateJob(JobRun run, bool withCluster)
             (
                 Array.Find(own, one => one.Hsm == hsm) is { } here
                     ? new HsmClusterFiles(run.Layout, here.Id).ReadIdentity()
-                    : records.Find(HsmIdentity.Kind, hsm)?.Certificate
+                    : JobRecords.Find(records, HsmIdentity.Kind, hsm)?.Certificate
             ) ?? throw new RefusalException($"{hsm} has not published its certificate yet.", "Start and unseal its machine, and repeat the command.");
     }
 
@@ -71,7 +75,8 @@ public sealed class CertificateJob(JobRun run, bool withCluster)
 
     private static async Task FollowAsync(JobTurn turn, JsonNode arguments, CancellationToken cancel)
     {
-        if (arguments["identities"]?[turn.Hsm.Hsm] is not null)
+        // The HSM has checked the roots only if the job names it.
+        if (arguments["hsms"]!.AsArray().Any(named => (string?)named == turn.Hsm.Hsm) && arguments["identities"]?[turn.Hsm.Hsm] is JsonArray { Count: 2 })
         {
             CeremonyRoots.WriteCertificates(turn.Layout.Hsm(turn.Hsm.Id), kind =>
                 (string)arguments[kind == RootKind.Owner ? "owner_root" : "manufacturer_root"]!

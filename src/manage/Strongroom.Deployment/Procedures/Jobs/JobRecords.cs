@@ -14,8 +14,24 @@ internal sealed class JobRecords(Layout layout, DeployedCluster cluster)
     public HsmRecord[] OwnHsms => [.. new ClusterControl(layout).Hsms(cluster).Where(hsm => layout.HasJoined(hsm.Id))];
 
     /// <summary>Returns the open jobs without asking other machines. Empty while no HSM of this machine can read the store.</summary>
-    public JobProgress[] ListOpen() =>
-        Shared.Read()?.Records is { } records ? [.. records.All(Job.Kind).Where(job => !job.IsDone).Select(job => ProgressOf(job, records))] : [];
+    public JobProgress[] ListOpen() => Shared.Read()?.Records is { } records ? [.. OpenIn(records).Select(job => ProgressOf(job, records))] : [];
+
+    public static IEnumerable<Job> OpenIn(RecordSet records) =>
+        JobKind.All.Select(kind => Find(records, Job.Kind, kind.Name)).OfType<Job>().Where(job => !job.IsDone);
+
+    /// <summary>Returns null also for a damaged record. Any machine can write some, and must not block the jobs of the others that way.</summary>
+    public static T? Find<T>(RecordSet records, RecordKind<T> kind, string name)
+        where T : class
+    {
+        try
+        {
+            return records.Find(kind, name) is { } found && kind.NameOf(found) == name ? found : null;
+        }
+        catch (Aws.Identities.IdentityException)
+        {
+            return null;
+        }
+    }
 
     /// <exception cref="RefusalException">No HSM of this machine can read the store.</exception>
     public RecordSet Read() => Shared.Change(records => records);
@@ -60,14 +76,12 @@ internal sealed class JobRecords(Layout layout, DeployedCluster cluster)
         }
     }
 
-    /// <summary>Opens a job, and deletes the parts of the one before it. If that is still open, it stays.</summary>
+    /// <summary>Opens a job. If one with this name is still open, that stays.</summary>
     /// <returns>The open job.</returns>
     public Job Open(Job job)
     {
-        var after = Shared.Change(records =>
-            records.Find(Job.Kind, job.Name) is { IsDone: false } ? records : records.With(Job.Kind, job).Without(JobPart.Kind, part => part.Name == job.Name)
-        );
-        return after.Find(Job.Kind, job.Name)!;
+        var after = Shared.Change(records => Find(records, Job.Kind, job.Name) is { IsDone: false } ? records : records.With(Job.Kind, job));
+        return Find(after, Job.Kind, job.Name)!;
     }
 
     /// <summary>Writes a part if the job is still open, and if a condition holds in the same transaction.</summary>
@@ -77,7 +91,7 @@ internal sealed class JobRecords(Layout layout, DeployedCluster cluster)
         Shared.Change(
             records =>
             {
-                isAllowed = records.Find(Job.Kind, job.Name) == job && condition?.Invoke(ProgressOf(job, records)) != false;
+                isAllowed = Find(records, Job.Kind, job.Name) == job && condition?.Invoke(ProgressOf(job, records)) != false;
                 return isAllowed ? records.With(JobPart.Kind, part) : records;
             },
             part.Hsm
@@ -87,17 +101,27 @@ internal sealed class JobRecords(Layout layout, DeployedCluster cluster)
 
     /// <summary>Marks a job as done. That also removes its arguments, which may have a credential.</summary>
     public void Finish(Job job) =>
-        Shared.Change(records => records.Find(Job.Kind, job.Name) == job ? records.With(Job.Kind, job with { IsDone = true, Arguments = null }) : records);
+        Shared.Change(records => Find(records, Job.Kind, job.Name) == job ? records.With(Job.Kind, job with { IsDone = true, Arguments = null }) : records);
 
     /// <summary>Lets the parts that have failed begin again.</summary>
-    public void Resume(Job job) => Shared.Change(records => records.Without(JobPart.Kind, part => part.JobId == job.Id && part.State == PartState.Failed));
+    public void Resume(Job job) =>
+        Shared.Change(records =>
+            records.Apply(
+                ProgressOf(job, records)
+                    .Members.Where(member => member.Part.State == PartState.Failed)
+                    .Select(member => new RecordWrite($"{JobPart.Kind.Folder}/{job.Name}/{member.Hsm}", null))
+            )
+        );
 
-    public void Cancel(Job job) => Shared.Change(records => records.Without(Job.Kind, stored => stored == job));
+    public void Cancel(Job job) =>
+        Shared.Change(records => Find(records, Job.Kind, job.Name) == job ? records.Apply([new($"{Job.Kind.Folder}/{job.Name}", null)]) : records);
 
     private Machine[] Machines => cluster.Member is null ? [] : new MachineList(layout, cluster).Known;
 
     private static Version? ParseVersion(string? text) => Version.TryParse(text, out var version) ? version : null;
 
     private static JobPart PartOf(Job job, string hsm, RecordSet records) =>
-        records.Find(JobPart.Kind, $"{job.Name}/{hsm}") is { } part && part.JobId == job.Id ? part : new(job.Name, hsm, job.Id);
+        Find(records, JobPart.Kind, $"{job.Name}/{hsm}") is { } part && part is { Cause: not null, Rounds: >= 0 } && part.JobId == job.Id
+            ? part
+            : new(job.Name, hsm, job.Id);
 }

@@ -48,7 +48,7 @@ public sealed class JobRun(Layout layout, DeployedCluster cluster, IHsmCommands 
         }
     }
 
-    internal Job? FindOpen(string name) => Records.Read().Find(Job.Kind, name) is { IsDone: false } job ? job : null;
+    internal Job? FindOpen(string name) => JobRecords.Find(Records.Read(), Job.Kind, name) is { IsDone: false } job ? job : null;
 
     /// <summary>Opens a job, or continues the open one if it has these arguments. Returns when all machines have done their parts.</summary>
     /// <exception cref="RefusalException">Admins must still approve it, a part has failed, or a machine is away.</exception>
@@ -121,7 +121,7 @@ public sealed class JobRun(Layout layout, DeployedCluster cluster, IHsmCommands 
         // The members are asked first, so that the records are as new as possible.
         var members = await Records.ObserveAsync(Records.ListMembers(), cancel);
         var records = Records.Read();
-        if (records.Find(Job.Kind, job.Name) is not { } stored || stored.Id != job.Id)
+        if (JobRecords.Find(records, Job.Kind, job.Name) is not { } stored || stored.Id != job.Id)
         {
             throw new RefusalException($"The job {job.Name} was cancelled.");
         }
@@ -136,7 +136,7 @@ public sealed class JobRun(Layout layout, DeployedCluster cluster, IHsmCommands 
     }
 
     private Job Require(string? name) =>
-        Records.Read().All(Job.Kind).Where(job => !job.IsDone && (name ?? job.Name) == job.Name).ToArray() switch
+        JobRecords.OpenIn(Records.Read()).Where(job => (name ?? job.Name) == job.Name).ToArray() switch
         {
             [var only] => only,
             [] => throw new RefusalException($"{cluster.Cluster} has no open job{(name is null ? "" : $" {name}")}."),

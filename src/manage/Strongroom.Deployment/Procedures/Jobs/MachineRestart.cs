@@ -1,10 +1,8 @@
 using Strongroom.Deployment.Clusters;
-using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Hsms.Restarting;
 using Strongroom.Deployment.Procedures.Reporting;
-using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Processes.Supervision;
 using Strongroom.Deployment.Processes.UserSeparation;
 using Strongroom.Deployment.Setup.Development;
@@ -24,7 +22,7 @@ public sealed class MachineRestart(Layout layout, IHsmCommands commands, IProgre
     private readonly HsmRestart _hsms = new(layout, commands, progress, Time, showStatus: _ => { }) { MaySeal = commands.Source != SecretSource.None };
     private readonly OutdatedProcesses _processes = new(layout, Time);
 
-    /// <summary>Whether the HSMs and the servers also restart if their code and settings are unchanged.</summary>
+    /// <summary>Whether the HSMs and the servers also restart if their code is unchanged.</summary>
     public bool RestartsAll { get; init; }
 
     /// <summary>Restarts only this machine, without a job.</summary>
@@ -55,13 +53,11 @@ public sealed class MachineRestart(Layout layout, IHsmCommands commands, IProgre
         }
     }
 
+    // Changed settings don't count. Otherwise one machine's owner could put a shared setting into effect on the others.
     private async Task<bool> IsCurrentAsync(HsmRecord hsm, CancellationToken cancel)
     {
         var seen = (await new StatusReader(layout, Time).ReadHsmsAsync(hsm.Hsm, cancel)).Hsms.Single();
-        return !RestartsAll
-            && HsmMetrics.Version(seen.Counters) == InstalledPrograms.Version
-            && !HsmMetrics.ReplacedFiles(seen.Counters).Any()
-            && !new HsmClusterFiles(layout, hsm.Id).HasNewerSettings;
+        return !RestartsAll && HsmMetrics.Version(seen.Counters) == InstalledPrograms.Version && !HsmMetrics.ReplacedFiles(seen.Counters).Any();
     }
 
     private async Task RestartOthersAsync(CancellationToken cancel)

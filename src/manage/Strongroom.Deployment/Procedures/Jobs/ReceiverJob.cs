@@ -15,8 +15,18 @@ public static class ReceiverJob
 
     private const string Setting = "hsm/" + InheritedSettings.Audit;
 
-    public static async Task RunAsync(JobRun run, ForwardSettings receiver, CancellationToken cancel)
+    /// <param name="to">HOST:PORT for syslog, or a URL for OTLP.</param>
+    /// <param name="authorityFile">Null: each machine's own CAs.</param>
+    public static async Task RunAsync(JobRun run, string name, string to, string? authorityFile, bool withCalls, CancellationToken cancel)
     {
+        var receiver = new ForwardSettings
+        {
+            Name = name,
+            Kind = to.Contains("://", StringComparison.Ordinal) ? ForwardKind.Otlp : ForwardKind.Syslog,
+            To = to,
+            Ca = authorityFile,
+            Calls = withCalls,
+        };
         if (receiver.Check() is { } fault)
         {
             throw new RefusalException($"The receiver is not valid: --{fault["audit.forward.".Length..]}.");

@@ -36,6 +36,9 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
 
     public ChildReport Report => _report;
 
+    /// <summary>Whether a running program may be a child that this process has started before it ran another program.</summary>
+    public bool MayBeInherited { get; init; }
+
     /// <summary>Limits the size of the program's log. Must be called regularly.</summary>
     public void RotateLog() => _log.Rotate();
 
@@ -115,7 +118,7 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
         if (program.IsReplaceable || (program.StandIn is not null && !ChildProgram.IsStandIn(found)))
         {
             await EndAsync(program, found, time, log);
-            found.ReapIfInherited();
+            ReapIfInherited(found);
             return await StartAsync(stop);
         }
 
@@ -126,7 +129,7 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
             await EndAsync(program, found, time, log);
         }
 
-        found.ReapIfInherited();
+        ReapIfInherited(found);
         return Describe("ended");
     }
 
@@ -170,6 +173,14 @@ public sealed class SupervisedProcess(ChildProgram program, TimeProvider time, I
 
         _hasSucceeded = process.ExitCode == 0;
         return Describe(process.ExitCode > 128 ? $"ended by signal {process.ExitCode - 128}" : $"ended with exit code {process.ExitCode}");
+    }
+
+    private void ReapIfInherited(ProcessHandle ended)
+    {
+        if (MayBeInherited)
+        {
+            ended.Reap();
+        }
     }
 
     private string Describe(string how) => _log.LastLine() is { Length: > 0 } line ? $"{how}; last line: {line}" : how;

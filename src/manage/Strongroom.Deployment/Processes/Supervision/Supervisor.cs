@@ -41,6 +41,9 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
     /// <summary>Returns <see cref="ChildReport.PassphraseFault"/> for a child's name.</summary>
     public Func<string, string?> FindPassphraseFault { get; init; } = _ => null;
 
+    /// <summary>Whether an earlier supervisor has run in this process.</summary>
+    public bool IsRenewed { get; init; }
+
     /// <summary>Whether it has ended after <see cref="SupervisorVerb.Renew"/>. The caller must then run the installed program.</summary>
     public bool MustRenew { get; private set; }
 
@@ -225,7 +228,7 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
         foreach (var program in programs.Where(program => !_children.ContainsKey(program.Name)))
         {
             var isEtcd = etcd.Contains(program);
-            var process = new SupervisedProcess(isEtcd ? EtcdUser.Apply(layout, program) : program, time, log);
+            var process = new SupervisedProcess(isEtcd ? EtcdUser.Apply(layout, program) : program, time, log) { MayBeInherited = IsRenewed };
             var own = CancellationTokenSource.CreateLinkedTokenSource(isEtcd ? ends.Etcd : ends.Of(program));
             var run = Task.Run(() => PrintedLogs.CopyWhileAsync(program.Name, program.LogFile, () => process.RunAsync(own.Token)), CancellationToken.None);
             _children.Add(program.Name, new Child(process, run, own, isEtcd));

@@ -234,6 +234,29 @@ public sealed class SharedRecordGuardTests : IAsyncLifetime
             ListAsync("b", [("is_being_removed", true), ("stage", stage), ("kms_server", "kms-b"), .. edits]);
     }
 
+    [Theory]
+    [InlineData(null, null)]
+    [InlineData("zone", "b")]
+    [InlineData("kms_server", "kms-other")]
+    [InlineData("stage", "Leaving")]
+    [InlineData("stage", "Joining")]
+    public async Task Approved_move_changes_only_the_address_and_the_certificate(string? member, string? value)
+    {
+        Assert.Null(await ListAsync("a"));
+        Assert.Null(await ListAsync("b"));
+        await _world.TurnOnAsync();
+        Assert.NotNull(await MoveAsync("192.0.2.9", "next"));
+        Assert.Equal(MachineActs.Move("a", "192.0.2.1", "192.0.2.9", SHA256.HashData("next"u8)), Assert.Single(Requests.Waiting).Acts);
+        await ApproveAsync("admin", "admin2");
+
+        Assert.NotNull(await MoveAsync("192.0.2.8", "next"));
+        Assert.NotNull(await MoveAsync("192.0.2.9", "other"));
+        Assert.Equal(member is null, await MoveAsync("192.0.2.9", "next", member is null ? [] : [(member, value!)]) is null);
+
+        Task<Cause?> MoveAsync(string address, string certificate, params (string, JsonNode)[] edits) =>
+            ListAsync("a", [("address", address), ("certificate", Pem(certificate)), .. edits]);
+    }
+
     [Fact]
     public async Task Stolen_mark_is_refused_when_the_hsms_have_left()
     {

@@ -158,6 +158,8 @@ internal static class FunctionRights
         Alone(null, "only the HSM's root of trust opens the backup", Backup, BackupWithKms, BackupCopy),
         Alone(null, "the restored store is served only after AcceptStore", Restore, RestoreWithKms, SkipEpochs),
         Alone(null, "it needs the keys of the HSM's own roots, and gives no new right", RenewIdentity),
+        Alone(null, "the key goes only to a program that root alone can change: see HandOverTests", Restart),
+        Alone(null, "admins have approved the job's record: see JobRulesTests", RunJob),
         Alone(null, "the administrator of the host can also delete the HSM's files", Erase, Zeroize),
     ];
 
@@ -202,7 +204,7 @@ internal static class FunctionRights
         Logged(AuditOperation.InitializeCluster, Initialize),
         Logged(AuditOperation.InstallIdentity, RenewIdentity),
         Logged(AuditOperation.EraseHsm, Erase, Zeroize, ZeroizeAsAdmin),
-        Logged(AuditOperation.Unseal, Unseal, GiveShare),
+        Logged(AuditOperation.Unseal, Unseal, GiveShare, Restart),
         Logged(AuditOperation.AdvanceEpoch, RotateClusterKey, EndLogins, SkipEpochs),
         Logged(AuditOperation.AcceptStore, AcceptStore, AcceptStoreAndWaive),
         Logged(
@@ -213,7 +215,8 @@ internal static class FunctionRights
             ScheduleClusterRotation,
             SetRootOfTrust,
             SetExternalRoot,
-            WriteSharedRecord
+            WriteSharedRecord,
+            RunJob
         ),
         Logged(AuditOperation.RenewCertificate, RequestNextKey, InstallCertificate, RenewCertificate),
         Logged(AuditOperation.RegisterTrustAnchor, RegisterTrustAnchor, RenewTrustAnchor),

@@ -1,14 +1,14 @@
 using System.Collections;
 
-namespace Strongroom.Deployment.Processes;
+namespace Strongroom.AdminCli.Supervision;
 
 /// <summary>Lets the supervisor run the installed program in its own process. So systemd and a container keep their main process.</summary>
-public static class RenewedProcess
+internal static class RenewedProcess
 {
     private const string Variable = "STRONGROOM_RENEWED";
 
     /// <summary>Whether this process has run another program before, whose children it still has.</summary>
-    internal static bool IsThis { get; } = Environment.GetEnvironmentVariable(Variable) == $"{Environment.ProcessId}";
+    public static bool IsThis { get; } = Environment.GetEnvironmentVariable(Variable) == $"{Environment.ProcessId}";
 
     /// <summary>Returns only if it has failed, and says why.</summary>
     public static string Run(params string[] arguments)

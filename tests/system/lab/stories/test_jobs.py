@@ -1,0 +1,128 @@
+"""Jobs while a machine is down, a machine that has lost its address, and a site that returns after a restore."""
+
+import pytest
+
+from checks.load import no_call_fails
+from commands import jobs
+from commands.clusters import follow_machines
+from machines import etcd
+from machines.admins import ADMINS, ALICE, ROOTS
+from machines.lab import BACK_UP, STATUS, Lab, page
+from machines.waiting import wait_for
+from snapshots import Scene, Snapshots
+
+
+@pytest.mark.parametrize("job", [job for job in jobs.JOBS if job is not jobs.UPGRADE], ids=lambda job: str(job.name))
+def test_machine_that_was_down_does_its_part_when_it_returns(scene: Scene, job: jobs.Job) -> None:
+    lab = scene.lab
+    job.before(scene)
+    lab.cut_power("c")
+    with no_call_fails(scene):
+        result = lab.admins.attempt(lab["a"], f"strongroom {job.line}")
+    assert result.code == 1 and "stays open, because c does not serve" in result.text, result.text
+    assert ("Keep the old shares" in result.text) == (job is jobs.SHARES)
+    assert f"the job {job.name} is open, and waits for c" in lab["b"].attempt(STATUS).text
+    wait_for("the parts of a and b", lambda: all(job.effect(scene, lab[name]) for name in "ab"))
+
+    lab.start("c")
+    wait_for("the part of c", lambda: job.effect(scene, lab["c"]) and "job-open" not in lab["b"].attempt(STATUS).text)
+    job.after(scene)
+    lab.restart("abc")
+    scene.settle()
+
+
+def test_upgrade_waits_for_a_machine_that_is_down(scene: Scene) -> None:
+    lab = scene.lab
+    jobs.patch(scene)
+    lab.cut_power("c")
+    lab["a"].assert_refuses("strongroom upgrade --check", "would wait, because c does not serve")
+    with no_call_fails(scene):
+        running = lab["a"].begin("strongroom upgrade </dev/null")
+        wait_for("the command to wait", lambda: "a restarts when c serves" in running.text)
+        assert not any(jobs.runs_installed_code(scene, lab[name]) for name in "ab")
+        lab.start("c")
+        assert (result := running.wait()).code == 0, result.text
+    assert all(jobs.runs_installed_code(scene, lab[name]) for name in "abc")
+    assert "handed over to version" in lab["a"].run(f"strongroom audit list --operation Unseal {ALICE}")
+    scene.settle()
+
+
+def test_upgrade_needs_the_holders_on_each_machine_if_the_hand_over_is_forbidden(scene: Scene) -> None:
+    lab = scene.lab
+    lab.admins.run(lab["a"], f"strongroom setting set restart-unsealed off {ALICE}")
+    jobs.patch(scene)
+    lab["a"].assert_refuses("strongroom upgrade </dev/null", "needs a person on a.*restart-unsealed is off")
+    lab["a"].assert_refuses("strongroom upgrade", "needs a person on b", lab.shares)
+    lab["b"].assert_refuses("strongroom job continue", "needs a person on c", lab.shares)
+    lab["c"].run("strongroom job continue", lab.shares)
+    assert all(jobs.runs_installed_code(scene, lab[name]) for name in "abc")
+    scene.settle()
+
+
+def test_removal_of_a_lost_machine_finishes_a_job(scene: Scene) -> None:
+    lab = scene.lab
+    jobs.RECEIVER.before(scene)
+    lab.cut_power("c")
+    assert lab.admins.attempt(lab["a"], f"strongroom {jobs.RECEIVER.line}").code == 1
+    lab.admins.run(lab["a"], "strongroom machine remove c --no-wait")
+    lab["a"].wait_until_refuses("strongroom job continue", "has no open job")
+
+
+def test_address_changes_after_the_old_one_is_gone(scene: Scene) -> None:
+    lab, line = scene.lab, page("c", "machine set-address") + " --no-wait"
+    lab.cut_power("bc")
+    lab["c"].address = jobs.NEW_ADDRESS
+    lab.power_on("c")
+    assert "machine set-address" in lab["c"].wait_until_refuses(STATUS, "address-changed")
+    lab["c"].assert_refuses(line, "only while all other machines serve", lab.shares)
+
+    lab.start("b")
+    lab["a"].wait_until_succeeds("strongroom ready")
+    with no_call_fails(scene):
+        lab.assert_as_shown("c", "machine set-address", lab.admins.run(lab["c"], line, lab.shares))
+    follow_machines(scene, "abc")
+    scene.settle()
+    lab.restart("abc")
+    scene.settle()
+
+
+def test_only_machine_changes_its_address(lab: Lab, snapshots: Snapshots) -> None:
+    scene = snapshots.start(lab, snapshots.first)
+    lab.cut_power("a")
+    lab["a"].address = jobs.NEW_ADDRESS
+    lab.power_on("a")
+    lab.admins.run(lab["a"], f"strongroom {jobs.SET_ADDRESS}", lab.shares)
+    lab.restart("a")
+    lab.wait_until_healthy()
+    lab["b"].boot()
+    lab.join(lab["b"], lab["a"])
+    assert jobs.NEW_ADDRESS in lab["b"].run(STATUS)
+    assert scene.lab["b"].succeeds("strongroom ready")
+
+
+def test_old_site_learns_of_the_restore_before_it_is_unsealed(scene: Scene) -> None:
+    lab = scene.lab
+    jobs.RECEIVER.before(scene)
+    lab.cut_power("c")
+    assert lab.admins.attempt(lab["a"], f"strongroom {jobs.RECEIVER.line}").code == 1
+    lab["a"].run(BACK_UP)
+    lab.cut_power("ab")
+    lab["x"].boot()
+    lab["x"].run(f"strongroom restore --from /media/offsite --store etcd --address {lab['x'].address} {ROOTS} {ADMINS}", lab.shares)
+    lab["x"].assert_refuses("strongroom job continue", "has no open job")
+    lab["x"].run(BACK_UP)
+
+    lab.power_on("ab")
+    status = lab["a"].wait_until_refuses(STATUS, "restored-elsewhere")
+    assert "strongroom unseal" not in status, status
+    lab["b"].assert_refuses("strongroom unseal </dev/null", "may have been restored elsewhere")
+    assert "restored-elsewhere" not in lab["x"].attempt(STATUS).text
+
+
+def test_member_that_etcd_reports_as_damaged_is_replaced(scene: Scene) -> None:
+    lab = scene.lab
+    damaged = etcd.member_id(lab["b"])
+    etcd.post(lab["a"], "maintenance/alarm", action="ACTIVATE", memberID=damaged, alarm="CORRUPT")
+    wait_for("the copy of the damaged data", lambda: lab["b"].files("clusters/*/machine/old-data-*"))
+    scene.settle()
+    assert etcd.member_id(lab["b"]) != damaged

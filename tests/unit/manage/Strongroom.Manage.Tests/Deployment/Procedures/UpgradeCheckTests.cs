@@ -1,0 +1,53 @@
+using Strongroom.Deployment.Disk.Processes;
+using Strongroom.Deployment.Procedures.Jobs;
+
+namespace Strongroom.Manage.Tests.Deployment.Procedures;
+
+public sealed class UpgradeCheckTests : IDisposable
+{
+    private const string DropIn = "systemd/system/strongroom.service.d/own.conf";
+
+    private readonly string _etc = Directory.CreateTempSubdirectory("strongroom-").FullName;
+
+    public void Dispose() => Directory.Delete(_etc, recursive: true);
+
+    [Theory]
+    [InlineData("other", "", null)]
+    [InlineData("strongroom.cred", "", "will read its passphrase")]
+    [InlineData("systemd/system/strongroom-etcd.service", "", "You have copied")]
+    [InlineData(DropIn, "SetCredentialEncrypted=passphrase:abc", "can't decrypt")]
+    [InlineData(DropIn, "LoadCredentialEncrypted = passphrase", "can't decrypt")]
+    [InlineData(DropIn, "LoadCredentialEncrypted=passphrase:/etc/other.cred", null)]
+    [InlineData(DropIn, "# LoadCredentialEncrypted=passphrase", null)]
+    public void Only_the_steps_that_apply_are_printed(string file, string content, string? step)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(Path.Combine(_etc, file))!);
+        File.WriteAllText(Path.Combine(_etc, file), content);
+
+        var steps = UpgradeCheck.FindSteps(new UpgradeFacts(new(0, 10, 0)).With(new UnitOverrides("strongroom", _etc)));
+
+        Assert.Equal(step is null ? 0 : 1, steps.Length);
+        Assert.All(steps, found => Assert.Contains(step!, found, StringComparison.Ordinal));
+        Assert.Empty(UpgradeCheck.FindSteps(new UpgradeFacts(new(0, 11, 0)).With(new UnitOverrides("strongroom", _etc))));
+    }
+
+    [Theory]
+    [InlineData("0.9.0", 6, "without a restore, until")]
+    [InlineData("0.8.0", 6, "only by restoring")]
+    [InlineData("0.10.0", 1, "without a restore, until")]
+    [InlineData("0.11.0", 0, "without a restore.")]
+    public void Steps_and_the_way_back_depend_on_the_running_version(string running, int count, string wayBack)
+    {
+        var facts = new UpgradeFacts(Version.Parse(running))
+        {
+            NeedsPerson = true,
+            HasRepository = true,
+            SyslogReceivers = ["siem"],
+            WithoutRoom = ["hsm-a"],
+            Settings = ["wrap-with-trusted"],
+        };
+
+        Assert.Equal(count, UpgradeCheck.FindSteps(facts).Length);
+        Assert.Contains(wayBack, UpgradeCheck.DescribeWayBack(facts.Oldest, new(0, 11, 0)), StringComparison.Ordinal);
+    }
+}
