@@ -14,6 +14,7 @@ public static partial class ClosedStart
 {
     private const int SetDumpable = 4; // PR_SET_DUMPABLE, prctl(2).
     private const int Core = 4; // RLIMIT_CORE, getrlimit(2).
+    private const string RuntimeVariable = "DOTNET_ROOT";
 
     // The variables that the launcher can set. If a value is given here, the variable must have it. All other variables are refused,
     // because a list of dangerous variables would never be complete.
@@ -23,7 +24,7 @@ public static partial class ClosedStart
         ["HOME"] = null,
         ["LANG"] = "C",
         [FreedMemory.Tunables] = FreedMemory.WithoutThreadCaches,
-        ["DOTNET_ROOT"] = null,
+        [RuntimeVariable] = null,
         ["DOTNET_EnableDiagnostics"] = "0",
         ["DOTNET_gcServer"] = "0",
         ["DOTNET_TieredPGO"] = "1",
@@ -36,13 +37,18 @@ public static partial class ClosedStart
         ["DOTNET_SYSTEM_NET_SOCKETS_THREAD_COUNT"] = "64",
     };
 
+    /// <summary>The folder of the .NET runtime, if the environment names one. Null for a program that is compiled ahead of time, which loads none.</summary>
+    public static string? Runtime =>
+        File.Exists(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "libcoreclr.so")) ? Environment.GetEnvironmentVariable(RuntimeVariable) : null;
+
     /// <summary>Returns the environment that the launcher passes on.</summary>
     public static IReadOnlyDictionary<string, string> CleanEnvironment()
     {
         var clean = new Dictionary<string, string>();
         foreach (var (name, value) in Allowed)
         {
-            if ((value ?? Environment.GetEnvironmentVariable(name)) is { } text)
+            var inherited = name == RuntimeVariable ? Runtime : Environment.GetEnvironmentVariable(name);
+            if ((value ?? inherited) is { } text)
             {
                 clean[name] = text;
             }

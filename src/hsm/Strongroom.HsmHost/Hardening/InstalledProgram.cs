@@ -37,11 +37,7 @@ internal sealed partial class InstalledProgram(string path)
     /// <summary>Returns how a user other than root could get a key that this program receives. Returns null if nobody could.</summary>
     public string? FindExposure(FipsSettings? fips)
     {
-        string[] folders =
-        [
-            System.IO.Path.GetDirectoryName(path)!,
-            .. Environment.GetEnvironmentVariable("DOTNET_ROOT") is { } runtime ? [runtime] : (string[])[],
-        ];
+        string[] folders = [System.IO.Path.GetDirectoryName(path)!, .. ClosedStart.Runtime is { } runtime ? [runtime] : (string[])[]];
         string[] module = fips is null ? [] : [fips.Module, fips.Config];
         if (
             folders.Select(RootOnlyFiles.FindChangeableIn).Concat(module.Select(RootOnlyFiles.FindChangeable)).FirstOrDefault(found => found is not null) is

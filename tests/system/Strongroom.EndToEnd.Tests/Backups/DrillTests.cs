@@ -30,7 +30,7 @@ public sealed class DrillTests : IDisposable
             Assert.Contains("verified", made.Output, StringComparison.Ordinal);
             _old.Strongroom("backup", "--out", _safe["cluster.backup"]).MustFail("already exists");
 
-            Assert.Contains("leave out --without-region-store", made.Output, StringComparison.Ordinal);
+            Assert.Contains("leave out --drill", made.Output, StringComparison.Ordinal);
             Assert.Contains("leave out --without-kms", _old.Strongroom("backup", "--without-kms").MustSucceed().Output, StringComparison.Ordinal);
             Assert.Contains("is without the KMS", _old.Strongroom("doctor").Errors, StringComparison.Ordinal);
 

@@ -14,7 +14,7 @@ public sealed class SealedHsmTests : IDisposable
     private string _first = "";
 
     [Fact]
-    public void HSM_is_sealed_after_every_start_until_it_receives_the_passphrase_directly()
+    public void HSM_is_sealed_after_a_crash_until_it_receives_the_passphrase_directly()
     {
         var code = Bear();
         Claim();
@@ -24,6 +24,7 @@ public sealed class SealedHsmTests : IDisposable
         Assert.Equal("active", State());
         _first = StateDirectory();
         GetsNoSeededKeys(password);
+        StaysUnsealedInAPlannedRestartUntilAdminsForbidIt(password);
         AnotherHsmHasAPassphraseToo(password);
 
         Process.GetProcessById(_deployment.HsmPid()).Kill();
@@ -56,6 +57,13 @@ public sealed class SealedHsmTests : IDisposable
         _deployment.Strongroom("cluster", "delete-user", "--name", "app", "--as-password-file", password).MustSucceed();
         Assert.DoesNotContain("app", _deployment.Strongroom("cluster", "list-users").MustSucceed().Output, StringComparison.Ordinal);
         UnsealsItselfAsAService();
+    }
+
+    private void StaysUnsealedInAPlannedRestartUntilAdminsForbidIt(string adminPassword)
+    {
+        _deployment.StrongroomWith("", "hsm", "restart", "--hsm", Path.GetFileName(_first)).MustSucceed();
+        Assert.Equal("active", State());
+        _deployment.Strongroom("setting", "set", "restart-unsealed", "off", "--as", "admin", "--as-password-file", adminPassword).MustSucceed();
     }
 
     // `hsm add` needs the passphrase in its pipe only once.

@@ -29,8 +29,8 @@ class Job:
     # Tells the lab what has changed.
     after: Callable[[Scene], object] = lambda _: None
 
-    def row(self, bad: str) -> Row:
-        return Row(self.line, self.effect, bad, needs_approval=self.name != "upgrade", makes_another=True, within=SETTINGS, before=self.before)
+    def row(self, bad: str, keeps: str = "") -> Row:
+        return Row(self.line, self.effect, bad, needs_approval=self.name != "upgrade", makes_another=True, keeps=keeps, within=SETTINGS, before=self.before)
 
 
 def patch(scene: Scene) -> None:
@@ -115,7 +115,8 @@ ROUTINE = Chain(
         UPGRADE.row("--cluster cluster-aaaaaaaaaaa"),
         Row("machine restart </dev/null", changes("stat -c %y strongroom/hsms/*/control.sock strongroom/supervisor.sock"), on="b", seen_on="b"),
         RECEIVER.row("--to 10.0.0.1:1"),
-        CERTIFICATES.row("--ceremony /media/none"),
+        # The first approval renews the CA's own certificate on the admin's computer.
+        CERTIFICATES.row("--ceremony /media/none", keeps="media/vault/ca/customerCA.crt"),
         REPOSITORY.row("--store /proc/missing"),
         Row("job cancel", lacks("status --json || :", "job-failed"), "--cluster cluster-aaaaaaaaaaa", on="c", before=lambda scene: fail_on_b(scene, "unwanted")),
         Row(

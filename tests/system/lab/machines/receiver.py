@@ -15,7 +15,7 @@ class Receiver:
     def __init__(self, folder: Path) -> None:
         """Writes its certificate to `folder`/receiver.crt."""
         certificate, key = folder / "receiver.crt", folder / "receiver.key"
-        request = f"req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -subj /CN=receiver -addext subjectAltName=IP:{OWN_ADDRESS}"
+        request = f"req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -days 999 -subj /CN=receiver -addext subjectAltName=IP:{OWN_ADDRESS}"
         system("openssl", *request.split(), "-keyout", key, "-out", certificate)
         self._tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         self._tls.load_cert_chain(certificate, key)

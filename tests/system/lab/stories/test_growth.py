@@ -110,7 +110,7 @@ def test_repeated_restore_refuses_changed_options(lab: Lab, snapshots: Snapshots
 
     for option in ("--store etcd", f"--address {x.address}", "--zone b", "--root-of-trust passphrase"):
         assert "empty --dir" in x.assert_refuses(f"{drill} {option}", f"can't apply {option}", lab.shares)
-    x.assert_refuses(restore, "add --without-region-store", lab.shares)
+    x.assert_refuses(restore, "add --drill", lab.shares)
     x.run(drill, lab.shares)
 
     assert json.loads(x.file("strongroom.json").read_text())["hsms"][0]["zone"] == "c"
@@ -122,7 +122,7 @@ def kill_at(lab: Lab, machine: Machine, line: str, step: str) -> None:
     assert stepper.attempt(machine, line).code != 0
 
 
-@pytest.mark.parametrize("trial", ["--without-region-store", "--without-kms"])
+@pytest.mark.parametrize("trial", ["--drill", "--without-kms"])
 def test_killed_drill_keeps_its_options(scene: Scene, trial: str) -> None:
     lab, x = scene.lab, scene.lab["x"]
     x.boot()

@@ -306,7 +306,7 @@ public sealed class RepositoryRestore(
         if (!options.WithoutRegionStore && !options.WithoutKms)
         {
             progress.Line(
-                "The restored cluster will write its backups to the repository that it used at that time, unless this one has replaced it. For a trial, add --without-region-store."
+                "The restored cluster will write its backups to the repository that it used at that time, unless this one has replaced it. For a drill, add --drill."
             );
         }
     }

@@ -169,15 +169,15 @@ internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEn
     // Returns the option that has made the earlier run a trial, or null.
     private string? FindTrialOption(bool isLoaded)
     {
-        const string WithoutRegionStore = "--without-region-store";
         if (earlier is null)
         {
             return null;
         }
 
-        if (earlier.Backup is { WithoutRegionStore: true } || earlier.Options.Contains(WithoutRegionStore))
+        // The journal has the option's released name.
+        if (earlier.Backup is { WithoutRegionStore: true } || earlier.Options.Contains("--without-region-store"))
         {
-            return WithoutRegionStore;
+            return "--drill";
         }
 
         var isWithoutKms = isLoaded ? earlier.Backup is { WithoutKms: true } : earlier.Options.Contains("--without-kms");

@@ -171,7 +171,7 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
 
             if (takesStores && source is null)
             {
-                progress.Line("If this is only a trial, stop here, and restore into another --dir with --without-region-store.");
+                progress.Line("If this is only a drill, stop here, and restore into another --dir with --drill.");
             }
         }
         catch (RefusalException refusal)

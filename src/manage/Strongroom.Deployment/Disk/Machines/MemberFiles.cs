@@ -79,7 +79,8 @@ public sealed class MemberFiles(Layout layout, ClusterId cluster)
     }
 
     /// <summary>Returns a new private key and its certificate, in PEM.</summary>
-    internal static (string Key, string Certificate) Generate(string name, IPAddress address)
+    /// <param name="former">An earlier address of the machine. While the machine keeps it, the kernel may choose it as the source of connections.</param>
+    internal static (string Key, string Certificate) Generate(string name, IPAddress address, IPAddress? former = null)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest($"CN={name}, OU={ResourceName.Draw()}", key, HashAlgorithmName.SHA256);
@@ -90,6 +91,11 @@ public sealed class MemberFiles(Layout layout, ClusterId cluster)
         if (IPAddress.IsLoopback(address))
         {
             names.AddIpAddress(IPAddress.Loopback);
+        }
+
+        if (former is not null)
+        {
+            names.AddIpAddress(former);
         }
 
         request.CertificateExtensions.Add(names.Build());

@@ -21,7 +21,7 @@ internal sealed class NextIdentity(MemberFiles files)
 
     public void Create(ManagedMember member, IPAddress address)
     {
-        var (key, certificate) = MemberFiles.Generate(member.Name, address);
+        var (key, certificate) = MemberFiles.Generate(member.Name, address, IPAddress.Parse(member.Address));
         PrivateFile.Write(IdentityFile, $"{member.Address} {address}\n{certificate}{key}");
     }
 

@@ -23,7 +23,7 @@ public sealed class RepeatedOptionsTests : IDisposable
         "^--(dir|cluster|json|from|s3-.*|key|root-key|dry-run|replace-endpoint|waive-fips-provider|ceremony.*|as|as-.*|approv.*|token|(no-)?wait)$";
 
     // RestoreChecks and FipsFiles compare these.
-    private const string ComparedElsewhere = "^--(backup|without-kms|without-region-store|fips-.*)$";
+    private const string ComparedElsewhere = "^--(backup|without-kms|drill|fips-.*)$";
 
     private static readonly HsmRecord Begun = new("hsm-abcdefghijk", Cluster, "192.0.2.1", "tpm2", "b");
     private static readonly Dictionary<string, (string Same, string Other)> Values = new()
@@ -129,7 +129,7 @@ public sealed class RepeatedOptionsTests : IDisposable
             Require(same, earlier);
             var refusal = Assert.Throws<RefusalException>(() => Require(input, earlier));
 
-            Assert.Contains(name, refusal.Message, StringComparison.Ordinal);
+            Assert.Contains(name == Trial ? "--drill" : name, refusal.Message, StringComparison.Ordinal);
         }
 
         void Require(RestoreInput repeated, JournalEntry entry)

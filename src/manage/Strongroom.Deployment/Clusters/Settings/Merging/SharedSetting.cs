@@ -20,7 +20,7 @@ public abstract class SharedSetting(string name, string file)
     /// <summary>Whether the deployment must always have a value once it has had one. A conflict is then a fault.</summary>
     public virtual bool IsEssential => false;
 
-    /// <summary>Whether <c>restore --without-region-store</c> leaves it out.</summary>
+    /// <summary>Whether <c>restore --drill</c> leaves it out.</summary>
     public virtual bool IsLeftOutOfTrials => false;
 
     /// <summary>Whether its file came from the same backup as the restored records. The records then count more, because the file may have been outdated.</summary>

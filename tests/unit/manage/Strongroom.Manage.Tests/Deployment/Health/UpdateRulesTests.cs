@@ -17,7 +17,7 @@ public sealed class UpdateRulesTests
         var finding = Assert.Single(Find(WithHsm(InstalledPrograms.Version, "libssl.so.3", "libcrypto.so.3")));
 
         Assert.Equal("hsm-aaaaaaaaaaa still runs code that an update has replaced: libcrypto.so.3, libssl.so.3", finding.Text);
-        Assert.Contains(" hsm restart ", finding.Remedy, StringComparison.Ordinal);
+        Assert.Contains(" upgrade", finding.Remedy, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -25,15 +25,15 @@ public sealed class UpdateRulesTests
         Assert.Contains("runs version 0.9.0", Assert.Single(Find(WithHsm("0.9.0", "strongroom-hsm"))).Text, StringComparison.Ordinal);
 
     [Theory]
-    [InlineData("supervisor", null, "supervisor", "run:")]
-    [InlineData("etcd", "strongroom-etcd", "etcd", "run as root:")]
-    [InlineData("launcher", "strongroom-servers@b", "strongroom-servers@b", "run as root:")]
-    public void Other_processes_share_one_finding_that_up_ends(string name, string? unit, string shown, string who)
+    [InlineData("supervisor", null, "supervisor")]
+    [InlineData("etcd", "strongroom-etcd", "etcd")]
+    [InlineData("launcher", "strongroom-servers@b", "strongroom-servers@b")]
+    public void Other_processes_share_one_finding_that_upgrade_ends(string name, string? unit, string shown)
     {
         var finding = Assert.Single(Find(Well with { Outdated = [new("servers", ["libc.so.6"]), new(name, ["libc.so.6", "etcd"]) { Unit = unit }] }));
 
         Assert.EndsWith($"(etcd, libc.so.6): servers, {shown}", finding.Text, StringComparison.Ordinal);
-        Assert.Matches($"{who}\n.* up", finding.Remedy);
+        Assert.Matches("run:\n.* upgrade", finding.Remedy);
     }
 
     private static HealthFacts WithHsm(string version, params string[] replaced)

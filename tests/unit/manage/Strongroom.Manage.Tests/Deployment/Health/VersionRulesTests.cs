@@ -17,8 +17,8 @@ public sealed class VersionRulesTests
     public void Find_names_each_part_that_is_older_than_the_installed_programs() =>
         Assert.Collection(
             Find("0.10.0", hsm: "0.9.0", servers: "0.9.0", remote: "0.9.0"),
-            servers => Assert.EndsWith(" up --dir /srv", servers.Remedy, StringComparison.Ordinal),
-            hsm => Assert.EndsWith(" hsm restart --dir /srv --cluster cluster-a --hsm hsm-aaaaaaaaaaa", hsm.Remedy, StringComparison.Ordinal),
+            servers => Assert.EndsWith(" upgrade --dir /srv", servers.Remedy, StringComparison.Ordinal),
+            hsm => Assert.EndsWith(" upgrade --dir /srv", hsm.Remedy, StringComparison.Ordinal),
             remote => Assert.Equal("hsm-bbbbbbbbbbb (10.0.0.2) runs version 0.9.0, which is older than 0.10.0", remote.Text)
         );
 
