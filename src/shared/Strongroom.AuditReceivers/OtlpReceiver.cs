@@ -29,9 +29,10 @@ internal sealed class OtlpReceiver : IReceiver
         _http = new HttpClient(handler) { Timeout = MaxWait, MaxResponseContentBufferSize = 4 << 20 };
     }
 
+    // A request without records is valid in OTLP. It serves as the probe.
     public async Task<Rejection?> SendAsync(IReadOnlyList<ForwardedMessage> items, CancellationToken cancel)
     {
-        using var content = new ByteArrayContent(Body(items).ToArray());
+        using var content = new ByteArrayContent((items.Count == 0 ? """{"resourceLogs":[]}"""u8 : Body(items)).ToArray());
         content.Headers.ContentType = new MediaTypeHeaderValue("application/json");
         try
         {

@@ -39,7 +39,9 @@ public static partial class ClosedStart
 
     /// <summary>The folder of the .NET runtime, if the environment names one. Null for a program that is compiled ahead of time, which loads none.</summary>
     public static string? Runtime =>
-        File.Exists(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "libcoreclr.so")) ? Environment.GetEnvironmentVariable(RuntimeVariable) : null;
+        File.Exists(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "System.Private.CoreLib.dll"))
+            ? Environment.GetEnvironmentVariable(RuntimeVariable)
+            : null;
 
     /// <summary>Returns the environment that the launcher passes on.</summary>
     public static IReadOnlyDictionary<string, string> CleanEnvironment()

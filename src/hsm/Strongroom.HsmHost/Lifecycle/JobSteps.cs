@@ -49,7 +49,7 @@ internal sealed class JobSteps(StateDirectory state, RunningHsm running, RootOfT
             throw new NotNowException($"this HSM still sends to another receiver named {receiver.Name}. Restart it first");
         }
 
-        // The socket's time tells the machine that the HSM runs with the file's settings.
+        // The socket's time shows that the HSM runs with the file's settings.
         if (Format(written with { Store = "" }) == Format(state.Hsm with { Store = "", RootOfTrust = written.RootOfTrust }))
         {
             File.SetLastWriteTimeUtc(state.ControlSocket, DateTime.UtcNow);

@@ -33,7 +33,7 @@ internal sealed class RootOfTrustSteps(
             cancel
         );
 
-    /// <summary>This HSM's part of an approved job. Admins alone must not get shares that open the backups, so the holders must have agreed at any HSM.</summary>
+    /// <summary>This HSM's part of an approved job. Without the holders, admins must not get shares that open the backups, so the holders must have agreed at any HSM.</summary>
     public async Task ReplaceSharesAsync(string shareSet, CancellationToken cancel)
     {
         if (trust.Current is not { Described.Shares.Set: var present } || trust.Current.Kind.HasPassphrase())

@@ -55,6 +55,9 @@ public static partial class ServiceUnit
         return isMainProcess ? UnitOf(ProcFiles.ReadControlGroups(pid)) : null;
     }
 
+    /// <summary>Returns the text of the units of the service that this process runs. Empty if it is not the main process of a service.</summary>
+    public static string ReadOwnUnits() => Of(Environment.ProcessId) is null ? "" : SystemdFiles.ReadUnits("strongroom*.service");
+
     /// <summary>Whether the command that runs now belongs to a service, for example as its <c>ExecStop</c>.</summary>
     public static bool IsOurs(string service) => UnitOf(ProcFiles.ReadOwnControlGroups()) == service;
 

@@ -173,9 +173,12 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
         Screen.Done($"{admin} has approved request {request.Number}{result}");
         if (PendingRequests.WaitOf(after) is { } text)
         {
-            Screen.Line($"The {text}.{(after is { Question: not "", Answer: "" } ? " The admin who has the identity CAs adds --ceremony FOLDER." : "")}");
+            Screen.Line($"The {text}.{(after is { Question: not "", Answer: "" } ? HowToCertify(request) : "")}");
         }
     }
+
+    private static string HowToCertify(WirePendingRequest request) =>
+        $" The admin who has the identity CAs adds --ceremony FOLDER{(RenewalRequest.Find(request) is { WithCluster: true } ? " and --ca FOLDER" : "")}.";
 
     private async Task<(string Answer, string Result)> CertifyAsync(
         HsmClient client,

@@ -212,6 +212,7 @@ internal static class SupervisorCommands
         // The loop is for a command that starts one at the same time.
         var control = new SupervisorControl(layout);
         var isService = Environment.ProcessId == 1 || ServiceUnit.Of(Environment.ProcessId) is not null;
+        var units = ServiceUnit.ReadOwnUnits();
         _ = isService && await control.YieldToServiceAsync(cancel);
         try
         {
@@ -219,7 +220,7 @@ internal static class SupervisorCommands
             {
                 if (await supervisor.RunAsync())
                 {
-                    return supervisor.MustRenew ? throw new RefusalException(RenewedProcess.Run("supervise", "--dir", layout.Root)) : 0;
+                    return supervisor.MustRenew ? await RenewAsync(layout, units) : 0;
                 }
             } while (isService && await control.YieldToServiceAsync(cancel));
         }
@@ -229,5 +230,17 @@ internal static class SupervisorCommands
             return 1;
         }
         return AnotherRuns;
+    }
+
+    // A changed unit takes effect only when systemd starts the process. It does that after a failure, and leaves the HSMs running.
+    private static async Task<int> RenewAsync(Layout layout, string unitsAtStart)
+    {
+        if (ServiceUnit.ReadOwnUnits() == unitsAtStart)
+        {
+            throw new RefusalException(RenewedProcess.Run("supervise", "--dir", layout.Root));
+        }
+
+        await Console.Error.WriteLineAsync("The units have changed, so systemd must start the supervisor again.");
+        return 1;
     }
 }

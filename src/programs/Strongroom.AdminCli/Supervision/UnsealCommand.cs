@@ -88,7 +88,7 @@ internal static class UnsealCommand
         var after = await reader.ReadAsync(cancel);
         StatusCommand.Show(after);
 
-        // Each holder may run the command alone, and released scripts expect the exit code 0 then.
+        // Each holder may run the command separately, and released scripts expect the exit code 0 then.
         var left = after.Hsms.Except(zeroized).Where(hsm => hsm.State == HsmRunState.Sealed).ToArray();
         foreach (var hsm in left)
         {

@@ -140,8 +140,7 @@ ADDRESS = Chain(
             lambda scene, machine: shows("status", rf"^c .*{NEW_ADDRESS} +(voter|leader) +active +ok")(scene, machine) and serves(scene, machine),
             "--address 10.0.0.99",
             needs_approval=True,
-            # The HSM moves first, because it must open the request.
-            keeps="c/strongroom/ cluster-",
+            keeps="c/strongroom/clusters/",
             on="c",
             within=SETTINGS,
             before=add_address,

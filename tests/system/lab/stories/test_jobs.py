@@ -6,7 +6,7 @@ from checks.load import no_call_fails
 from commands import jobs
 from commands.clusters import follow_machines
 from machines import etcd
-from machines.admins import ADMINS, ALICE, ROOTS
+from machines.admins import ADMINS, ALICE, ROOTS, VAULT
 from machines.lab import BACK_UP, STATUS, Lab, page
 from machines.waiting import wait_for
 from snapshots import Scene, Snapshots
@@ -57,6 +57,30 @@ def test_upgrade_needs_the_holders_on_each_machine_if_the_hand_over_is_forbidden
     lab["c"].run("strongroom job continue", lab.shares)
     assert all(jobs.runs_installed_code(scene, lab[name]) for name in "abc")
     scene.settle()
+
+
+def test_shares_are_replaced_after_wrong_shares_and_a_cancelled_job(scene: Scene) -> None:
+    lab, line = scene.lab, f"strongroom {jobs.SHARES.line}"
+    jobs.SHARES.before(scene)
+    result = lab.admins.attempt(lab["a"], line.replace("both-shares", "shares/share-1-*"))
+    assert result.code == 1 and "needs a person on a" in result.text, result.text
+    lab.cut_power("c")
+    assert "stays open" in lab["a"].attempt(line).text
+    lab["a"].run("strongroom job cancel")
+
+    lab.start("c")
+    result = lab.admins.attempt(lab["a"], line)
+    assert result.code == 1 and "needs a person on c" in result.text, result.text
+    lab["c"].run(f"strongroom job continue <{VAULT}/both-shares")
+    assert all(jobs.has_new_shares(scene, lab[name]) for name in "abc")
+    assert "Nothing was replaced" in lab["b"].run(line)
+
+
+def test_machine_serves_at_its_old_address_until_admins_approve_the_new_one(scene: Scene) -> None:
+    c = scene.lab["c"]
+    jobs.add_address(scene)
+    c.assert_refuses(f"strongroom {jobs.SET_ADDRESS}", "waits for 2 admins")
+    assert jobs.NEW_ADDRESS not in c.run("ss --listening --tcp --numeric")
 
 
 def test_removal_of_a_lost_machine_finishes_a_job(scene: Scene) -> None:

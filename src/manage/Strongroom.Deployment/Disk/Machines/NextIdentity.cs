@@ -7,7 +7,7 @@ internal sealed class NextIdentity(MemberFiles files)
 {
     private const string KeyBeginning = "-----BEGIN PRIVATE KEY";
 
-    /// <summary>Whether the change has begun. The servers then leave the member of etcd alone.</summary>
+    /// <summary>Whether the change has begun. The servers then don't repair the member of etcd.</summary>
     public bool IsInUse => File.Exists(MarkFile);
 
     /// <summary>The address that the machine had when the change began, and its next one. Null if there is no next identity.</summary>

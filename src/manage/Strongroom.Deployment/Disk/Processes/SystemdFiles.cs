@@ -18,6 +18,10 @@ internal static class SystemdFiles
     public static bool IsEnabled(string unit) =>
         IsBooted && Directory.Exists(OwnUnits) && Directory.EnumerateDirectories(OwnUnits, "*.wants").Any(wants => File.Exists(Path.Combine(wants, unit)));
 
+    /// <summary>Returns the text of all units whose names match.</summary>
+    public static string ReadUnits(string pattern) =>
+        string.Concat(UnitFolders.Where(Directory.Exists).SelectMany(folder => Directory.GetFiles(folder, pattern).Order()).Select(ReadText));
+
     /// <summary>Returns the credential's path, or null if the folder does not have it.</summary>
     public static string? FindCredential(string folder, string name)
     {

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Disk.Processes;
 using Strongroom.Deployment.Health.Status;
@@ -7,6 +6,7 @@ using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Machines.MovingToEtcd;
 using Strongroom.Deployment.Processes;
+using Strongroom.Deployment.Servers.Endpoint;
 
 namespace Strongroom.Deployment.Health.Rules;
 
@@ -22,6 +22,9 @@ public sealed record HostFacts
 
     /// <summary>The address of an HSM that is down, or of the member of etcd, if no network interface has it.</summary>
     public string? LostAddress { get; init; }
+
+    /// <summary>Whether this machine has a member of etcd that Strongroom runs.</summary>
+    public bool IsMember { get; init; }
 
     /// <summary>The commands that move the endpoint. Null unless it is on loopback although the cluster has other machines.</summary>
     public string? ToMoveEndpoint { get; init; }
@@ -47,11 +50,11 @@ public sealed record HostFacts
             IsDiskFull = disk.IsFull,
             WriteFault = DeploymentFile.FindWriteFault(layout),
             LostAddress = addresses.FirstOrDefault(IsLost),
+            IsMember = list is not null,
             ToMoveEndpoint = isShared && StoreMove.ToMoveEndpoint(layout, list!.Member.Address) is [_, ..] commands ? string.Join('\n', commands) : null,
             IsServersUnitStopped = status.AreServersSilent && hasUnit && UnixUser.Listening(LauncherUnit.OfServers(layout).SocketPath) is null,
         };
     }
 
-    private static bool IsLost(string? address) =>
-        IPAddress.TryParse(address, out var parsed) && HsmAddress.TryBind(parsed, 0) is { SocketErrorCode: SocketError.AddressNotAvailable };
+    private static bool IsLost(string? address) => IPAddress.TryParse(address, out var parsed) && !ListenAddress.IsOwn(parsed);
 }

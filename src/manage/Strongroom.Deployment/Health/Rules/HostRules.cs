@@ -52,7 +52,7 @@ internal static class HostRules
 
         if (host.LostAddress is { } address)
         {
-            var otherwise = status.Machines is null
+            var otherwise = !host.IsMember
                 ? "If it must keep the new one, move each HSM there with `strongroom hsm set-address`."
                 : $"If it is a clone, switch it off. If it must keep the new address, run:\n{OwnCommand.Of("machine set-address", "--dir", status.Directory)} --address IP";
             yield return new(

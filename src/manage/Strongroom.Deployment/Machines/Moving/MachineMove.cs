@@ -46,7 +46,8 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
 
     public async Task RunAsync(CancellationToken cancel)
     {
-        // The only machine can't read its store before its member has moved. Any other must move its HSM first, to open the request.
+        // A machine that still serves at its old address changes nothing before the approval.
+        // Otherwise it must move its HSM first, to open the request. The only machine must also move its member, to read its store.
         var member = new MemberMove(layout, _next, address, Time);
         ProcedureStep[] alone =
         [
@@ -68,6 +69,7 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
         [
             Prepare("create a certificate for the new address", () => _next.Create(List.Member, address))
                 .Unless(() => _next.Addresses?.To == address.ToString()),
+            Ensure("wait for the admins at the old address", AwaitApprovalsAsync).Unless(HasLeftOldAddress).WithoutTurn(),
             .. Others is [] ? alone : withOthers,
             Change("finish the change", _next.Delete),
         ];
@@ -87,6 +89,9 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
         progress.Line("Next, give the load balancer the new address. Programs that use the HSMs directly find it by themselves.");
         progress.Command(OwnCommand.In(layout, "config haproxy"));
     }
+
+    private bool HasLeftOldAddress() =>
+        _next.IsInUse || !ListenAddress.IsOwn(IPAddress.Parse(Former)) || ListHsmsAt(Former).Any(hsm => HsmSettings.ReadAddress(layout, hsm.Id) != Former);
 
     private ProcedureStep[] MoveServices() =>
         [Change("move the endpoint", () => MoveEndpoint(Former, address)), Change("move the HSM", cancel => MoveHsmsAsync(Former, address, cancel))];

@@ -1,6 +1,6 @@
 namespace Strongroom.Deployment.Procedures.Jobs;
 
-/// <summary>What the machines do in one kind of job.</summary>
+/// <summary>The steps of the machines in one kind of job.</summary>
 /// <param name="Command">The command that opens it.</param>
 /// <param name="Rounds">The steps of a member in each round. All members try a change in one round before any makes it in the next.</param>
 internal sealed record JobKind(string Name, string Command, params Func<JobTurn, ProcedureStep[]>[] Rounds)
@@ -12,7 +12,7 @@ internal sealed record JobKind(string Name, string Command, params Func<JobTurn,
         new(JobNames.Certificates, "certificate renew", CertificateJob.Install),
         new(JobNames.Repository, "backup move", RepositoryJob.Probe, RepositoryJob.Move)
         {
-            UntilDone = "Keep the former repository until every machine has copied its backups.",
+            UntilDone = "Once one machine uses the new repository, all follow it. Keep the former one until every machine has copied its backups.",
         },
         new(JobNames.Receiver, "audit add-receiver", ReceiverJob.Probe, ReceiverJob.Add),
     ];

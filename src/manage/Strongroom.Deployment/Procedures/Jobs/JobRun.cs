@@ -44,7 +44,7 @@ public sealed class JobRun(Layout layout, DeployedCluster cluster, IHsmCommands 
         progress.Done($"the job {job.Name} is cancelled");
         if (left is not [])
         {
-            progress.Line($"It has not changed {JobProgress.TitlesOf(left)}. {JobKind.Find(job.Name)?.UntilDone}".TrimEnd());
+            progress.Line($"These have not done their parts: {JobProgress.TitlesOf(left)}. {JobKind.Find(job.Name)?.UntilDone}".TrimEnd());
         }
     }
 
@@ -89,14 +89,18 @@ public sealed class JobRun(Layout layout, DeployedCluster cluster, IHsmCommands 
         Records.Resume(job);
         var (worker, view) = (new JobWorker(layout, cluster, Records, commands, progress), new JobView(layout, progress));
         FileStream? held = null;
+
+        // If a part needs a person after this command has asked for the secrets, they were wrong. A pipe has no others.
+        var mayAsk = commands.Source != SecretSource.None;
         try
         {
             for (var idle = new PollTimer(AwayAfter) { Interval = Interval }; await ObserveAsync(job, cancel) is { } seen; )
             {
                 held ??= JobLock.TryTake(layout);
                 view.Show(seen);
-                view.RequireProgress(seen, mayAskHere: commands.Source != SecretSource.None, isPatienceOver: idle.IsOver);
+                view.RequireProgress(seen, mayAskHere: mayAsk, isPatienceOver: idle.IsOver);
                 var hasWorked = held is not null && await worker.StepAsync(seen, cancel);
+                mayAsk &= !hasWorked;
                 await (hasWorked ? Task.CompletedTask : idle.PauseAsync(cancel));
                 idle = hasWorked || seen.Next is { Serves: true } ? new(AwayAfter) { Interval = Interval } : idle;
             }

@@ -37,6 +37,7 @@ public static class RepositoryJob
         await new ManualBackups(run.Layout).StoreAsync(run.Cluster, run.Progress, TimeProvider.System, cancel);
         if (former.Store != store.Store)
         {
+            run.Progress.Line($"Correct your checklist: a restore now needs --from {store.Store}. The former repository gets no new backups.");
             run.Progress.Line($"Backups of lost or removed machines are not copied. Keep {former.Store} while you need those.");
         }
     }

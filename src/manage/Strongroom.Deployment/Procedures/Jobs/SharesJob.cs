@@ -1,6 +1,8 @@
 using System.Text.Json.Nodes;
+using Strongroom.Client;
 using Strongroom.Deployment.Backups.Creation;
 using Strongroom.Deployment.Disk.Hsms;
+using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Hsms.ChangingRootOfTrust;
 using Strongroom.Deployment.Procedures.Reporting;
@@ -31,6 +33,13 @@ public static class SharesJob
             );
         }
 
+        if (run.FindOpen(JobNames.Shares) is null && await HaveAllAsync(run, id, cancel))
+        {
+            run.Progress.Warning($"Nothing was replaced, because every HSM already has set {id}. Its shares still open the cluster. To create other shares:");
+            run.Progress.Command(OwnCommand.Of("ceremony shares --help"));
+            return;
+        }
+
         await run.RunAsync(JobNames.Shares, new JsonObject { [SetMember] = set }, cancel);
         run.Progress.Done($"every HSM of {run.Cluster.Cluster} has set {id}, and the cluster key is replaced");
         await new ManualBackups(run.Layout).TryStoreAsync(run.Cluster, run.Progress, TimeProvider.System, cancel);
@@ -42,19 +51,34 @@ public static class SharesJob
         var (set, state) = ((string)turn.Job.ParseArguments()[SetMember]!, turn.Layout.Hsm(turn.Hsm.Id));
         return
         [
-            Change("ask the share holders", AskHoldersAsync)
-                .Unless(() => turn.Hsm.Hsm != turn.Job.First || RootOfTrustFiles.SetOf(state) == (string?)JsonNode.Parse(set)!["id"]),
-            Change("replace the shares", turn.RunInHsmAsync),
+            Change("ask the share holders", cancel => AskHoldersAsync("", cancel)).Unless(() => turn.Hsm.Hsm != turn.Job.First || HasSet()),
+            Change("replace the shares", ReplaceAsync),
             Ensure("wait for the new cluster key", cancel =>
                 new RootOfTrustChange(turn.Layout, turn.Commands, turn.Progress, TimeProvider.System).AwaitFinishedAsync(turn.Hsm, cancel)
             ),
         ];
 
-        async Task AskHoldersAsync(CancellationToken cancel)
+        bool HasSet() => RootOfTrustFiles.SetOf(state) == (string?)JsonNode.Parse(set)!["id"];
+
+        // The first HSM has not asked the holders if it had the set from a cancelled job, or if its machine was removed.
+        async Task ReplaceAsync(CancellationToken cancel)
+        {
+            try
+            {
+                await turn.RunInHsmAsync(cancel);
+            }
+            catch (HsmRefusedException refused) when (!HasSet())
+            {
+                await AskHoldersAsync($"The HSM has refused, because {refused.Cause}. ", cancel);
+                await turn.RunInHsmAsync(cancel);
+            }
+        }
+
+        async Task AskHoldersAsync(string cause, CancellationToken cancel)
         {
             if (turn.Commands.Source == SecretSource.None)
             {
-                throw new RefusalException("The holders of both sets must enter their shares.", Problem.NeedsPerson);
+                throw new RefusalException($"{cause}The holders of both sets must enter their shares.", Problem.NeedsPerson);
             }
 
             string[] arguments = ["set-root-of-trust", "--state", state, "--shares", "--share-set", RootOfTrustFiles.WriteNextSet(turn.Layout, set)];
@@ -63,5 +87,12 @@ public static class SharesJob
                 throw new RefusalException($"{turn.Hsm.Hsm} has not accepted the shares.", Problem.NeedsPerson);
             }
         }
+    }
+
+    private static async Task<bool> HaveAllAsync(JobRun run, string id, CancellationToken cancel)
+    {
+        var elsewhere = (await new StatusReader(run.Layout, TimeProvider.System).ReadAsync(cancel)).Elsewhere;
+        var others = elsewhere.Where(hsm => hsm.Probe is null || hsm.Probe.Cluster == run.Cluster.Cluster).Select(hsm => hsm.Probe?.ShareSet);
+        return run.Records.OwnHsms.Select(hsm => RootOfTrustFiles.SetOf(run.Layout.Hsm(hsm.Id))).Concat(others).All(set => set == id);
     }
 }

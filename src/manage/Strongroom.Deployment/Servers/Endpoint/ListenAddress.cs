@@ -47,9 +47,11 @@ public static class ListenAddress
     /// <exception cref="RefusalException">The address does not belong to this machine.</exception>
     public static void RequireOwn(IPAddress address)
     {
-        if (HsmAddress.TryBind(address, 0)?.SocketErrorCode == SocketError.AddressNotAvailable)
+        if (!IsOwn(address))
         {
             throw new RefusalException($"{address} is not an address of this machine.");
         }
     }
+
+    internal static bool IsOwn(IPAddress address) => HsmAddress.TryBind(address, 0)?.SocketErrorCode != SocketError.AddressNotAvailable;
 }

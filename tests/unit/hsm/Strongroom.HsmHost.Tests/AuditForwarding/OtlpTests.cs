@@ -5,6 +5,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Strongroom.Audit;
+using Strongroom.AuditReceivers;
 
 namespace Strongroom.HsmHost.AuditForwarding;
 
@@ -28,6 +29,26 @@ public sealed class OtlpTests(TestHsm hsm) : IClassFixture<TestHsm>, IAsyncDispo
 
         _authority.Dispose();
         _folder.Dispose();
+    }
+
+    [Fact]
+    public async Task Probe_fails_during_an_outage_and_sends_no_record()
+    {
+        var cancel = TestContext.Current.CancellationToken;
+        await StartAsync();
+        await File.WriteAllTextAsync(_folder.File("ca.pem"), _authority.Pem, cancel);
+        var settings = new ForwardSettings
+        {
+            Kind = ForwardKind.Otlp,
+            To = $"https://{_address}:4318/v1/logs",
+            Ca = _folder.File("ca.pem"),
+        };
+        await using var receiver = settings.Connect(("strongroom", "1"));
+
+        await Assert.ThrowsAsync<IOException>(() => receiver.ProbeAsync(cancel));
+        await receiver.ProbeAsync(cancel);
+
+        Assert.Equal(0, Assert.Single(_requests).GetProperty("resourceLogs").GetArrayLength());
     }
 
     [Fact]

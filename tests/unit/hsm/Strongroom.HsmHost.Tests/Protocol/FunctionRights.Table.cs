@@ -158,7 +158,7 @@ internal static class FunctionRights
         Alone(null, "only the HSM's root of trust opens the backup", Backup, BackupWithKms, BackupCopy),
         Alone(null, "the restored store is served only after AcceptStore", Restore, RestoreWithKms, SkipEpochs),
         Alone(null, "it needs the keys of the HSM's own roots, and gives no new right", RenewIdentity),
-        Alone(null, "the key goes only to a program that root alone can change: see HandOverTests", Restart),
+        Alone(null, "the key goes only to a program that only root can change: see HandOverTests", Restart),
         Alone(null, "admins have approved the job's record: see JobRulesTests", RunJob),
         Alone(null, "the administrator of the host can also delete the HSM's files", Erase, Zeroize),
     ];
