@@ -48,6 +48,11 @@ END
 for setting in approve-rights=off named-approvals=off wrap-with-trusted=off trusted-gcm-unwrap=on short-wrap-tags=on auto-join=on; do
     CLOUDHSM_ROLE=admin CLOUDHSM_PIN="alice:$(cat alice.secret)" refused '[Qq]uorum|approv' cloudhsm-cli cluster setting set "--${setting%=*}" "${setting#*=}"
 done
+
+# Only 32 requests can wait.
+strongroom approve --key vault/admins/alice.key --key-passphrase-file alice.secret >said 2>&1 || true
+mapfile -t options < <(grep -oP ', code \K[0-9-]+' said | sed 's/^/--reject=/')
+strongroom approve --key vault/admins/alice.key --key-passphrase-file alice.secret "${options[@]}" >said
 refused 'waits for 2' strongroom iam key create --user web
 approve alice
 refused 'waits for 1' strongroom iam key create --user web

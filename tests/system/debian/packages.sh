@@ -12,16 +12,18 @@ sign() { token --sign --mechanism ECDSA-SHA256 --id 42 --input-file /etc/hostnam
 
 hsm_process() { grep -lsx strongroom-hsm /proc/[0-9]*/comm; }
 
+is_outdated() { grep 'these processes still run code.*supervisor' <<<"$(as_owner strongroom status --dir "$dir" 2>&1)"; }
+
 upgrade() { # a later version of each package, with the same files
     local package tree=/tmp/later
     for package in strongroom-pkcs11 strongroom-client strongroom; do
         rm -rf "$tree" && dpkg-deb -R "$made/$package"_*.deb "$tree" && sed -i -E 's/^Version: .*/&.1/; s/\(= ([^)]+)\)/(= \1.1)/g' "$tree/DEBIAN/control" &&
             dpkg-deb --root-owner-group -Znone --build "$tree" "/tmp/$package.deb" >/dev/null || return 1
     done
-    local hsm supervisor
-    hsm=$(hsm_process) supervisor=$(cat "$dir/supervisor.pid")
-    # `up` replaces the supervisor and the servers; the HSM goes on until it is restarted.
-    dpkg -i /tmp/strongroom*.deb && sign && as_owner strongroom up --dir "$dir" && [ -n "$hsm" ] && [ "$hsm" = "$(hsm_process)" ] && [ "$supervisor" != "$(cat "$dir/supervisor.pid")" ] && sign && as_owner strongroom stop --dir "$dir" && as_owner strongroom up --dir "$dir" && sign
+    local hsm
+    hsm=$(hsm_process)
+    # `up` replaces the code of the supervisor and the servers; the HSM goes on until it is restarted.
+    dpkg -i /tmp/strongroom*.deb && sign && is_outdated && as_owner strongroom up --dir "$dir" && [ -n "$hsm" ] && [ "$hsm" = "$(hsm_process)" ] && ! is_outdated && sign && as_owner strongroom stop --dir "$dir" && as_owner strongroom up --dir "$dir" && sign
 }
 
 upgrade_from_0_9() { # there, `strongroom` was in the server's package

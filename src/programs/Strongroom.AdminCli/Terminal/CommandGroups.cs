@@ -14,7 +14,6 @@ internal static class CommandGroups
         ("approve", "Approve a request as an admin"),
         ("status", "Show what runs, and what needs attention"),
         ("doctor", "Check this machine, and say how to fix each fault"),
-        ("upgrade", "Restart all machines into the installed version"),
         ("backup", "Create, list and test backups"),
         ("restore", "Restore a cluster from a backup"),
         ("app", "Manage the credentials of applications"),
@@ -22,8 +21,8 @@ internal static class CommandGroups
 
     private static readonly (string Title, string Names)[] Groups =
     [
-        ("Run", "dev up stop ready logs console config connect usage"),
-        ("Clusters", "machine cluster hsm store fips ceremony shares certificate job apply"),
+        ("Run", "dev up stop ready logs upgrade job console config connect usage"),
+        ("Clusters", "machine cluster hsm store fips ceremony shares certificate apply"),
         ("Control", "admin user quorum setting key"),
         ("APIs", "endpoint iam kms xks vault kmip volume migrate"),
         ("Audit", "trail audit evidence"),

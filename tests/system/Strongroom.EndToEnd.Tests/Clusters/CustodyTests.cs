@@ -18,7 +18,8 @@ public sealed class CustodyTests
             .Run(
                 "bash",
                 [Path.Combine(Programs.Repository, "tests", "system", "custody", script), deployment.Dir, scratch.Folder],
-                new Dictionary<string, string> { ["PATH"] = $"{Path.Combine(Programs.Repository, "artifacts", "strongroom")}:/usr/bin:/bin" }
+                new Dictionary<string, string> { ["PATH"] = $"{Path.Combine(Programs.Repository, "artifacts", "strongroom")}:/usr/bin:/bin" },
+                within: TimeSpan.FromMinutes(20)
             )
             .MustSucceed();
     }

@@ -80,6 +80,9 @@ class Machine:
     def __init__(self, lab: Path, name: str) -> None:
         self.name = name
         self.address = ADDRESSES[name]
+
+        # The address to which admins send approvals of this machine's requests, if that is not its own.
+        self.approved_at = ""
         self.disk = lab / name
         self.dir = "/srv/strongroom"
         self.programs = PROGRAMS
@@ -155,9 +158,9 @@ class Machine:
         self.run("cd .programs; for file in strongroom strongroom-hsm; do cp -p $file $file.new && mv $file.new $file; done")
 
     def add_address(self, address: str) -> None:
-        """Further commands use it as the machine's address, also after a boot."""
+        """Further commands use it as the machine's address, also after a boot. Its HSM serves there only after an approval."""
         self.run(f"ip address add {address}/24 dev eth0")
-        self.address = address
+        self.address, self.approved_at = address, ADDRESSES["a"]
 
     def drop(self, *rules: str) -> None:
         """Drops the arriving packets that match one of these rules of nftables. A call without rules ends that."""

@@ -57,7 +57,7 @@ def test_one_machine_grows_to_three(lab: Lab, snapshots: Snapshots) -> None:
     assert_kept(lab, scene.promises, starting=STARTING)
 
     a.assert_refuses(f"strongroom hsm add {ROOTS}", "loopback address")
-    a.assert_refuses("strongroom hsm set-address --address 10.0.0.99", "which can't change")
+    a.assert_refuses("strongroom hsm set-address --address 10.0.0.99", "machine set-address")
 
 
 def test_move_takes_the_endpoint_off_loopback(lab: Lab, snapshots: Snapshots) -> None:
