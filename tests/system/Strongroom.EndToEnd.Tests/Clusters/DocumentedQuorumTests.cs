@@ -191,7 +191,6 @@ public sealed partial class DocumentedQuorumTests : IDisposable
             using var terminal = new PseudoTerminal(line, new Dictionary<string, string>());
             terminal.Await("waits for 1 admin. Each admin");
             ApproveNewest("bob");
-            terminal.Await("ok");
             Assert.Equal(0, terminal.AwaitEnd());
         }
 

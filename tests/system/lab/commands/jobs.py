@@ -140,7 +140,7 @@ ADDRESS = Chain(
             lambda scene, machine: shows("status", rf"^c .*{NEW_ADDRESS} +(voter|leader) +active +ok")(scene, machine) and serves(scene, machine),
             "--address 10.0.0.99",
             needs_approval=True,
-            keeps="c/strongroom/clusters/",
+            keeps="c/strongroom/clusters/ c/strongroom/journal.json",
             on="c",
             within=SETTINGS,
             before=add_address,

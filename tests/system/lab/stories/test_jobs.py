@@ -115,7 +115,7 @@ def test_only_machine_changes_its_address(lab: Lab, snapshots: Snapshots) -> Non
     lab.cut_power("a")
     lab["a"].address = jobs.NEW_ADDRESS
     lab.power_on("a")
-    lab.admins.run(lab["a"], f"strongroom {jobs.SET_ADDRESS}", lab.shares)
+    assert "--update-from" in lab.admins.run(lab["a"], f"strongroom {jobs.SET_ADDRESS}", lab.shares)
     lab.restart("a")
     lab.wait_until_healthy()
     lab["b"].boot()

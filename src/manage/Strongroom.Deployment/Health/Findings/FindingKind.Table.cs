@@ -550,7 +550,7 @@ public sealed partial record FindingKind
         Warning(
             "share-sets-differ",
             "The HSMs of a cluster have different sets of shares.",
-            "Keep all shares. Run `strongroom hsm set-root-of-trust --share-set FOLDER` for each HSM that has the old set.",
+            "Keep all shares. Run `strongroom shares replace --share-set FOLDER` on a machine that has the old set.",
             isShared: true
         );
     public static FindingKind FewApprovers { get; } =

@@ -86,6 +86,14 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
             cancel
         );
         progress.Done($"{List.Member.Name} serves at {address}");
+        if (Others is [])
+        {
+            progress.Warning("Clients and admins on other computers know only the old address. Write a new bundle:");
+            progress.Command(OwnCommand.In(layout, "app bundle", "--out", "new.bundle"));
+            progress.Line("Then each of them adds `--update-from new.bundle` to `strongroom connect` or `strongroom approve`.");
+            return;
+        }
+
         progress.Line("Next, give the load balancer the new address. Programs that use the HSMs directly find it by themselves.");
         progress.Command(OwnCommand.In(layout, "config haproxy"));
     }
