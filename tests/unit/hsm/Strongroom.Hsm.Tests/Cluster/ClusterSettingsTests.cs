@@ -88,6 +88,7 @@ public sealed class ClusterSettingsTests
                 ("approve-rights", "off"),
                 ("named-approvals", "off"),
                 ("password-approvals", "on"),
+                ("restart-unsealed", "on"),
                 ("local-socket", "on"),
             ],
             hsm.Module.Cluster.ListSettings(alice.Caller).Value
@@ -100,6 +101,7 @@ public sealed class ClusterSettingsTests
                 ("approve-rights", "off"),
                 ("named-approvals", "off"),
                 ("password-approvals", "on"),
+                ("restart-unsealed", "on"),
                 ("local-socket", "on"),
             ],
             hsm.Module.Cluster.ListSettings(hsm.Nobody().Caller).Value
