@@ -7,7 +7,7 @@ using Strongroom.Store.Heads;
 namespace Strongroom.HsmHost.Lifecycle;
 
 /// <summary>
-/// The root key that an HSM gets from its own earlier program, with what that program knew. The HSM's user can change all files during the restart. So the
+/// An HSM gets this from its own earlier program: the root key, and the facts that it knew. The HSM's user can change all files during the restart. So the
 /// key opens the HSM only if the files agree with these facts.
 /// </summary>
 internal sealed class HandedKey : IDisposable

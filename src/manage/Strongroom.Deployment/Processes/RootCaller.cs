@@ -3,7 +3,7 @@ using System.IO.Pipes;
 
 namespace Strongroom.Deployment.Processes;
 
-/// <summary>What a command can ask of the process in which root has started it.</summary>
+/// <summary>The steps that a command can request from the process that root has started.</summary>
 public enum RootRequest : byte
 {
     StartService = (byte)'s',

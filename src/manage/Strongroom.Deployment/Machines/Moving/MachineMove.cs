@@ -54,7 +54,7 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
             Change("move the member of etcd", member.MoveSoleAsync),
             .. MoveServices(),
             .. Approve(),
-            Change("tell the cluster", CommitAsync),
+            Change("store the new address", CommitAsync),
         ];
         ProcedureStep[] withOthers =
         [
@@ -62,7 +62,7 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
             .. Approve(),
             Ensure("check the other machines", RequireOthersAsync).Unless(() => _next.IsInUse),
             Change("take the member out of etcd", member.LeaveAsync).Unless(IsCommittedAsync),
-            Change("tell the other machines", CommitAsync).Unless(IsCommittedAsync),
+            Change("store the new address", CommitAsync).Unless(IsCommittedAsync),
             Change("install the new certificate", member.SwitchAsync),
         ];
         ProcedureStep[] changes =
