@@ -93,6 +93,7 @@ internal sealed class NetworkServers : IDisposable
             ("the endpoint", _endpoint.RunAsync),
             ("the KMS", kms.RunAsync),
             ("fetching the issuers' keys", ending => _endpoint.Issuers.RunAsync(() => kms.Status.IsServing, onlyUsed: development is not null, ending)),
+            ("sharing the uses of access keys", ending => new SharedKeyUses(files.Records).RunAsync(() => kms.Status.IsServing, time, ending)),
             ("the external key store proxy", xks.RunAsync),
             ("the server for Vault's clients", vault.RunAsync),
             ("the KMIP server", kmip.RunAsync),

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
 using Strongroom.Aws.Identities;
-using Strongroom.Aws.Records;
 
 namespace Strongroom.AdminCli.Iam;
 
@@ -46,7 +45,7 @@ internal static class KeyCommands
                 ),
                 CommandLineOptions.Command(
                     "list",
-                    "List the access keys of all users, and when each was last used at this machine's endpoint.",
+                    "List the access keys of all users, and when each was last used.",
                     "strongroom iam key list",
                     ListAsync,
                     CommandLineOptions.Directory,
@@ -116,8 +115,7 @@ internal static class KeyCommands
     private static Task<int> ListAsync(ParseResult parsed, CancellationToken cancel)
     {
         var identities = IamCommand.Open(parsed);
-        var uses = AccessKeyUses.Read(identities.Records.Folder);
-        var unused = identities.Records.Local.Home == RecordHome.SharedKms ? "never at this machine" : "never";
+        var uses = new SharedKeyUses(identities.Records).Read();
         PrintedKey[] keys =
         [
             .. from user in identities.Read().Record.Users
@@ -142,7 +140,7 @@ internal static class KeyCommands
                             key.Account,
                             Day(key.Created),
                             key.Status == "Active" ? new Cell("active", Tone.Good) : new Cell("disabled", Tone.Waiting),
-                            key.LastUsed is { } used ? $"{Day(used)}, {key.LastService}" : unused,
+                            key.LastUsed is { } used ? $"{Day(used)}, {key.LastService}" : "never",
                         }
                     ),
                 ]

@@ -7,7 +7,6 @@ namespace Strongroom.Aws.Iam;
 
 /// <summary>The output of each operation of the IAM API.</summary>
 /// <param name="found">Has the identities after the operation.</param>
-/// <param name="records">Their folder has this machine's <see cref="AccessKeyUses"/>.</param>
 internal sealed class IamAnswers(AwsCall call, IdentityCall found, DeploymentRecords records)
 {
     private const int DefaultPage = 100;
@@ -100,16 +99,7 @@ internal sealed class IamAnswers(AwsCall call, IdentityCall found, DeploymentRec
     private JsonObject LastUse(string keyId)
     {
         var owner = _all.FindOwner(found.Account, keyId) ?? throw IdentityException.Missing($"The Access Key with id {keyId} cannot be found.");
-        if (records.Local.Home == RecordHome.SharedKms)
-        {
-            // A script would delete a key that is in use at another machine.
-            throw new AwsException(
-                "InvalidAction",
-                "The cluster has several machines, and each knows only the calls that it has answered. Run on each machine: strongroom iam key list"
-            );
-        }
-
-        var use = AccessKeyUses.Read(records.Folder).GetValueOrDefault(keyId);
+        var use = new SharedKeyUses(records).Read().GetValueOrDefault(keyId);
         return new()
         {
             ["UserName"] = owner.Name,

@@ -78,7 +78,7 @@ internal sealed class IdentityDocuments(IdentityStore identities)
 
     private JsonArray Keys(User user)
     {
-        var uses = AccessKeyUses.Read(identities.Records.Folder);
+        var uses = new SharedKeyUses(identities.Records).Read();
         return Members.Array(
             user.Keys.Select(key => new JsonObject
             {

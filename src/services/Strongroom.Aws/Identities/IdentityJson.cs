@@ -11,6 +11,7 @@ namespace Strongroom.Aws.Identities;
 [JsonSerializable(typeof(IdentityRecords.Head))]
 [JsonSerializable(typeof(string[]))]
 [JsonSerializable(typeof(SessionKey))]
+[JsonSerializable(typeof(SharedKeyUses.Entry))]
 [JsonSerializable(typeof(WebIdentity.PublishedKeys))]
 [JsonSerializable(typeof(SessionTokens.Session))]
 [JsonSerializable(typeof(Dictionary<string, AccessKeyUse>))]

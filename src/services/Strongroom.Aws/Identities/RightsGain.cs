@@ -23,6 +23,7 @@ public static class RightsGain
         "managed-policies",
         "oidc-providers",
         "issuer-keys", // Only the servers write these, as copies of what an approved issuer publishes.
+        SharedKeyUses.Folder,
         "session-keys",
         "services",
         "imports",

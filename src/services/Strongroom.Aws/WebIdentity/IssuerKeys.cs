@@ -24,9 +24,6 @@ public sealed class IssuerKeys(IdentityStore identities, TimeProvider time)
     // By PublishedKeys.Source. The dictionary is its own lock.
     private readonly Dictionary<string, Entry> _entries = [];
 
-    /// <summary>Whether one of the deployment's records has an issuer's keys. Any server can fetch these again, so no restore needs them.</summary>
-    public static bool IsRecord(string path) => path.StartsWith($"{PublishedKeys.Kind.Folder}/", StringComparison.Ordinal);
-
     /// <summary>Asks an issuer once. Returns why its keys can't be used, or null.</summary>
     public static async Task<string?> TestAsync(OidcProvider provider) =>
         provider.Keys is null ? (await FetchAsync(provider, null, TimeProvider.System)).Fault : null;

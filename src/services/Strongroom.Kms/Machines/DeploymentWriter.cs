@@ -1,5 +1,4 @@
 using Strongroom.Aws.Records;
-using Strongroom.Aws.WebIdentity;
 using Strongroom.Store;
 
 namespace Strongroom.Kms.Machines;
@@ -53,7 +52,7 @@ internal sealed class DeploymentWriter(RecordStore store)
         if (
             before is { Stage: DeploymentStage.Complete or DeploymentStage.Recovered }
             && writes is not []
-            && writes.All(write => IssuerKeys.IsRecord(write.Path))
+            && writes.All(write => ObservedRecords.Contains(write.Path))
         )
         {
             return DeploymentHead.New(revision, before.Stage);

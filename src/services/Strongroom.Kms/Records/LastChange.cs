@@ -1,12 +1,12 @@
 using System.Text.Json;
-using Strongroom.Aws.WebIdentity;
+using Strongroom.Aws.Records;
 using Strongroom.Kms.Kmip;
 using Strongroom.Store.Commits;
 using Strongroom.Store.Heads;
 
 namespace Strongroom.Kms.Records;
 
-/// <summary>Finds the newest commit that a restore needs. That is every commit, unless it only records when a key or a certificate was used, or an issuer's keys.</summary>
+/// <summary>Finds the newest commit that a restore needs. That is every commit, unless it only records when a key, an access key or a certificate was used, or an issuer's keys.</summary>
 internal sealed class LastChange
 {
     // The KMIP clients by path, without the times of use. Only the thread that applies commits uses this.
@@ -19,7 +19,7 @@ internal sealed class LastChange
     {
         foreach (var change in changes)
         {
-            var isUse = change.Prepared is LastUse || HasIssuerKeys(change) || (change.Path == DeploymentHead.Path && changes.Any(HasIssuerKeys));
+            var isUse = change.Prepared is LastUse || IsObserved(change) || (change.Path == DeploymentHead.Path && changes.Any(IsObserved));
             _clients.Remove(change.Path, out var before);
             if (change.Prepared is KmipClient client)
             {
@@ -34,8 +34,8 @@ internal sealed class LastChange
         }
     }
 
-    private static bool HasIssuerKeys(RecordChange change) =>
-        change.Path.StartsWith(DeploymentHead.Prefix, StringComparison.Ordinal) && IssuerKeys.IsRecord(change.Path[DeploymentHead.Prefix.Length..]);
+    private static bool IsObserved(RecordChange change) =>
+        change.Path.StartsWith(DeploymentHead.Prefix, StringComparison.Ordinal) && ObservedRecords.Contains(change.Path[DeploymentHead.Prefix.Length..]);
 
     private static string WithoutUses(KmipClient client) =>
         JsonSerializer.Serialize(

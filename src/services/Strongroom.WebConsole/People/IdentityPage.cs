@@ -116,7 +116,7 @@ internal static class IdentityPage
                 Id(id),
                 Badge(key.Text("Status")),
                 Time(key.Moment("Created")),
-                key.Moment("LastUsed") is { } used ? Below(Time(used), key.Text("LastService")) : Quiet("No use recorded at this machine"),
+                key.Moment("LastUsed") is { } used ? Below(Time(used), key.Text("LastService")) : Quiet("Never"),
                 Actions(
                     key.Text("Status") == "Active"
                         ? Form.Dialog(

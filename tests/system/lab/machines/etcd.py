@@ -14,7 +14,7 @@ from machines.machine import Machine
 # and the requests that wait for admins.
 BOOKKEEPING = re.compile(
     r"/writers/|/records(/head|/audit/.*|/module/.*|/deployment-head/.*|/deployment/settings/approve-rights|/kms/(holders|renewals)/.*|/uses/.*)?$"
-    r"|/records/deployment/(issuer-keys|servers)/"
+    r"|/records/deployment/(issuer-keys|key-uses|servers)/"
 )
 
 

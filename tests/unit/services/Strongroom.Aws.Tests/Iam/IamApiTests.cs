@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text.Json;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
@@ -151,27 +150,12 @@ public sealed class IamApiTests(IamWorld world) : IClassFixture<IamWorld>
     }
 
     [Fact]
-    public async Task Last_use_of_an_access_key_is_refused_when_there_are_several_machines()
+    public async Task Last_use_of_an_access_key_includes_other_machines()
     {
-        var records = world.Api.Identities.Records;
-        var home = records.Local.Home;
-        await MoveAsync(RecordHome.SharedKms);
-        try
-        {
-            await world.ExpectAsync($"GetAccessKeyLastUsed&AccessKeyId={world.Api.Admin.Id} > InvalidAction");
-        }
-        finally
-        {
-            await MoveAsync(home);
-        }
-
-        // The second server checks the file only every 10 ms.
-        Task MoveAsync(RecordHome next)
-        {
-            records.Update(local => local with { Home = next });
-            var written = Stopwatch.StartNew();
-            return Waiting.UntilAsync(() => written.ElapsedMilliseconds > 50);
-        }
+        var id = (await world.ExpectAsync("CreateUser&UserName=afar\nCreateAccessKey&UserName=afar"))["AccessKeyId"];
+        var use = new AccessKeyUse(DateTimeOffset.UnixEpoch, "kms", "eu-west-1");
+        world.Api.Identities.Records.Change(all => SharedKeyUses.Merge(all, new Dictionary<string, AccessKeyUse> { [id] = use }));
+        await world.ExpectAsync($"GetAccessKeyLastUsed&AccessKeyId={id} > Region=eu-west-1");
     }
 
     [Fact]

@@ -29,16 +29,18 @@ public sealed class RecordSyncTests(KmsWorld world) : IDisposable
         Assert.Equal("UnrecognizedClientException", (await first.CallAsync(added, "ListKeys", [])).Result);
     }
 
-    [Fact]
-    public async Task Keys_of_an_issuer_reach_the_other_server_without_a_new_revision()
+    [Theory]
+    [InlineData("issuer-keys/a")]
+    [InlineData("key-uses/a")]
+    public async Task Observed_record_reaches_the_other_server_without_a_new_revision(string path)
     {
         await using var first = await StartAsync("first");
         await using var second = await StartAsync("second");
         var revision = second.Identities.Records.Local.Revision;
 
-        first.Identities.Records.Change(all => all.Apply([new("issuer-keys/a", "{}"u8.ToArray())]));
+        first.Identities.Records.Change(all => all.Apply([new(path, "{}"u8.ToArray())]));
 
-        Assert.NotNull(second.Identities.Records.ReadNewest().ContentOf("issuer-keys/a"));
+        Assert.NotNull(second.Identities.Records.ReadNewest().ContentOf(path));
         Assert.Equal(revision, second.Identities.Records.Local.Revision);
     }
 

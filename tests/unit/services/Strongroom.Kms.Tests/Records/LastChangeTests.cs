@@ -32,8 +32,9 @@ public sealed class LastChangeTests
 
     [Theory]
     [InlineData("issuer-keys/a", 0ul)]
+    [InlineData("key-uses/a", 0ul)]
     [InlineData("users/a", 1ul)]
-    public void Keys_of_an_issuer_make_no_backup_due(string path, ulong sequence)
+    public void Observed_records_make_no_backup_due(string path, ulong sequence)
     {
         var state = new KmsState(TimeProvider.System);
         state.Apply(

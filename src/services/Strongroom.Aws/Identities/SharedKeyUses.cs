@@ -1,0 +1,78 @@
+using Strongroom.Aws.Records;
+using Strongroom.Files;
+
+namespace Strongroom.Aws.Identities;
+
+/// <summary>
+/// The newest use of each access key at any machine. With several machines, each server copies its
+/// <see cref="AccessKeyUses"/> to the deployment's records.
+/// </summary>
+public sealed class SharedKeyUses(DeploymentRecords records)
+{
+    internal const string Folder = "key-uses";
+
+    // Each write makes all machines rewrite their copy of the records. AWS also records one use in 15 minutes.
+    private static readonly TimeSpan Precision = TimeSpan.FromMinutes(15);
+
+    private static readonly RecordKind<Entry> Kind = new(Folder, IdentityJson.Default.Entry, one => one.AccessKeyId);
+
+    internal sealed record Entry(string AccessKeyId, AccessKeyUse Use);
+
+    /// <summary>Returns the uses by the id of the access key. Another machine's can be 15 minutes too early.</summary>
+    /// <exception cref="IdentityException">The records can't be read.</exception>
+    public IReadOnlyDictionary<string, AccessKeyUse> Read()
+    {
+        var uses = new Dictionary<string, AccessKeyUse>(AccessKeyUses.Read(records.Folder));
+        foreach (var (id, shared) in records.Read().All(Kind))
+        {
+            if (!uses.TryGetValue(id, out var own) || own.Time < shared.Time)
+            {
+                uses[id] = shared;
+            }
+        }
+
+        return uses;
+    }
+
+    /// <param name="canShare">Whether the KMS serves.</param>
+    public Task RunAsync(Func<bool> canShare, TimeProvider time, CancellationToken stop) =>
+        Background.RepeatAsync(
+            TimeSpan.FromMinutes(1),
+            time,
+            cancel => canShare() ? Task.Run(Share, cancel) : Task.CompletedTask,
+            // Records that are missing or can't be changed have findings of their own.
+            failed => failed is IdentityException or IOException or UnauthorizedAccessException,
+            _ => { },
+            stop
+        );
+
+    /// <summary>Stores this machine's newer uses, and deletes those of deleted access keys.</summary>
+    internal void Share()
+    {
+        if (records.Local.Home != RecordHome.SharedKms)
+        {
+            return;
+        }
+
+        var (own, before) = (AccessKeyUses.Read(records.Folder), records.Read());
+        if (before.WritesTo(Merge(before, own)) is not [])
+        {
+            records.Change(all => Merge(all, own));
+        }
+    }
+
+    internal static RecordSet Merge(RecordSet all, IReadOnlyDictionary<string, AccessKeyUse> own)
+    {
+        var keys = (all.Identities()?.Users ?? []).SelectMany(user => user.Keys, (_, key) => key.Id).ToHashSet();
+        var merged = all.Without(Kind, one => !keys.Contains(one.AccessKeyId));
+        foreach (var (id, use) in own.Where(one => keys.Contains(one.Key)))
+        {
+            if (all.Find(Kind, id) is not { } stored || use.Time - stored.Use.Time >= Precision)
+            {
+                merged = merged.With(Kind, new Entry(id, use));
+            }
+        }
+
+        return merged;
+    }
+}
