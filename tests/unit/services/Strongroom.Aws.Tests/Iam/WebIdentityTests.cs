@@ -73,6 +73,8 @@ public sealed class WebIdentityTests(IamWorld world) : IClassFixture<IamWorld>
     [InlineData("{'StringLike':{'localhost:sub':'repo:*'}}")]
     [InlineData("{'StringLike':{'localhost:sub':'repo:acme*'}}")]
     [InlineData("{'StringLike':{'localhost:sub':'project_path:acme*/shop:*'}}")]
+    [InlineData("{'StringLike':{'localhost:sub':'job_project_path:acme*'}}")]
+    [InlineData("{'StringLike':{'localhost:sub':'source_project_path:*'}}")]
     [InlineData("{'StringLike':{'localhost:job_workflow_ref':'acme*'}}")]
     [InlineData("{'StringNotEquals':{'localhost:sub':'pod'}}")]
     [InlineData("{'StringEqualsIfExists':{'localhost:job_workflow_ref':'a'}}")]
@@ -84,6 +86,21 @@ public sealed class WebIdentityTests(IamWorld world) : IClassFixture<IamWorld>
     {
         var assume = AddRole("owner", Trust("{'StringLike':{'localhost:sub':['repo:acme/*','repo:acme@*','system:serviceaccount:shop:*']}}"));
         await world.ExpectAsync(assume + Token("{'sub':'repo:acme/shop:environment:prod'}"));
+    }
+
+    [Theory]
+    [InlineData("gitlab.com", "sub", "job_project_path:acme/*")]
+    [InlineData("gitlab.com", "sub", "job_project_id:7:*")]
+    [InlineData("gitlab.com", "sub", "source_project_path:acme/*")]
+    [InlineData("gitlab.com", "sub", "source_project_id:7:*")]
+    [InlineData("gitlab.com", "job_project_path", "acme/*")]
+    [InlineData("token.actions.githubusercontent.com", "sub", "repo:acme@123/*")]
+    [InlineData("token.actions.githubusercontent.com", "repository_owner_id", "123")]
+    public void Public_issuers_claim_can_name_the_owner(string issuer, string claim, string pattern)
+    {
+        var trust = Trust($"{{'StringLike':{{'localhost:{claim}':'{pattern}'}}}}").Replace("localhost", issuer, StringComparison.Ordinal);
+        world.Run($"PutOpenIDConnectProvider&Url=https://{issuer}&ClientIDList=['us']&Keys={Keys}");
+        Assert.NotNull(world.Run($"CreateRole&RoleName={Guid.NewGuid():N}&PolicyDocument={trust}"));
     }
 
     [Fact]
