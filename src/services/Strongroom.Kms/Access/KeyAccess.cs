@@ -116,7 +116,7 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
     public void Authorise(AwsCall call, string operation, KnownKey key, EncryptionContext? context, string? alias = null)
     {
         call.IsAbout(key.Arn);
-        GrantTokens.Check(state, call);
+        GrantTokens.Check(call);
         if (Refuse(call, operation, key, context, alias) is { } reason)
         {
             throw call.Rights.Denied(OperationRule.Of(operation).Action, key.Arn, reason);

@@ -3,8 +3,8 @@ using System.Text;
 namespace Strongroom.Kms.Grants;
 
 /// <summary>
-/// A grant token identifies a grant. It is not secret. Callers do not need it, because a grant takes effect as soon as its creation
-/// is acknowledged. But a wrong token is refused.
+/// A grant token identifies a grant. It is not secret. Callers do not need it, because a grant takes effect as soon as
+/// its creation is acknowledged.
 /// </summary>
 internal static class GrantTokens
 {
@@ -13,22 +13,33 @@ internal static class GrantTokens
     /// <exception cref="AwsException">The grant does not exist in the region of the call.</exception>
     public static GrantRecord Find(KmsState state, AwsCall call, string token)
     {
-        var bytes = new byte[token.Length];
-        return
-            Convert.TryFromBase64String(token, bytes, out var length)
-            && Encoding.UTF8.GetString(bytes, 0, length).Split('/') is ["grants", var region, var key, var id]
-            && region == call.Region
-            && state.GrantsOf(new KeyName(region, key)).ById.GetValueOrDefault(id) is { } grant
-            ? grant
-            : throw new AwsException("InvalidGrantTokenException", "The grant token is not valid.");
+        var (key, id) = Parse(token);
+        if (key.Region != call.Region || !state.GrantsOf(key).ById.TryGetValue(id, out var grant))
+        {
+            throw Invalid();
+        }
+
+        return grant;
     }
 
-    /// <summary>Checks the grant tokens in a request.</summary>
-    public static void Check(KmsState state, AwsCall call)
+    /// <summary>
+    /// Checks only the form of a request's tokens. A keyring sends the tokens of all its keys with each call, also those
+    /// of other regions and of revoked grants.
+    /// </summary>
+    public static void Check(AwsCall call)
     {
         foreach (var token in call.Input.Texts("GrantTokens"))
         {
-            Find(state, call, token);
+            Parse(token);
         }
     }
+
+    private static (KeyName Key, string Id) Parse(string token)
+    {
+        var bytes = new byte[token.Length];
+        var path = Convert.TryFromBase64String(token, bytes, out var length) ? Encoding.UTF8.GetString(bytes, 0, length) : "";
+        return path.Split('/') is ["grants", var region, var key, var id] ? (new KeyName(region, key), id) : throw Invalid();
+    }
+
+    private static AwsException Invalid() => new("InvalidGrantTokenException", "The grant token is not valid.");
 }

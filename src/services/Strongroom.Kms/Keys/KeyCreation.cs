@@ -17,20 +17,8 @@ internal sealed class KeyCreation(RecordStore records, KmsState state, KeyStoreK
     public async Task<JsonObject> CreateAsync(AwsCall call, CancellationToken cancel)
     {
         var key = Read(call);
-        RequestConditions.AddRequest(call, call.Operation);
-        RequestConditions.AddKey(call, key);
-        call.Rights.Require("kms:CreateKey", "*");
-        if (key.Tags.Length > 0)
-        {
-            call.Rights.Require("kms:TagResource", "*");
-        }
-
         var id = call.Input.OptionalText("NewKeyId");
-        if (id is not null)
-        {
-            call.Rights.Require("kms:CreateKeyWithId", "*");
-        }
-
+        NewKeyAccess.Require(call, key, id is null ? [] : ["kms:CreateKeyWithId"]);
         id ??= isDevelopment ? LocalStackTags.IdOf(key) : null;
         key = id is null ? key : await WithIdAsync(key, id, cancel);
 

@@ -24,12 +24,17 @@ internal sealed class KeyReading(KmsState state, KeyAccess access, LastUses uses
     {
         call.Rights.Require("kms:ListKeys", "*");
         var (region, account) = (call.Region, call.Caller.AccountId);
+
+        // There is no Resource Access Manager, so no other account shares keys through it.
+        var wantsOwn = !call.Input.ContainsKey("ResourceOwners") || call.Input.Texts("ResourceOwners").Contains("SELF");
         return Task.FromResult(
-            Paging.Of(call, "Keys", 100, state.KeysOf(region, account).Next, id => new JsonObject
-            {
-                ["KeyId"] = id,
-                ["KeyArn"] = KeyRecord.ArnOf(region, account, id),
-            })
+            Paging.Of(
+                call,
+                "Keys",
+                100,
+                (after, count) => wantsOwn ? state.KeysOf(region, account).Next(after, count) : [],
+                id => new JsonObject { ["KeyId"] = id, ["KeyArn"] = KeyRecord.ArnOf(region, account, id) }
+            )
         );
     }
 

@@ -118,14 +118,10 @@ internal sealed class KeySeeding(
     // The caller also needs the permissions of the operations that this one replaces.
     private void Authorise(AwsCall call, KeyRecord key, string[] regions, AliasRecord[] aliases)
     {
-        RequestConditions.AddRequest(call, call.Operation);
-        RequestConditions.AddKey(call, key);
-        string[] actions = ["kms:SeedKey", "kms:CreateKey", "kms:CreateKeyWithId", .. key.Tags is [] ? Array.Empty<string>() : ["kms:TagResource"]];
         foreach (var region in regions)
         {
             call.IsAbout(key.ArnIn(region));
-            call.Rights.Context["aws:RequestedRegion"] = [region];
-            Array.ForEach(actions, action => call.Rights.Require(action, "*"));
+            NewKeyAccess.Require(call, key with { Region = region }, "kms:SeedKey", "kms:CreateKeyWithId");
         }
 
         foreach (var alias in aliases)

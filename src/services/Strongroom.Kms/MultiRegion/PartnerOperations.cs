@@ -53,15 +53,7 @@ internal sealed class PartnerOperations(RecordStore records, KmsState state, Key
             throw KmsErrors.Unsupported($"{key.Arn} has its primary in this region, {call.Region}: receive it in another one (AWS_REGION).");
         }
 
-        // The caller needs the same permissions as for any new key.
-        RequestConditions.AddRequest(call, call.Operation);
-        RequestConditions.AddKey(call, key);
-        call.Rights.Require("kms:CreateKey", "*");
-        if (key.Tags.Length > 0)
-        {
-            call.Rights.Require("kms:TagResource", "*");
-        }
-
+        NewKeyAccess.Require(call, key);
         if (state.Key(key.Name) is { } known)
         {
             access.Authorise(call, "ReplicateKey", known, context: null);

@@ -29,15 +29,7 @@ internal sealed class RegionOperations(RecordStore records, KmsState state, KeyA
             IsDisabled = false,
         };
 
-        // The replica is a new key in its region, so the caller needs permission to create it there.
-        call.Rights.Context["aws:RequestedRegion"] = [region];
-        call.Rights.Context["kms:MultiRegionKeyType"] = ["REPLICA"];
-        call.Rights.Require("kms:CreateKey", "*");
-        if (replica.Tags.Length > 0)
-        {
-            call.Rights.Require("kms:TagResource", "*");
-        }
-
+        NewKeyAccess.Require(call, replica);
         replica = KeyPolicies.Apply(call, replica);
         replica = await records.ChangeAsync(
             set =>

@@ -44,20 +44,32 @@ public sealed partial class AccessTests
         Assert.Single((await _world.CallAsync("ListGrants", new JsonObject { ["KeyId"] = key })).Ok["Grants"]!.AsArray());
         Assert.Equal("OK", (await _world.CallAsync("RevokeGrant", new JsonObject { ["KeyId"] = key, ["GrantId"] = made["GrantId"]!.DeepClone() })).Result);
         Assert.Equal("AccessDeniedException", (await EncryptAsync(_callers["nothing"], key, team)).Result);
-        Assert.Equal(
-            "InvalidGrantTokenException",
-            (
-                await _world.CallAsync(
-                    "Encrypt",
-                    new JsonObject
-                    {
-                        ["KeyId"] = key,
-                        ["Plaintext"] = "aGk=",
-                        ["GrantTokens"] = new JsonArray(made["GrantToken"]!.DeepClone()),
-                    }
-                )
-            ).Result
-        );
+    }
+
+    [Theory]
+    [InlineData("of a revoked grant", "OK")]
+    [InlineData("of another region", "OK")]
+    [InlineData("malformed", "InvalidGrantTokenException")]
+    public async Task Unneeded_grant_token_fails_a_call_only_when_malformed(string kind, string result)
+    {
+        var key = await KeyAsync("Allow", _world.UserArn("admin"), "kms:*");
+        var made = (await GrantAsync(_world.Admin, key, "nothing", "Encrypt")).Ok;
+        Assert.Equal("OK", (await _world.CallAsync("RevokeGrant", new JsonObject { ["KeyId"] = key, ["GrantId"] = made["GrantId"]!.DeepClone() })).Result);
+        var token = kind switch
+        {
+            "of a revoked grant" => made["GrantToken"]!.GetValue<string>(),
+            "of another region" => Convert.ToBase64String("grants/yy-north-1/key/id"u8),
+            _ => "nonsense",
+        };
+        var request = new JsonObject
+        {
+            ["KeyId"] = key,
+            ["Plaintext"] = "aGk=",
+            ["GrantTokens"] = new JsonArray(token),
+        };
+
+        Assert.Equal(result, (await _world.CallAsync("Encrypt", request)).Result);
+        Assert.NotEqual("OK", (await _world.CallAsync(_callers["nothing"], "Encrypt", request.DeepClone().AsObject())).Result);
     }
 
     [Fact]
