@@ -105,8 +105,8 @@ def _back_up_and_save(lab: Lab, promises: Promises, image: Path) -> None:
 
 
 def _prepare(lab: Lab) -> None:
-    """Tests turn the other protections on themselves. With approve-rights, each of their access keys would wait for two admins."""
-    lab.prepare(named_approvals=True)
+    """Tests turn approve-rights on themselves. Otherwise each of their access keys would wait for two admins."""
+    lab.prepare(named_approvals=True, wrap_with_trusted=True)
 
 
 def _build_three(lab: Lab, folder: Path) -> None:

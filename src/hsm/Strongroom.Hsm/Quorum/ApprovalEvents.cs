@@ -10,6 +10,7 @@ internal sealed class ApprovalEvents(Journal journal, UserTable users)
 {
     public async ValueTask OpenedAsync(RequestInfo request, AuditSubject? requester)
     {
+        UserRecord? target = ApprovalActs.FindUser(request.Acts) is var (role, name) ? users.Find((Role)role, name) : null;
         foreach (string part in EventText.Split($"request {request.Number}: {request.Acts.Replace("\n", "; ", StringComparison.Ordinal)}"))
         {
             await journal.RecordAsync(
@@ -18,6 +19,8 @@ internal sealed class ApprovalEvents(Journal journal, UserTable users)
                     Operation = AuditOperation.OpenRequest,
                     Subject = requester ?? AuditSubject.Hsm,
                     Key = KeyIn(request.Acts),
+                    TargetUser = target?.Name,
+                    TargetRole = target?.Role ?? Role.None,
                     Detail = part,
                 }
             );

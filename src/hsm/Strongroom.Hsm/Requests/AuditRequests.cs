@@ -49,6 +49,9 @@ public sealed class AuditRequests
     /// <inheritdoc cref="RecordAsync"/>
     public ValueTask RecordFailureAsync(AuditOperation operation, string? detail) => _journal.RecordAsync(operation, detail, Rv.FunctionFailed);
 
+    /// <summary>Logs a wrong password that was checked while the log was not open.</summary>
+    public ValueTask RecordWrongPasswordAsync(string detail) => _journal.RecordAsync(AuditOperation.Login, detail, Rv.PinIncorrect);
+
     /// <summary>Lists what can be read of this HSM's audit log. For admins. Each listing is itself logged.</summary>
     /// <param name="after">0, or the last segment of the previous page.</param>
     public async ValueTask<Outcome<AuditListing>> ListAsync(CallingInstance caller, uint after, CancellationToken cancel)

@@ -19,7 +19,9 @@ internal sealed class PendingEvents(StateDirectory state, RootKey root)
     {
         foreach (var parts in Read().Select(line => line.Split(' ', 2)))
         {
-            await module.Audit.RecordAsync(Enum.Parse<AuditOperation>(parts[0]), parts[1]);
+            // No login succeeds while the cluster is closed.
+            var operation = Enum.Parse<AuditOperation>(parts[0]);
+            await (operation == AuditOperation.Login ? module.Audit.RecordWrongPasswordAsync(parts[1]) : module.Audit.RecordAsync(operation, parts[1]));
         }
 
         state.Remove(Item);

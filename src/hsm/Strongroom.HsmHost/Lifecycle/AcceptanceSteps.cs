@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Strongroom.Audit;
 using Strongroom.Hsm.Authentication;
 using Strongroom.HsmHost.Clusters;
 using Strongroom.Store;
@@ -36,8 +37,7 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
                     && await TryAcceptAsync(asked, waivesFipsProvider, running.Root!, words, cancel) is { } wrong
                 )
                 {
-                    await guesses.PunishAsync(cancel);
-                    Log.WrongAdmin(logger, guesses.Wrong);
+                    await PunishAsync(cancel);
                     return wrong;
                 }
 
@@ -110,11 +110,26 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
 
         if (IsWrongAdmin(result.Cause, words.Count))
         {
-            await guesses.PunishAsync(cancel);
-            Log.WrongAdmin(logger, guesses.Wrong);
+            await PunishAsync(cancel);
         }
 
         return result;
+    }
+
+    // The event is stored first, because the caller can cancel the wait. It names nobody: a typed name may be a password.
+    private async Task PunishAsync(CancellationToken cancel)
+    {
+        try
+        {
+            var events = new PendingEvents(state, running.Root!);
+            events.Add(AuditOperation.Login, [$"password check of an admin at {clock.GetUtcNow():u}, while the HSM did not serve"]);
+            await (running.Cluster is { } open ? events.LogAsync(open.Module) : Task.CompletedTask);
+        }
+        finally
+        {
+            await guesses.PunishAsync(cancel);
+            Log.WrongAdmin(logger, guesses.Wrong);
+        }
     }
 
     private static bool IsWrongAdmin(Cause? cause, int admins) => Enumerable.Range(0, admins).Any(index => cause == AdminRefusals.WrongAdmin(index));

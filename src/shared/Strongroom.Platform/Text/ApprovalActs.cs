@@ -79,6 +79,10 @@ public static class ApprovalActs
             ? key
             : null;
 
+    /// <summary>Returns the user whom a result of <see cref="Operation"/> changes, with the number of the role. Returns null for other acts.</summary>
+    public static (int Role, string Name)? FindUser(string acts) =>
+        acts.Split(' ', ',') is ["as", _, _, ("1" or "2" or "6") and var role, var name, ..] ? (role[0] - '0', name) : null;
+
     /// <summary>Returns the 32 bytes that a new admin signs, to prove that they have the approval key.</summary>
     public static byte[] DigestOfNewAdmin(string cluster, string name) =>
         SHA256.HashData(Encoding.UTF8.GetBytes($"strongroom new admin 1\n{cluster}\n{name}\n"));
@@ -123,4 +127,18 @@ public static class ApprovalActs
 
     // Returns the heading of a part without its number.
     private static string? FindWhole(string text) => text.Split(':', 2)[0].Split(' ', 3) is ["part", _, var whole] ? whole : null;
+
+    /// <summary>Returns the target of a change of a password, which can also remove the user's public key.</summary>
+    public static string PasswordTarget(string user, bool approvalKey, bool secondFactor) =>
+        RemovedKeys(approvalKey, secondFactor) is { } more ? $"{user}, and {more}" : user;
+
+    /// <summary>Returns null if nothing is removed.</summary>
+    public static string? RemovedKeys(bool approvalKey, bool secondFactor) =>
+        (approvalKey, secondFactor) switch
+        {
+            (false, false) => null,
+            (true, false) => "remove the approval key",
+            (false, true) => "remove the second factor",
+            _ => "remove the approval key and the second factor",
+        };
 }

@@ -1,3 +1,4 @@
+using Strongroom.Audit;
 using Strongroom.Files;
 using Strongroom.Hsm.Authentication;
 using Strongroom.Hsm.Identifiers;
@@ -51,6 +52,21 @@ public sealed class RequestedActsTests
         await world.ApproveNewestAsync();
 
         Assert.Equal(Rv.FunctionRejected, (await world.Module.Cluster.ChangeSettingsAsync(world.Admin.Caller, [(name, value)], Cancel)).Rv);
+    }
+
+    [Theory]
+    [InlineData("as admin DeleteUser 2 alice", "alice")]
+    [InlineData("as admin ChangePassword 2 alice, and remove the approval key", "alice")]
+    [InlineData("as admin DeleteKeyOwner 2 alice bob", "alice")]
+    [InlineData("as admin CreateUser 2 newcomer", null)]
+    [InlineData("as admin RotateClusterKey 0 alice", null)]
+    public async Task Search_by_user_finds_the_request_about_that_user(string act, string? user)
+    {
+        await using QuorumWorld world = await QuorumWorld.StartAsync(keepsLog: true);
+
+        Assert.True((await world.Module.Approvals.OpenAsync(act, "", QuorumService.User, Cancel)).IsOk);
+
+        Assert.Equal(user, (await world.Hsm.ReadLogAsync()).Last(entry => entry.Event.Operation == AuditOperation.OpenRequest).Event.Target?.Name);
     }
 
     [Fact]

@@ -112,6 +112,7 @@ public sealed class AcceptanceTests : IClassFixture<KeptHsm>
             var details = string.Join('\n', _hsm.AuditDetails());
             Assert.Contains("by admin: the store at", details, StringComparison.Ordinal);
             Assert.Contains("by second: the store at", details, StringComparison.Ordinal);
+            Assert.Contains("password check of an admin at", details, StringComparison.Ordinal);
         }
     }
 
