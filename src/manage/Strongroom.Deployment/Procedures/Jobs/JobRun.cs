@@ -48,6 +48,10 @@ public sealed class JobRun(Layout layout, DeployedCluster cluster, IHsmCommands 
         }
     }
 
+    /// <summary>Whether all machines have done the last job of this name, and it had these arguments.</summary>
+    internal bool IsDone(string name, JsonNode arguments) =>
+        JobRecords.Find(Records.Read(), Job.Kind, name) is { IsDone: true } job && job.Arguments == arguments.ToJsonString();
+
     internal Job? FindOpen(string name) => JobRecords.Find(Records.Read(), Job.Kind, name) is { IsDone: false } job ? job : null;
 
     /// <summary>Opens a job, or continues the open one if it has these arguments. Returns when all machines have done their parts.</summary>

@@ -49,9 +49,10 @@ public static class ReceiverJob
         }
 
         // Admins should not be asked to approve a receiver that does not work.
-        _ = With(run.Records.Read().Find(SharedValue.Kind, Setting), arguments);
+        var stored = run.Records.Read().Find(SharedValue.Kind, Setting);
+        var isRepeated = ReferenceEquals(With(stored, arguments), stored) && run.IsDone(JobNames.Receiver, arguments);
         await ProbeAsync(receiver, cancel);
-        await run.RunAsync(JobNames.Receiver, arguments, cancel);
+        await (isRepeated ? Task.CompletedTask : run.RunAsync(JobNames.Receiver, arguments, cancel));
         run.Progress.Done($"every HSM of {run.Cluster.Cluster} sends its audit log to {receiver.Name}");
     }
 

@@ -24,15 +24,21 @@ public static class RepositoryJob
                 $"{region} has no backup repository that could be moved.",
                 $"{OwnCommand.In(run.Layout, "backup region store")} --store STORE --key FILE"
             );
+        if ($"{store.Store}/".StartsWith($"{run.Layout.Root}/", StringComparison.Ordinal))
+        {
+            throw new RefusalException(
+                $"{store.Store} is inside the deployment's folder, so its backups would be lost with the machine.",
+                "Choose a folder on other storage."
+            );
+        }
+
         var shared = store.Credentials is { } file ? S3CredentialsFile.Embed(store, file) : store;
 
         // Admins should not be asked to approve a repository that does not work.
         await ProbeAsync(run.Layout, region, shared, cancel);
-        await run.RunAsync(
-            JobNames.Repository,
-            new JsonObject { ["region"] = region, ["store"] = JsonSerializer.SerializeToNode(shared, RegionJson.Default.RegionRecord) },
-            cancel
-        );
+        var arguments = new JsonObject { ["region"] = region, ["store"] = JsonSerializer.SerializeToNode(shared, RegionJson.Default.RegionRecord) };
+        var isRepeated = former.Store == store.Store && run.IsDone(JobNames.Repository, arguments);
+        await (isRepeated ? Task.CompletedTask : run.RunAsync(JobNames.Repository, arguments, cancel));
         run.Progress.Done($"every machine stores the backups of {region} in {store.Store}, and has copied its earlier ones");
         await new ManualBackups(run.Layout).StoreAsync(run.Cluster, run.Progress, TimeProvider.System, cancel);
         if (former.Store != store.Store)
