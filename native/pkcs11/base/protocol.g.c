@@ -380,6 +380,28 @@ static bool get_sr_key_user(sr_reader *r, sr_arena *a, sr_key_user *out)
     return true;
 }
 
+static bool get_sr_user_key(sr_reader *r, sr_arena *a, sr_user_key *out)
+{
+    size_t fields = 0;
+    (void)a;
+    if (!sr_get_array(r, &fields) || fields != 4u) {
+        return false;
+    }
+    if (!sr_get_uint(r, &out->key)) {
+        return false;
+    }
+    if (!sr_get_bytes(r, &out->label, 128u)) {
+        return false;
+    }
+    if (!sr_get_text(r, &out->owner, 31u)) {
+        return false;
+    }
+    if (!sr_get_uint(r, &out->other_users)) {
+        return false;
+    }
+    return true;
+}
+
 static void put_sr_query_term(sr_writer *w, const sr_query_term *r)
 {
     sr_put_array(w, 3u);
@@ -2683,6 +2705,53 @@ bool sr_read_get_key_info(sr_reader *r, sr_arena *a, sr_get_key_info_reply *out)
         return false;
     }
     if (!sr_get_uint(r, &out->use_quorum)) {
+        return false;
+    }
+    return true;
+}
+
+bool sr_write_describe_user(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_describe_user_request *r)
+{
+    size_t mark = sr_frame_begin(w);
+    sr_put_array(w, 6u);
+    sr_put_uint(w, id);
+    sr_put_uint(w, SR_FUNCTION_DESCRIBE_USER);
+    sr_put_uint(w, epoch);
+    sr_put_uint(w, sequence);
+    sr_put_text(w, r->name.data, r->name.size);
+    sr_put_uint(w, r->after);
+    sr_frame_end(w, mark);
+    return !w->failed;
+}
+
+bool sr_read_describe_user(sr_reader *r, sr_arena *a, sr_describe_user_reply *out)
+{
+    if (!sr_get_uint(r, &out->last_login)) {
+        return false;
+    }
+    if (!sr_get_uint(r, &out->former_password_ends)) {
+        return false;
+    }
+    if (!sr_get_uint(r, &out->owned)) {
+        return false;
+    }
+    size_t keys_items_count = 0;
+    if (!sr_get_array(r, &keys_items_count) || keys_items_count > 1024u) {
+        return false;
+    }
+    sr_user_key *keys_items = sr_arena_take(a, (keys_items_count ? keys_items_count : 1u) * sizeof *keys_items);
+    if (keys_items == NULL) {
+        return false;
+    }
+    for (size_t i = 0; i < keys_items_count; i++) {
+        if (!get_sr_user_key(r, a, &keys_items[i])) {
+            return false;
+        }
+    }
+    out->keys.items = keys_items;
+    out->keys.count = keys_items_count;
+    out->keys.present = true;
+    if (!sr_get_bool(r, &out->more)) {
         return false;
     }
     return true;

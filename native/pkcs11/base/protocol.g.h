@@ -173,6 +173,7 @@
 #define SR_FUNCTION_SHARE_KEY 100u
 #define SR_FUNCTION_UNSHARE_KEY 101u
 #define SR_FUNCTION_GET_KEY_INFO 102u
+#define SR_FUNCTION_DESCRIBE_USER 122u
 #define SR_FUNCTION_GET_KEY_TIMES 137u
 #define SR_FUNCTION_SEARCH_KEYS 130u
 #define SR_FUNCTION_ATTEST_KEY 131u
@@ -323,6 +324,7 @@
 #define SR_RETRY_OF_share_key SR_RETRY_UNSENT
 #define SR_RETRY_OF_unshare_key SR_RETRY_UNSENT
 #define SR_RETRY_OF_get_key_info SR_RETRY_ALWAYS
+#define SR_RETRY_OF_describe_user SR_RETRY_ALWAYS
 #define SR_RETRY_OF_get_key_times SR_RETRY_ALWAYS
 #define SR_RETRY_OF_search_keys SR_RETRY_ALWAYS
 #define SR_RETRY_OF_attest_key SR_RETRY_ALWAYS
@@ -523,6 +525,14 @@ typedef struct sr_user {
 typedef struct sr_key_user {
     sr_bytes name; /* lower case */
 } sr_key_user;
+
+/* A secret or private key that a crypto-user may use. */
+typedef struct sr_user_key {
+    uint64_t key; /* handle */
+    sr_bytes label; /* the beginning of its label */
+    sr_bytes owner; /* the crypto-user who owns it */
+    uint64_t other_users; /* how many other crypto-users may use it */
+} sr_user_key;
 
 /* One step of a key search. */
 typedef struct sr_query_term {
@@ -1629,6 +1639,23 @@ typedef struct sr_get_key_info_reply {
 } sr_get_key_info_reply;
 bool sr_write_get_key_info(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_get_key_info_request *r);
 bool sr_read_get_key_info(sr_reader *r, sr_arena *a, sr_get_key_info_reply *out);
+
+/* Returns a crypto-user's last login, and the keys that the user owns or that are shared with the user. For admins and auditors. */
+typedef struct sr_describe_user_request {
+    sr_bytes name; /* the crypto-user */
+    uint64_t after; /* 0, or the last handle of the previous page */
+} sr_describe_user_request;
+
+/* Answers DescribeUser. */
+typedef struct sr_describe_user_reply {
+    uint64_t last_login; /* seconds since 1970, up to a minute too early; 0 if the user has never logged in */
+    uint64_t former_password_ends; /* seconds since 1970; 0 if no replaced password is valid */
+    uint64_t owned; /* number of the user's objects of all classes */
+    struct { const struct sr_user_key *items; size_t count; bool present; } keys; /* ordered by handle */
+    bool more;
+} sr_describe_user_reply;
+bool sr_write_describe_user(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_describe_user_request *r);
+bool sr_read_describe_user(sr_reader *r, sr_arena *a, sr_describe_user_reply *out);
 
 /* Returns when a key was created, and when this HSM last used it. For every user who can see the key. */
 typedef struct sr_get_key_times_request {

@@ -39,6 +39,7 @@ public sealed partial class Module : IAsyncDisposable
         _freshness = new Freshness(store, parts.State, parts.Options.BootClock);
         Logins = new LoginRequests(parts.Options, parts.State, parts.Journal, parts.Instances, parts.Logins, parts.LoginService, parts.Sessions);
         Users = new UserRequests(parts.State, parts.Journal, parts.Sessions, parts.Logins, parts.LoginService, parts.Accounts, parts.Handover, parts.Gate);
+        UserReports = new UserReports(parts.State, parts.Logins, parts.Options.Clock);
         Development = new DevelopmentRequests(parts.Options.Cluster, parts.State, parts.Committer, parts.Accounts, parts.Journal);
         Sessions = new SessionRequests(parts.Options, parts.State, parts.Journal, parts.Sessions);
         Objects = new ObjectRequests(parts.Creations, parts.Sessions, parts.Keeper, parts.Maker, parts.Finder, parts.Reader, parts.Search);
@@ -171,6 +172,8 @@ public sealed partial class Module : IAsyncDisposable
 
     /// <summary>Creates, changes and lists users.</summary>
     public UserRequests Users { get; }
+
+    public UserReports UserReports { get; }
 
     public NewAdminRequests NewAdmins { get; }
 

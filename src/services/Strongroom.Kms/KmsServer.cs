@@ -87,6 +87,8 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
     public string? TroubleOfImport => _sync?.Trouble;
 
     /// <summary>Null while the KMS does not serve.</summary>
+    internal Maintenance.UserMaintenance? Users => Running?.Users;
+
     internal KmsState? State => Running?.Api.State;
 
     private RunningKms? Running => _serving.Task is { IsCompletedSuccessfully: true, Result: var running } ? running : null;

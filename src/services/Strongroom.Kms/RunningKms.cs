@@ -65,6 +65,7 @@ internal sealed class RunningKms : IAsyncDisposable
         Reset = setup.IsDevelopment ? new KeyReset(records, uses) : null;
         Health = new KmsHealth(records, state, fleet, _connections, trail);
         Databases = new DatabaseHealth(state, access, missing);
+        Users = new UserMaintenance(records, access);
         Api = new KmsApi(
             KmsOperations.Create(records, access, changes, rotating, fleet, _connections, _connector, uses, objects, scopes, restores, passed, time, setup),
             records,
@@ -98,6 +99,8 @@ internal sealed class RunningKms : IAsyncDisposable
     public KmsHealth Health { get; }
 
     public DatabaseHealth Databases { get; }
+
+    public UserMaintenance Users { get; }
 
     public RotationWork Rotation => _rotation;
 

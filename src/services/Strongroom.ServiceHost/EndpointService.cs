@@ -46,6 +46,9 @@ internal sealed class EndpointService(
     public Aws.Logging.CallLog? Calls { get; init; }
 
     /// <summary>Development mode asks an issuer only after its first token, because offline tests often register real issuers.</summary>
+    /// <summary>Null until the endpoint has served.</summary>
+    public Aws.Identities.AccessKeyUses? Uses { get; private set; }
+
     public Aws.WebIdentity.IssuerKeys Issuers { get; } = new(new EndpointFiles(layout).Identities, time);
 
     /// <summary>Returns a fault of the machine that makes calls fail, such as an expired certificate.</summary>
@@ -119,6 +122,7 @@ internal sealed class EndpointService(
         await using var server = handler is not null
             ? null
             : ApiServer.Start(endpoint.Listens, certificate, identities, [clusters, .. apis], loggers, time, calls, ReadOrigins, Calls, Issuers);
+        Uses = handler?.Uses ?? server!.Uses;
         _report = new ChildReport(ChildReport.EndpointName, ChildState.Running, 0, starts, "");
         _log.EndpointServes(endpoint.Url);
         _clusters = clusters;

@@ -79,6 +79,7 @@ internal sealed class NetworkServers : IDisposable
         var vault = new VaultServer(files.Records, () => files.Read() is { PlainHttp: false } own ? own.Listens.Address : null, kms, loggers, time, calls)
         {
             Versions = kms.Versions,
+            NoteUse = (token, region) => _endpoint.Uses?.Note(token.UseId, "vault", region),
             FindOutage = () => FindOutage(Calls.Vault),
             Calls = _logged,
         };

@@ -22,6 +22,8 @@ internal sealed class VaultApi(DeploymentRecords records, string region, UserCal
     // that namespaces have separate keys. So these requests are refused.
     private static readonly string[] Unsupported = ["X-Vault-Wrap-TTL", "X-Vault-Namespace", "X-Vault-MFA"];
 
+    public required Action<VaultToken, string> NoteUse { get; init; }
+
     public async Task AnswerAsync(HttpContext http, ServedCall call)
     {
         try
@@ -84,6 +86,7 @@ internal sealed class VaultApi(DeploymentRecords records, string region, UserCal
         await kms.FollowAsync(http.RequestAborted);
         var all = records.Read();
         var token = Authenticate(all, TokenOf(http.Request.Headers));
+        NoteUse(token, region);
         var origin = call.Origin = CallOrigin.Of(http, region);
         call.Caller = kms.FindCaller(token.UserId);
         call.Parameters = new()

@@ -34,6 +34,9 @@ public sealed class VaultServer(
     /// <summary>Returns a fault of the machine that makes calls fail, such as an expired certificate.</summary>
     public Func<Trouble?> FindOutage { get; init; } = () => null;
 
+    /// <summary>Gets the token and the region of each request.</summary>
+    public Action<VaultToken, string> NoteUse { get; init; } = (_, _) => { };
+
     /// <summary>Whether it is serving now.</summary>
     public ServingState State { get; } = new();
 
@@ -77,7 +80,7 @@ public sealed class VaultServer(
         var certificate = new ServedCertificate(Path.Combine(endpoint, "server.crt"), Path.Combine(endpoint, "server.key"), _log);
         var health = WatchedServer.Check(async cancel => FindOutage() ?? await FindTroubleAsync(cancel), time);
         Users = new UserCalls(identities, kms, time);
-        var api = new VaultApi(records, settings.Region, Users, Versions, health, _log);
+        var api = new VaultApi(records, settings.Region, Users, Versions, health, _log) { NoteUse = NoteUse };
         var watched = new WatchedServer("vault", calls ?? new CallCounters(), health, api.AnswerAsync) { Log = Calls };
         await using var application = WebServer.Create(
             settings.Listens,

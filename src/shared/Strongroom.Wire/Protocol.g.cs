@@ -207,6 +207,7 @@ public enum Function : ulong
     ShareKey = 100,
     UnshareKey = 101,
     GetKeyInfo = 102,
+    DescribeUser = 122,
     GetKeyTimes = 137,
     SearchKeys = 130,
     AttestKey = 131,
@@ -842,6 +843,37 @@ public readonly record struct WireKeyUser(string Name)
     {
         writer.WriteStartArray(FieldCount);
         Fields.Write(writer, Name);
+        writer.WriteEndArray();
+    }
+}
+
+/// <summary>A secret or private key that a crypto-user may use.</summary>
+/// <param name="Key">handle</param>
+/// <param name="Label">the beginning of its label</param>
+/// <param name="Owner">the crypto-user who owns it</param>
+/// <param name="OtherUsers">how many other crypto-users may use it</param>
+public readonly record struct WireUserKey(ulong Key, ReadOnlyMemory<byte> Label, string Owner, ulong OtherUsers)
+{
+    public const int FieldCount = 4;
+
+    public static WireUserKey Read(CborReader reader)
+    {
+        Fields.Start(reader, FieldCount, "WireUserKey");
+        var @key = Fields.UInt(reader);
+        var @label = Fields.Bytes(reader, 128, "WireUserKey.Label");
+        var @owner = Fields.Text(reader, 31, "WireUserKey.Owner");
+        var @otherUsers = Fields.UInt(reader);
+        reader.ReadEndArray();
+        return new WireUserKey(@key, @label, @owner, @otherUsers);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        writer.WriteStartArray(FieldCount);
+        Fields.Write(writer, Key);
+        Fields.Write(writer, Label);
+        Fields.Write(writer, Owner);
+        Fields.Write(writer, OtherUsers);
         writer.WriteEndArray();
     }
 }
@@ -4531,6 +4563,62 @@ public readonly record struct GetKeyInfoReply(string Owner, WireKeyUser[] Shared
         Fields.WriteList(writer, SharedWith, static (w, item) => item.Write(w));
         Fields.Write(writer, ManageQuorum);
         Fields.Write(writer, UseQuorum);
+    }
+}
+
+/// <summary>Returns a crypto-user's last login, and the keys that the user owns or that are shared with the user. For admins and auditors.</summary>
+/// <param name="Name">the crypto-user</param>
+/// <param name="After">0, or the last handle of the previous page</param>
+public readonly record struct DescribeUserRequest(string Name, ulong After) : IWireRequest<DescribeUserRequest, DescribeUserReply>
+{
+    public const int FieldCount = 2;
+
+    static int IWireFields<DescribeUserRequest>.Count => FieldCount;
+
+    static Function IWireRequest<DescribeUserRequest, DescribeUserReply>.Function => Function.DescribeUser;
+
+    public static DescribeUserRequest Read(CborReader reader)
+    {
+        var @name = Fields.Text(reader, 31, "DescribeUserRequest.Name");
+        var @after = Fields.UInt(reader);
+        return new DescribeUserRequest(@name, @after);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Name);
+        Fields.Write(writer, After);
+    }
+}
+
+/// <summary>Answers DescribeUser.</summary>
+/// <param name="LastLogin">seconds since 1970, up to a minute too early; 0 if the user has never logged in</param>
+/// <param name="FormerPasswordEnds">seconds since 1970; 0 if no replaced password is valid</param>
+/// <param name="Owned">number of the user's objects of all classes</param>
+/// <param name="Keys">ordered by handle</param>
+public readonly record struct DescribeUserReply(ulong LastLogin, ulong FormerPasswordEnds, ulong Owned, WireUserKey[] Keys, bool More) : IWireFields<DescribeUserReply>
+{
+    public const int FieldCount = 5;
+
+    static int IWireFields<DescribeUserReply>.Count => FieldCount;
+
+    public static DescribeUserReply Read(CborReader reader)
+    {
+        var @lastLogin = Fields.UInt(reader);
+        var @formerPasswordEnds = Fields.UInt(reader);
+        var @owned = Fields.UInt(reader);
+        var @keys = Fields.List(reader, 1024, WireUserKey.Read, "DescribeUserReply.Keys");
+        var @more = reader.ReadBoolean();
+        return new DescribeUserReply(@lastLogin, @formerPasswordEnds, @owned, @keys, @more);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, LastLogin);
+        Fields.Write(writer, FormerPasswordEnds);
+        Fields.Write(writer, Owned);
+        Fields.WriteList(writer, Keys, static (w, item) => item.Write(w));
+        Fields.Write(writer, More);
     }
 }
 

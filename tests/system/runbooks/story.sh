@@ -7,7 +7,7 @@ work=$(mktemp -d)
 network=127.$((RANDOM % 14 + 1)).$((RANDOM % 256))
 cd "$work" || exit 1
 mkdir -p secrets backups vault/admins shm srv
-for name in roots hsm admin alice bob carol dave web2; do echo "$name-secret-1" >"secrets/$name"; done
+for name in roots hsm admin alice bob carol dave; do echo "$name-secret-1" >"secrets/$name"; done
 
 clean_up() {
     local file

@@ -35,17 +35,15 @@ public readonly record struct NamedOperation(ApprovedOperation Operation, string
 
     /// <summary>A new password, with everything else that the request changes.</summary>
     public static NamedOperation OnPassword(string name, Role role, KeyServices withdrawn) =>
-        OnUser(ApprovedOperation.ChangePassword, Describe(withdrawn) is { } more ? $"{name}, and {more}" : name, role);
+        OnUser(
+            ApprovedOperation.ChangePassword,
+            ApprovalActs.PasswordTarget(name, withdrawn.HasFlag(KeyServices.Approvals), withdrawn.HasFlag(KeyServices.MultiFactor)),
+            role
+        );
 
     /// <summary>Returns null if nothing is withdrawn.</summary>
     internal static string? Describe(KeyServices withdrawn) =>
-        withdrawn switch
-        {
-            KeyServices.None => null,
-            KeyServices.Approvals => "remove the approval key",
-            KeyServices.MultiFactor => "remove the second factor",
-            _ => "remove the approval key and the second factor",
-        };
+        ApprovalActs.RemovedKeys(withdrawn.HasFlag(KeyServices.Approvals), withdrawn.HasFlag(KeyServices.MultiFactor));
 
     /// <summary>Whether a token for this operation permits another. Released clients ask for tokens without a key, which approvers see as "ANY key".</summary>
     internal bool Covers(NamedOperation? wanted) => wanted is { } other && (this == other || this == other with { Key = null });

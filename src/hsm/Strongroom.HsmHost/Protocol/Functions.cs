@@ -69,6 +69,7 @@ internal static class Functions
         Deferred<DeleteKeyOwnerRequest, DeleteKeyOwnerReply>(Users.DeleteOwnerAsync),
         Deferred<ChangePasswordRequest, ChangePasswordReply>(Users.ChangePasswordAsync),
         Deferred<ReplacePasswordRequest, ReplacePasswordReply>(Users.ReplacePasswordAsync),
+        Deferred<DescribeUserRequest, DescribeUserReply>(Users.DescribeAsync),
         Deferred<PrepareAdminRequest, PrepareAdminReply>(Users.PrepareAdminAsync),
         Deferred<CreateAdminRequest, CreateAdminReply>(Users.CreateAdminAsync),
         Listing<ListUsersRequest, ListUsersReply>(Users.List),

@@ -15,7 +15,7 @@ internal static class RoomClaims
             Function.Login or Function.LoginForUse or Function.BeginMfaLogin or Function.LoginWithMfa or Function.Logout or Function.RenewTicket => null,
             Function.OpenSession or Function.CloseSession or Function.CloseAllSessions or Function.GetSessionInfo or Function.GetMechanisms => null,
             Function.FindObjects or Function.PrefetchAttributes or Function.GetObjectSize or Function.GetKeyInfo or Function.GetKeyTimes => null,
-            Function.PrepareAdmin => null,
+            Function.PrepareAdmin or Function.DescribeUser => null,
             Function.GetSettings or Function.GetClusterTrust or Function.ListRequests or Function.ListQuorumTokens or Function.ListKeyEnds => null,
             Function.Update or Function.Cancel or Function.CancelCreation or Function.ListAudit or Function.ReadAudit or Function.ListFormerHsms => null,
 

@@ -1,4 +1,5 @@
 using Strongroom.Hsm.Cluster;
+using Strongroom.Hsm.Identifiers;
 using Strongroom.Hsm.Users;
 using Role = Strongroom.Hsm.Identifiers.Role;
 
@@ -64,6 +65,25 @@ internal static class Users
         _ = exchange.Caller;
         var page = exchange.Module.Users.List(request.After);
         return new ListUsersReply([.. page.Users.Select(u => new WireUser(u.Name, (ulong)u.Role, u.Locked, u.MultiFactor, u.Approves))], page.More);
+    }
+
+    public static ValueTask<Outcome<DescribeUserReply>> DescribeAsync(Exchange exchange, DescribeUserRequest request, CancellationToken cancel)
+    {
+        var found = exchange.Module.UserReports.Describe(exchange.Caller, request.Name, new ObjectHandle(request.After));
+        if (!found.IsOk)
+        {
+            return ValueTask.FromResult<Outcome<DescribeUserReply>>(found.Cause);
+        }
+
+        var user = found.Value;
+        var reply = new DescribeUserReply(
+            (ulong)(user.LastLogin?.ToUnixTimeSeconds() ?? 0),
+            (ulong)(user.FormerPasswordEnds?.ToUnixTimeSeconds() ?? 0),
+            (ulong)user.Owned,
+            [.. user.Keys.Select(key => new WireUserKey(key.Handle.Value, key.Label, key.Owner, (ulong)key.OtherUsers))],
+            user.More
+        );
+        return ValueTask.FromResult<Outcome<DescribeUserReply>>(reply);
     }
 
     public static Outcome<GetClusterInfoReply> GetClusterInfo(Exchange exchange, GetClusterInfoRequest request)

@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using Strongroom.AdminCli.Approvals;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.Deployment.Clients.Bundles;
@@ -8,10 +9,10 @@ using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Apps;
 
-/// <summary><c>strongroom app</c> gives an application its credentials in one file.</summary>
-internal static class AppCommand
+/// <summary><c>strongroom app</c> manages applications. This file has the commands that write bundles.</summary>
+internal static partial class AppCommand
 {
-    private static readonly Argument<string> Name = new("NAME") { Description = "the name of its crypto-user and of its IAM user" };
+    private static readonly Option<bool> KmsOnly = new("--kms-only") { Description = "create no crypto-user. A name with a hyphen implies this" };
     private static readonly Option<string> Out = new("--out")
     {
         Description = "the new file for `strongroom connect`",
@@ -24,14 +25,14 @@ internal static class AppCommand
     {
         var create = CommandLineOptions.Command(
             "create",
-            "Create an application's crypto-user, and an IAM user that may use the KMS keys alias/NAME and alias/NAME/*. Needs an admin.",
+            "Create an application's crypto-user, and an IAM user that may use the KMS keys alias/NAME and alias/NAME/*. A crypto-user needs an admin.",
             "strongroom app create web --out web.bundle --as alice",
             (parsed, cancel) => RunAsync(parsed, overlap: null, cancel),
-            [.. CommandApprovals.LoginOptions, Out]
+            [.. CommandApprovals.LoginOptions, Out, KmsOnly]
         );
         var rotate = CommandLineOptions.Command(
             "rotate",
-            "Replace an application's password and access key. The present ones stay valid during the overlap. Needs an admin.",
+            "Replace an application's password and access key. The present ones stay valid during the overlap. A crypto-user needs an admin.",
             "strongroom app rotate web --overlap 24h --out web-new.bundle --as alice",
             (parsed, cancel) => RunAsync(parsed, DurationOption.Read(parsed, Overlap, maxDays: 30), cancel),
             [.. CommandApprovals.LoginOptions, Out, Overlap]
@@ -45,10 +46,19 @@ internal static class AppCommand
             ClusterCommand.Cluster,
             Out
         );
-        create.Add(Name);
-        rotate.Add(Name);
+        create.Add(AppOptions.Name);
+        rotate.Add(AppOptions.Name);
         return ExampleHelp.Add(
-            new Command("app", "Write one file with an application's credentials, both CAs and all addresses.") { create, rotate, bundle },
+            new Command("app", "Manage applications: their credentials, and the file that connects them.")
+            {
+                create,
+                AppListCommands.CreateList(),
+                AppListCommands.CreateShow(),
+                rotate,
+                AppEndCommands.CreateRevoke(),
+                AppEndCommands.CreateDelete(),
+                bundle,
+            },
             "strongroom app create web --out web.bundle"
         );
     }
@@ -66,27 +76,33 @@ internal static class AppCommand
 
     private static async Task<int> RunAsync(ParseResult parsed, TimeSpan? overlap, CancellationToken cancel)
     {
-        var (layout, name, file) = (parsed.Layout(), parsed.GetValue(Name)!, OutputFile.Check(Path.GetFullPath(parsed.GetValue(Out)!)));
-        if (Init.InitQuestions.NameFault(name) is not null || name.AsSpan().ContainsAny(' ', ','))
+        var (layout, name, file) = (parsed.Layout(), parsed.GetValue(AppOptions.Name)!, OutputFile.Check(Path.GetFullPath(parsed.GetValue(Out)!)));
+        if (overlap is null)
         {
-            throw new RefusalException($"'{name}' can't be an application's name. Use up to 31 lower-case letters, digits and underscores.");
+            RequireName(name);
         }
 
-        var cluster = new ClusterControl(layout).Find(parsed.GetValue(ClusterCommand.Cluster));
+        var cluster = AppOptions.ClusterOf(parsed);
+        var hasPassword = !parsed.GetValue(KmsOnly) && !name.Contains('-', StringComparison.Ordinal);
+        if (overlap is not null)
+        {
+            var application = await new ApplicationList(layout, cluster).RequireAsync(name, cancel);
+            (name, hasPassword) = (application.Name, application.CryptoUser is not null);
+        }
+
         using var approvals = new CommandApprovals(parsed);
-        await using var admin = await approvals.LoginAsync(Role.Admin, cancel);
-        var credentials = new AppCredentials(
-            layout,
-            cluster,
-            admin,
-            (change, act) => approvals.RunInLoginAsync(new AdminApprovals(admin, QuorumService.User), change, act, cancel),
-            TimeProvider.System
-        );
+        await using var admin = await AppOptions.LoginIfAsync(hasPassword, approvals, cancel);
+        var credentials = new AppCredentials(layout, cluster, admin, TimeProvider.System);
         await approvals.RunWithRequestsAsync(
             () => overlap is { } time ? credentials.RotateAsync(name, file, time, cancel) : credentials.CreateAsync(name, file, cancel),
             cancel
         );
         Screen.Done($"{file} has the credentials of {name}{(overlap is null ? "" : $". The former ones end at {DateTimeOffset.UtcNow + overlap:u}")}");
+        if (!hasPassword)
+        {
+            Screen.Line($"{name} can use only the KMS: it has no crypto-user for PKCS#11.");
+        }
+
         var old = new Applications(layout).EnvironmentOf(name);
         if (overlap is not null && File.Exists(old))
         {
@@ -97,4 +113,26 @@ internal static class AppCommand
         Screen.Command($"strongroom connect {ShellWord.Quote(Path.GetFileName(file))}");
         return 0;
     }
+
+    private static void RequireName(string name)
+    {
+        if (ApplicationList.IsReserved(name))
+        {
+            throw new RefusalException($"Strongroom itself uses the name {name}.", "Choose another name.");
+        }
+
+        var isValid = name.Contains('-', StringComparison.Ordinal)
+            ? KmsName().IsMatch(name)
+            : Init.InitQuestions.NameFault(name) is null && !name.AsSpan().ContainsAny(' ', ',');
+        if (!isValid)
+        {
+            throw new RefusalException(
+                $"'{Printable.Text(name)}' can't be an application's name. Use up to 31 lower-case letters, digits and underscores.",
+                "An application that needs only the KMS can also have hyphens in its name, and then up to 64 characters."
+            );
+        }
+    }
+
+    [GeneratedRegex(@"\A[a-z0-9_][a-z0-9_-]{1,63}\z")]
+    private static partial Regex KmsName();
 }

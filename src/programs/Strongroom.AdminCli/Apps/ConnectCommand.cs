@@ -31,6 +31,14 @@ internal static class ConnectCommand
     {
         var (layout, file) = (new Layout(parsed.GetValue(Folder) ?? CommandLineOptions.FindDirectory(mayBeInstalled: false)), parsed.GetValue(File)!);
         var given = Bundle.Read(file);
+        if (given.Application is not null && BundleOptions.ReadConnection(parsed) is not (null, null, null))
+        {
+            throw new RefusalException(
+                $"{given.Application} uses only the KMS, and never connects to an HSM.",
+                "Leave out --address, --client-cert and --client-key."
+            );
+        }
+
         var (bundle, failure) = await BundleInstallation.RunAsync(layout, given, BundleOptions.ReadNewer(parsed), BundleOptions.ReadConnection(parsed), cancel);
         BundleOptions.Update(parsed, file, given, bundle);
         if (BundleInstallation.DescribeAddedCas(layout, bundle) is { } added)
@@ -38,9 +46,18 @@ internal static class ConnectCommand
             Screen.Note(added);
         }
 
-        Screen.Done(
-            $"{bundle.Cluster} answers{(bundle.Pin is null ? "" : $", and accepts {bundle.Pin.Split(':')[0]}")}. Its HSMs: {string.Join(", ", bundle.Hsms)}"
-        );
+        if (bundle.Application is null)
+        {
+            Screen.Done($"{bundle.Cluster} answers{(bundle.Pin is null ? "" : $", and accepts {bundle.User}")}. Its HSMs: {string.Join(", ", bundle.Hsms)}");
+        }
+        else if (failure is not null)
+        {
+            throw new RefusalException(
+                $"{layout.EnvironmentFile} is written, but a call to {bundle.Endpoint} has failed: {failure.TrimEnd('.')}.",
+                "Remove the cause, and repeat this command."
+            );
+        }
+
         if (failure is not null)
         {
             Screen.Warning(

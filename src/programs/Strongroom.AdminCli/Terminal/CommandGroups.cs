@@ -16,7 +16,7 @@ internal static class CommandGroups
         ("doctor", "Check this machine, and say how to fix each fault"),
         ("backup", "Create, list and test backups"),
         ("restore", "Restore a cluster from a backup"),
-        ("app", "Manage the credentials of applications"),
+        ("app", "Manage applications and their credentials"),
     ];
 
     private static readonly (string Title, string Names)[] Groups =

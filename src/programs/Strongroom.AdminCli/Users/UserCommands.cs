@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Strongroom.AdminCli.Approvals;
 using Strongroom.AdminCli.Clusters;
+using Strongroom.Deployment.Clients.Credentials;
 using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Deployment.Clusters.Users;
 using Strongroom.Wire;
@@ -108,6 +109,7 @@ internal static class UserCommands
                 cancel
             );
             Screen.Done($"deleted the {role} {name}");
+            await NameOtherCredentialsAsync(parsed, "delete", cancel);
             return 0;
         }
 
@@ -124,6 +126,7 @@ internal static class UserCommands
             cancel
         );
         Screen.Done($"deleted the {role} {name}; {newOwner} has got {given} {(given == 1 ? "key or other object" : "keys and other objects")}");
+        await NameOtherCredentialsAsync(parsed, "delete", cancel);
         return 0;
     }
 
@@ -140,7 +143,24 @@ internal static class UserCommands
             cancel
         );
         Screen.Done($"changed the password of the {role} {name}; its logins have ended");
+        await NameOtherCredentialsAsync(parsed, "revoke", cancel);
         return 0;
+    }
+
+    private static async Task NameOtherCredentialsAsync(ParseResult parsed, string verb, CancellationToken cancel)
+    {
+        if (RoleName.Parse(parsed.GetValue(UserRole)!) != Role.CryptoUser)
+        {
+            return;
+        }
+
+        var (layout, name) = (parsed.Layout(), parsed.GetValue(Name)!);
+        var list = new ApplicationList(layout, Apps.AppOptions.ClusterOf(parsed));
+        if (await new AppDescription(layout).NameOthersAsync(list, name, cancel) is { } others)
+        {
+            Screen.Warning($"The application {name} has other credentials, which still work: {others}. To end them, run:");
+            Screen.Note($"  $ {OwnCommand.In(layout, $"app {verb}", name)}");
+        }
     }
 
     private static async Task<int> ListAsync(ParseResult parsed, CancellationToken cancel)

@@ -52,7 +52,8 @@ public sealed class AccessKeyUses : IDisposable
         Save();
     }
 
-    internal void Note(string accessKeyId, string service, string region)
+    /// <param name="accessKeyId">Or the <see cref="Records.VaultToken.UseId"/> of a token.</param>
+    public void Note(string accessKeyId, string service, string region)
     {
         // Requests of the same second only read, so that the threads of a busy server do not compete for the entry.
         var now = _time.GetUtcNow();

@@ -4,7 +4,7 @@ using Strongroom.Files;
 namespace Strongroom.Aws.Identities;
 
 /// <summary>
-/// The newest use of each access key at any machine. With several machines, each server copies its
+/// The newest use of each access key and Vault token at any machine. With several machines, each server copies its
 /// <see cref="AccessKeyUses"/> to the deployment's records.
 /// </summary>
 public sealed class SharedKeyUses(DeploymentRecords records)
@@ -64,6 +64,7 @@ public sealed class SharedKeyUses(DeploymentRecords records)
     internal static RecordSet Merge(RecordSet all, IReadOnlyDictionary<string, AccessKeyUse> own)
     {
         var keys = (all.Identities()?.Users ?? []).SelectMany(user => user.Keys, (_, key) => key.Id).ToHashSet();
+        keys.UnionWith(all.All(VaultToken.Kind).Select(token => token.UseId));
         var merged = all.Without(Kind, one => !keys.Contains(one.AccessKeyId));
         foreach (var (id, use) in own.Where(one => keys.Contains(one.Key)))
         {

@@ -10,6 +10,10 @@ namespace Strongroom.Aws.Records;
 public sealed record VaultToken(string Hash, string UserId, string Name, DateTimeOffset Created, string Machine)
 {
     public static RecordKind<VaultToken> Kind { get; } = new("vault-tokens", VaultJson.Default.VaultToken, token => token.Hash);
+
+    /// <summary>Names the token in <see cref="Identities.AccessKeyUses"/>.</summary>
+    [JsonIgnore]
+    public string UseId => $"vault-{Hash[..16]}";
 }
 
 [JsonSerializable(typeof(VaultToken))]

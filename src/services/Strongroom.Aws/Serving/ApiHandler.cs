@@ -54,6 +54,8 @@ public sealed class ApiHandler : IDisposable
 
     public Task AnswerAsync(HttpContext http) => _origins.AnswerAsync(http);
 
+    public AccessKeyUses Uses => _uses;
+
     public void Dispose() => _uses.Dispose();
 
     private static async Task<Trouble?> FindTroubleAsync(IdentityStore identities, IReadOnlyList<IAwsApi> apis, CancellationToken cancel)

@@ -16,6 +16,8 @@ public sealed class ApiServer : IAsyncDisposable
     private readonly LazyWebServer _server;
     private readonly ApiHandler _handler;
 
+    public AccessKeyUses Uses => _handler.Uses;
+
     private ApiServer(LazyWebServer server, ApiHandler handler, string scheme) =>
         (_server, _handler, Url) = (server, handler, new Uri($"{scheme}://{server.EndPoint}"));
 

@@ -52,6 +52,18 @@ internal sealed class KeyPermissions
         return found;
     }
 
+    /// <summary>Returns a caller's permissions for the cryptographic operations of the key.</summary>
+    public IEnumerable<KeyPermission> OfUse(Caller caller, bool isAnySession) =>
+        OperationRule
+            .For(Key)
+            .Where(rule => rule.Usage is not null)
+            .Select(rule => Find(caller, rule, isAnySession ? Facts : Facts | Known.Session))
+            .OfType<KeyPermission>();
+
+    /// <summary>Whether a caller can change the key's policy, and so administers the key.</summary>
+    public bool Administers(Caller caller, bool isAnySession) =>
+        Find(caller, OperationRule.Of("PutKeyPolicy"), isAnySession ? Facts : Facts | Known.Session) is not null;
+
     /// <summary>Lists the most that callers of other accounts could get. Their own policies decide the rest, and are not shown.</summary>
     public IEnumerable<KeyPermission> OfOtherAccounts()
     {

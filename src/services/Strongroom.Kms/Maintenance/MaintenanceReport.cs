@@ -40,4 +40,7 @@ public sealed record MaintenanceReport(byte[]? Older, string? Damaged, string[] 
 
     /// <summary>Why the request was not carried out; null if it was.</summary>
     public string? Failure { get; init; }
+
+    /// <summary>The answer to <see cref="MaintenanceRequest.User"/>. Null if there is a <see cref="Failure"/>, and before release 0.11.</summary>
+    public UserReport? User { get; init; }
 }

@@ -23,4 +23,7 @@ public sealed record MaintenanceRequest
 
     /// <summary>The id, alias or ARN for <see cref="MaintenanceReport.IsKeyMissing"/>.</summary>
     public string? FindKey { get; init; }
+
+    /// <summary>If this is set, the server ignores all other members, and fills only <see cref="MaintenanceReport.User"/>.</summary>
+    public UserRequest? User { get; init; }
 }

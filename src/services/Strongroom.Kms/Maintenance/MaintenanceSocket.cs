@@ -3,6 +3,7 @@ using System.Text.Json.Serialization;
 using Strongroom.Aws.Identities;
 using Strongroom.Aws.Records;
 using Strongroom.Kms.Access;
+using Strongroom.Store;
 using Strongroom.Store.Anchors;
 
 namespace Strongroom.Kms.Maintenance;
@@ -22,7 +23,31 @@ public static class MaintenanceSocket
 
     /// <param name="folder">See <see cref="KmsSetup.Folder"/>.</param>
     public static Task AnswerAsync(KmsServer kms, string folder, Socket connection, CancellationToken stop) =>
-        Calls.AnswerAsync(connection, (request, cancel) => Task.Run(() => Answer(kms, folder, request), cancel), stop);
+        Calls.AnswerAsync(
+            connection,
+            (request, cancel) => request.User is { } user ? AnswerAsync(kms, user, cancel) : Task.Run(() => Answer(kms, folder, request), cancel),
+            stop
+        );
+
+    private static async Task<MaintenanceReport> AnswerAsync(KmsServer kms, UserRequest request, CancellationToken cancel)
+    {
+        var empty = new MaintenanceReport(null, null, [], false, [], new());
+        if (kms is not { Users: { } users, Records: { } records })
+        {
+            return empty with { Failure = kms.Status.Text };
+        }
+
+        try
+        {
+            var calls = new UserCalls(new IdentityStore(records), kms, TimeProvider.System);
+            await calls.FollowAsync(cancel);
+            return empty with { User = await users.AnswerAsync(request, calls, cancel) };
+        }
+        catch (Exception failed) when (failed is AwsException or IdentityException or StoreException)
+        {
+            return empty with { Failure = failed.Message };
+        }
+    }
 
     private static MaintenanceReport Answer(KmsServer kms, string folder, MaintenanceRequest request)
     {

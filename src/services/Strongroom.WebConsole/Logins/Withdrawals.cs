@@ -1,10 +1,11 @@
 using Strongroom.Aws.Identities;
+using Strongroom.Deployment.Clients.Credentials;
 using Strongroom.WebConsole.Clusters;
 
 namespace Strongroom.WebConsole.Logins;
 
 /// <summary>
-/// Ends the sessions of users and roles that were deleted, and the cluster logins of people who have lost the permission. A waiting change ends with
+/// Ends the sessions of users and roles that were deleted or revoked, and the cluster logins of people who have lost the permission. A waiting change ends with
 /// its cluster login.
 /// </summary>
 internal static class Withdrawals
@@ -16,7 +17,7 @@ internal static class Withdrawals
     /// <exception cref="RefusedException">The server of the APIs does not answer, so a permission can't be checked.</exception>
     public static async Task<bool> CheckAsync(Site site, BrowserSession session, PersonCalls? calls, CancellationToken cancel)
     {
-        if (!session.Person.IsIn(site.Identities.Read().Record))
+        if (!session.Person.IsIn(site.Identities.Read().Record) || ConsoleAccess.IsRevoked(site.Identities.Records.Read(), session.Person.Id, session.Began))
         {
             await site.Sessions.EndAsync(other => other == session);
             return false;

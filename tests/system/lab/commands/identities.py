@@ -18,11 +18,18 @@ ISSUER = "--issuer https://issuer.example"
 CREATE_DAVE = f"user create --name dave --password-file {VAULT}/new.password {ALICE}"
 
 
-def bundle(name: str) -> Call:
+def access_key(name: str) -> Call:
     def use(scene: Scene, machine: Machine) -> None:
         content = json.loads((scene.lab.media / name).read_text())
-        hsm_at(machine.address).log_in(scene.lab, content["pin"])
         services(scene, machine).aws(f"{content['access_key_id']}:{content['secret_access_key']}", "sts", "get_caller_identity")
+
+    return use
+
+
+def bundle(name: str) -> Call:
+    def use(scene: Scene, machine: Machine) -> None:
+        hsm_at(machine.address).log_in(scene.lab, json.loads((scene.lab.media / name).read_text())["pin"])
+        access_key(name)(scene, machine)
 
     return use
 
@@ -166,6 +173,20 @@ USERS = Chain(
         Row("app bundle --out /media/public.bundle", succeeds("jq -e '.cluster_key and (.pin | not)' /media/public.bundle"), "--out /proc/missing/x"),
         Row("connect /media/shop.bundle", succeeds("cloudhsm-cli key list"), "/media/allow.json", on="d", seen_on="d"),
         Row("connect /media/next.bundle", succeeds('grep -F "$STRONGROOM_PIN" /media/next.bundle'), f"{VAULT}/admins/cluster.bundle", on="d", seen_on="d"),
+        Row(
+            "app create order-service --out /media/orders.bundle",
+            works(access_key("orders.bundle")),
+            "--out /proc/missing/x",
+            needs_approval=True,
+            on="c",
+        ),
+        Row("app revoke order-service", is_denied(access_key("orders.bundle")), "nobody", on="b"),
+        Row(
+            f"app delete shop --new-owner web --yes {ALICE}",
+            both(is_denied(bundle("next.bundle")), is_denied(access_key("next.bundle"))),
+            "nobody",
+            needs_approval=True,
+        ),
         Row(f"evidence --out /media/evidence {ALICE}", succeeds("grep -rq carol /media/evidence"), "--since never", on="c", seen_on="c"),
     ],
     "strict",

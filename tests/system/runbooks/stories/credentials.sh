@@ -62,17 +62,6 @@ replace_secret roots
 block 2
 for file in vault/{roots,ca}/*.key; do refused 'decrypt|could not' openssl pkey -in "$file" -passin file:secrets/roots.old -noout; done
 
-entry "An access key leaks"
-with ./web.keys decrypts
-block 1
-shows Decrypt
-block 2
-cp out new.keys
-with ./web.keys decrypts
-KEY=$(grep -o 'AKIA\w*' web.keys) block 3 4
-refused UnrecognizedClient with ./web.keys decrypts
-with ./new.keys decrypts
-
 entry "A passphrase leaks"
 typed strongroom hsm set-root-of-trust --root-of-trust passphrase
 echo hsm-secret-2 >secrets/hsm.new
@@ -81,25 +70,18 @@ replace_secret hsm
 block 2
 refused "passphrase is wrong" piped_test secrets/hsm.old
 
-entry "An application's password leaks"
+entry "An application's credentials leak"
+with ./web.keys decrypts
 block 1
-shows Sign
-WEB_PIN=web:$(cat secrets/web) block 2
-signs web
-# This instance logs in once, and signs before and after the old user is deleted.
-coproc instance { /usr/bin/python3 -uc '
-import os, sys, PyKCS11
-library = PyKCS11.PyKCS11Lib()
-library.load(os.environ["STRONGROOM_PKCS11_MODULE"])
-session = library.openSession(library.getSlotList()[0])
-session.login("web2:web2-secret-1")
-key, = session.findObjects([(PyKCS11.CKA_LABEL, "orders")])
-for _ in sys.stdin:
-    print(len(session.sign(key, bytes(32), PyKCS11.Mechanism(PyKCS11.CKM_ECDSA))))'; }
-instance_signs() { echo >&"${instance[1]}" && read -r length <&"${instance[0]}" && [ "$length" -eq 64 ]; }
-instance_signs
-block 3 4
-lacks 'web '
-instance_signs
-signs web2
+refused UnrecognizedClient with ./web.keys decrypts
 refused "password|credentials" signs web
+block 2
+jq -r '.pin | ltrimstr("web:")' web-new.bundle >secrets/web
+jq -r '"export AWS_ACCESS_KEY_ID=\(.access_key_id) AWS_SECRET_ACCESS_KEY=\(.secret_access_key)"' web-new.bundle >new.keys
+signs web
+with ./new.keys decrypts
+block 3
+shows Sign
+shows Decrypt
+block 4
+shows orders

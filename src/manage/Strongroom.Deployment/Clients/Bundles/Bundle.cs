@@ -50,6 +50,13 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
     /// <summary>USER:PASSWORD of the application's crypto user.</summary>
     public string? Pin { get; init; }
 
+    /// <summary>The name of an application that has no crypto user, and so no <see cref="Pin"/>.</summary>
+    public string? Application { get; init; }
+
+    /// <summary>The application's name. Null for a bundle without credentials.</summary>
+    [JsonIgnore]
+    public string? User => Pin?.Split(':')[0] ?? Application;
+
     public string? AccessKeyId { get; init; }
 
     public string? SecretAccessKey { get; init; }
@@ -101,6 +108,7 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
         return newer with
         {
             Pin = Pin,
+            Application = Application,
             AccessKeyId = AccessKeyId,
             SecretAccessKey = SecretAccessKey,
             Issued = Issued,

@@ -38,7 +38,11 @@ public static class BundleInstallation
         }
 
         var known = newer is null ? ClientHistory.Apply(given, installed, folder.ReadFacts(given.Cluster)) : given.UpdateFrom(newer);
-        var bundle = await connection.UseAsync(known, client => LoginAsync(client, given, UserType.UnattendedUser, cancel), cancel);
+
+        // An application without a crypto user needs no way to the HSMs.
+        var bundle = given.Application is null
+            ? await connection.UseAsync(known, client => LoginAsync(client, given, UserType.UnattendedUser, cancel), cancel)
+            : known;
         var trusted = bundle with
         {
             ClusterCa = TrustedCas.Merge(folder.FindAuthority(), installed?.ClusterCa, bundle.ClusterCa, isRepair: true),
@@ -50,7 +54,7 @@ public static class BundleInstallation
 
         // Users who could read the former files must not get the credentials of another application.
         folder.Create();
-        if (installed is null || UserOf(installed) != UserOf(bundle))
+        if (installed is null || installed.User != bundle.User)
         {
             BundleFiles.DeleteInstalled(layout);
         }
@@ -62,7 +66,7 @@ public static class BundleInstallation
         var record = bundle with
         {
             Endpoint = known.Endpoint,
-            Pin = bundle.Pin is null ? null : UserOf(bundle) + ":",
+            Pin = bundle.Pin is null ? null : bundle.User + ":",
             AccessKeyId = null,
             SecretAccessKey = null,
         };
@@ -143,20 +147,18 @@ public static class BundleInstallation
         ShellEnvironment.Write(layout, folder.FindLabel() ?? ClientFiles.TokenLabel, bundle.Pin, variables);
     }
 
-    private static string? UserOf(Bundle bundle) => bundle.Pin?.Split(':')[0];
-
     // A login can't detect an old bundle, because its credentials work during the overlap.
     private static void RefuseOlderBundle(Layout layout, Bundle given)
     {
         if (
-            BundleFiles.ReadInstalled(layout) is { Pin: not null } installed
+            BundleFiles.ReadInstalled(layout) is { User: not null } installed
             && installed.Cluster == given.Cluster
-            && (given.Pin is null || (UserOf(given) == UserOf(installed) && (given.Issued ?? DateTimeOffset.MinValue) < installed.Issued))
+            && (given.User is null || (given.User == installed.User && (given.Issued ?? DateTimeOffset.MinValue) < installed.Issued))
         )
         {
             throw new RefusalException(
-                $"{layout.Root} has credentials of {UserOf(installed)}, and this bundle has {(given.Pin is null ? "none" : "older ones")}. Nothing was changed.",
-                $"Use the newest bundle of {UserOf(installed)}. To replace the credentials anyway, first delete {layout.EnvironmentFile}."
+                $"{layout.Root} has credentials of {installed.User}, and this bundle has {(given.User is null ? "none" : "older ones")}. Nothing was changed.",
+                $"Use the newest bundle of {installed.User}. To replace the credentials anyway, first delete {layout.EnvironmentFile}."
             );
         }
     }

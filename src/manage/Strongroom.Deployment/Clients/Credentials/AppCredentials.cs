@@ -20,36 +20,35 @@ namespace Strongroom.Deployment.Clients.Credentials;
 /// Creates and replaces an application's password and access key, and writes them into its <see cref="Bundle"/>. No machine keeps the password. FILE.new has
 /// both before they are set, so an interrupted run can continue with them.
 /// </summary>
-/// <param name="admin">A client that is logged in as an admin.</param>
-/// <param name="approve">Runs a change with the approvals that the cluster's quorum requires.</param>
-public sealed class AppCredentials(Layout layout, DeployedCluster cluster, HsmClient admin, Func<ApprovedChange, Func<Task>, Task> approve, TimeProvider time)
+/// <param name="admin">Null if the application has no crypto-user.</param>
+public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAdmin? admin, TimeProvider time)
 {
     private readonly EndpointFiles _endpoint = new(layout);
+    private readonly ApplicationList _list = new(layout, cluster);
 
-    private bool HasKms => new KmsFiles(layout).Read()?.Cluster == cluster.Cluster && _endpoint.Exist;
-
-    public Task CreateAsync(string name, string file, CancellationToken cancel) =>
-        RunAsync(name, file, overlap: null, password => admin.CreateUserAsync(name, Role.CryptoUser, password, cancel), cancel);
+    public Task CreateAsync(string name, string file, CancellationToken cancel) => RunAsync(name, file, overlap: null, cancel);
 
     /// <param name="overlap">How long the present password and access keys stay valid.</param>
-    public Task RotateAsync(string name, string file, TimeSpan overlap, CancellationToken cancel) =>
-        RunAsync(
-            name,
-            file,
-            overlap,
-            password => admin.CallAsync<ReplacePasswordRequest, ReplacePasswordReply>(new(name, password, (ulong)overlap.TotalSeconds), cancel),
-            cancel
-        );
+    public Task RotateAsync(string name, string file, TimeSpan overlap, CancellationToken cancel) => RunAsync(name, file, overlap, cancel);
 
-    private async Task RunAsync(string name, string file, TimeSpan? overlap, Func<byte[], Task> setPassword, CancellationToken cancel)
+    private async Task RunAsync(string name, string file, TimeSpan? overlap, CancellationToken cancel)
     {
+        if (admin is null && !_list.HasKms)
+        {
+            throw new RefusalException(
+                $"{cluster.Cluster} has no KMS, so its applications need a crypto-user.",
+                "Leave out --kms-only, and use no hyphen in the name."
+            );
+        }
+
         var draft = BundleFiles.ReadDraft(file);
-        var begun = draft?.Pin?.StartsWith(name + ":", StringComparison.Ordinal) == true ? draft : null;
-        var isUser = (await admin.ListUsersAsync(cancel)).Any(user => user.Name == name && user.Role == (ulong)Role.CryptoUser);
-        var isSet = begun is not null && isUser && await WorksAsync(begun, cancel);
+        var begun = draft?.User == name && (draft.Pin is null) == (admin is null) ? draft : null;
+        var isUser = (await _list.ListUsersAsync(cancel)).Any(user => user.Name == name && user.Role == (ulong)Role.CryptoUser);
+        var iamUser = _list.HasKms ? ApplicationPolicy.FindUser(_endpoint.Identities.Read().Record, name) : null;
+        var isSet = begun?.Pin is null ? iamUser?.Keys.Any(key => key.Id == begun?.AccessKeyId) == true : isUser && await WorksAsync(begun, cancel);
         if (!isSet)
         {
-            Check(name, isUser, isNew: overlap is null);
+            Check(name, isUser, iamUser, isNew: overlap is null);
         }
 
         var clocks = await MachineClocks.ReadAsync(MachineList.Find(layout), cancel);
@@ -62,36 +61,28 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, HsmCl
         var key = UniqueId.AccessKey(now);
 
         // An IAM user that an admin has deleted stays deleted.
-        var hasKey = HasKms && (overlap is null || ApplicationPolicy.FindUser(_endpoint.Identities.Read().Record, name) is not null);
+        var hasKey = _list.HasKms && (overlap is null || iamUser is not null);
         var bundle = await Bundle.OfAsync(layout, cluster, cancel) with
         {
             Issued = now,
-            Pin = begun?.Pin ?? $"{name}:{RandomPassword.Draw()}",
+            Application = admin is null ? name : null,
+            Pin = admin is null ? null : begun?.Pin ?? $"{name}:{RandomPassword.Draw()}",
             AccessKeyId = hasKey ? begun?.AccessKeyId ?? key.Id : null,
             SecretAccessKey = hasKey ? begun?.SecretAccessKey ?? key.Secret : null,
         };
         BundleFiles.WriteDraft(file, bundle);
-        try
+        if (bundle.Pin is { } pin && !isSet)
         {
-            var change = overlap is { TotalSeconds: var seconds }
-                ? new ApprovedChange(ApprovedOperation.ReplacePassword, $"{name} {(ulong)seconds}", Role.CryptoUser)
-                : new ApprovedChange(ApprovedOperation.CreateUser, name, Role.CryptoUser);
-            await (isSet ? Task.CompletedTask : approve(change, () => setPassword(Encoding.UTF8.GetBytes(bundle.Pin[(name.Length + 1)..]))));
-        }
-        catch (Exception refused) when (refused is RefusalException or HsmRefusedException { Rv: Ckr.FunctionRejected or Ckr.ArgumentsBad })
-        {
-            // The next run would try this password, and wrong passwords lock the application.
-            BundleFiles.DeleteDraft(file);
-            throw;
+            await SetPasswordAsync(name, Encoding.UTF8.GetBytes(pin[(name.Length + 1)..]), overlap, file, cancel);
         }
 
         if (bundle.AccessKeyId is { } id)
         {
             try
             {
-                AddKey(name, key with { Id = id, Secret = bundle.SecretAccessKey! }, now + (overlap ?? TimeSpan.Zero));
+                AddKey(name, key with { Id = id, Secret = bundle.SecretAccessKey! }, isNew: overlap is null, now + (overlap ?? TimeSpan.Zero));
             }
-            catch (IdentityException refusal)
+            catch (IdentityException refusal) when (admin is not null)
             {
                 throw new RefusalException(
                     $"The password of {name} is set, but its access key is not. {refusal.Message}",
@@ -104,24 +95,43 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, HsmCl
         BundleFiles.FinishDraft(file);
     }
 
-    private void Check(string name, bool isUser, bool isNew)
+    private async Task SetPasswordAsync(string name, byte[] password, TimeSpan? overlap, string file, CancellationToken cancel)
     {
-        if (isNew && (isUser || (HasKms && ApplicationPolicy.FindUser(_endpoint.Identities.Read().Record, name) is not null)))
+        var (client, approve) = admin!;
+        try
         {
-            throw new RefusalException($"There is already a user {name}.", "Choose another name. To give it new credentials, use `strongroom app rotate`.");
+            if (overlap is not { TotalSeconds: var seconds })
+            {
+                await approve(new(ApprovedOperation.CreateUser, name, Role.CryptoUser), () => client.CreateUserAsync(name, Role.CryptoUser, password, cancel));
+                return;
+            }
+
+            await approve(new ApprovedChange(ApprovedOperation.ReplacePassword, $"{name} {(ulong)seconds}", Role.CryptoUser), () =>
+                client.CallAsync<ReplacePasswordRequest, ReplacePasswordReply>(new(name, password, (ulong)seconds), cancel)
+            );
+        }
+        catch (Exception refused) when (refused is RefusalException or HsmRefusedException { Rv: Ckr.FunctionRejected or Ckr.ArgumentsBad })
+        {
+            // The next run would try this password, and wrong passwords lock the application.
+            BundleFiles.DeleteDraft(file);
+            throw;
+        }
+    }
+
+    private static RefusalException Exists(string name) =>
+        new(
+            $"There is already a user {name}.",
+            "Choose another name. To give it new credentials, use `strongroom app rotate`. To begin again, use `strongroom app delete`."
+        );
+
+    private void Check(string name, bool isUser, User? iamUser, bool isNew)
+    {
+        if (isNew && (isUser || iamUser is not null))
+        {
+            throw Exists(name);
         }
 
-        if (!isNew && !isUser)
-        {
-            throw new RefusalException($"There is no crypto-user {name}.", "Create the application with `strongroom app create`.");
-        }
-
-        if (
-            !isNew
-            && HasKms
-            && ApplicationPolicy.FindUser(_endpoint.Identities.Read().Record, name) is { Keys.Length: >= User.MaxKeys } full
-            && !full.Keys.Any(key => new ReplacedKeys(layout, time).Has(key.Id))
-        )
+        if (iamUser is { Keys.Length: >= User.MaxKeys } && !iamUser.Keys.Any(key => new ReplacedKeys(layout, time).Has(key.Id)))
         {
             throw new RefusalException(
                 $"{name} already has {User.MaxKeys} access keys, which is the maximum.",
@@ -146,19 +156,25 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, HsmCl
     }
 
     // A second replacement ends the overlap of the first, as it does for the password.
-    private void AddKey(string name, AccessKey key, DateTimeOffset endOfOthers)
+    private void AddKey(string name, AccessKey key, bool isNew, DateTimeOffset endOfOthers)
     {
         var replaced = new ReplacedKeys(layout, time);
         var after = _endpoint.Identities.Change(record =>
         {
-            record = ApplicationPolicy.FindUser(record, name) is null ? ApplicationPolicy.WithUser(record, name, time.GetUtcNow()) : record;
-            var keys = ApplicationPolicy.FindUser(record, name)!.Keys;
-            if (keys.Any(other => other.Id == key.Id))
+            var user = ApplicationPolicy.FindUser(record, name);
+            if (user?.Keys.Any(other => other.Id == key.Id) == true)
             {
                 return record;
             }
 
-            record = keys.Select(other => other.Id).Where(replaced.Has).Aggregate(record, (all, id) => all.WithoutKey(id));
+            // Another command may have created or deleted the application meanwhile.
+            if (isNew != (user is null))
+            {
+                throw isNew ? Exists(name) : _list.Missing(name);
+            }
+
+            record = user is null ? ApplicationPolicy.WithUser(record, name, time.GetUtcNow()) : ApplicationPolicy.WithPresentPolicy(record, user);
+            record = (user?.Keys ?? []).Select(other => other.Id).Where(replaced.Has).Aggregate(record, (all, id) => all.WithoutKey(id));
             return record.WithKey(ApplicationPolicy.FindUser(record, name)!, key);
         });
         foreach (var former in ApplicationPolicy.FindUser(after, name)!.Keys.Where(other => other.Id != key.Id))

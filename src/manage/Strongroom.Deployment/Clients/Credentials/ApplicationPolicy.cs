@@ -7,6 +7,8 @@ internal static class ApplicationPolicy
 {
     public const string Name = "own-keys";
 
+    private const string KemActions = ", \"kms:Encapsulate\", \"kms:Decapsulate\"";
+
     public static User? FindUser(IdentityRecord record, string name) =>
         Array.Find(record.Users, user => user.Account == record.Accounts[0] && user.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
 
@@ -16,7 +18,13 @@ internal static class ApplicationPolicy
         return record.WithPolicy(FindUser(record, name)!, new UserPolicy(Name, Policy(name)));
     }
 
-    // The application can't change aliases, so it can't extend its own access. Its name has only letters, digits and underscores.
+    /// <summary>Replaces the policy that releases up to 0.10 wrote, which lacks the operations of ML-KEM keys. An edited policy stays.</summary>
+    public static IdentityRecord WithPresentPolicy(IdentityRecord record, User user) =>
+        user.Policies.Contains(new UserPolicy(Name, Policy(user.Name).Replace(KemActions, "", StringComparison.Ordinal)))
+            ? record.WithPolicy(user, new UserPolicy(Name, Policy(user.Name)))
+            : record;
+
+    // The application can't change aliases, so it can't extend its own access. Its name has no character that JSON or StringLike treats specially.
     private static string Policy(string name) =>
         $$"""
             {
@@ -24,7 +32,7 @@ internal static class ApplicationPolicy
               "Statement": [{
                 "Effect": "Allow",
                 "Action": ["kms:DescribeKey", "kms:GetPublicKey", "kms:Encrypt", "kms:Decrypt", "kms:ReEncrypt*", "kms:GenerateDataKey*",
-                  "kms:Sign", "kms:Verify", "kms:GenerateMac", "kms:VerifyMac", "kms:DeriveSharedSecret"],
+                  "kms:Sign", "kms:Verify", "kms:GenerateMac", "kms:VerifyMac", "kms:DeriveSharedSecret"{{KemActions}}],
                 "Resource": "*",
                 "Condition": { "ForAnyValue:StringLike": { "kms:ResourceAliases": ["alias/{{name}}", "alias/{{name}}/*"] } }
               }]

@@ -22,6 +22,10 @@ public sealed class ReplacedKeys(Layout layout, TimeProvider time)
 
     public bool Has(string id) => Setting.Read(_files.Records.Read(), Prefix + id) is not null;
 
+    /// <summary>Returns null if the access key was not replaced.</summary>
+    internal static DateTimeOffset? EndOf(RecordSet records, string id) =>
+        long.TryParse(Setting.Read(records, Prefix + id), CultureInfo.InvariantCulture, out var end) ? DateTimeOffset.FromUnixTimeSeconds(end) : null;
+
     /// <summary>Returns the replaced keys that programs have used on this machine since a time, with their users' names.</summary>
     internal (string Key, string User, DateTimeOffset Used)[] ListUsedSince(DateTimeOffset since)
     {

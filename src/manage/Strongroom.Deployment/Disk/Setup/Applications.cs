@@ -59,6 +59,14 @@ public sealed class Applications(Layout layout)
         return Encoding.UTF8.GetBytes(pin[(PinLine.Length + name.Length + 1)..]);
     }
 
+    internal void DeleteFiles(string name)
+    {
+        foreach (var file in ((string[])[EnvironmentOf(name), BundleOf(name)]).Where(File.Exists))
+        {
+            File.Delete(file);
+        }
+    }
+
     /// <summary>The line with which an application's file gets the cluster's settings.</summary>
     internal static string SourceLine(Layout layout) => $". {ShellWord.Quote(Path.Combine(layout.Client, "env"))}";
 

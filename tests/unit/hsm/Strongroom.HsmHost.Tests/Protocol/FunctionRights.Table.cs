@@ -68,6 +68,7 @@ internal static class FunctionRights
         Alone(Permission.ListTokens, Reads, ListQuorumTokens),
         Alone(Permission.ReadSettings, Reads, GetSettings),
         Alone(Permission.ReadMtlsEnforcement, Reads, GetMtlsEnforcement),
+        Alone(Permission.ListAllObjects, Reads, DescribeUser),
         Alone(Permission.SeeKeyInfo, Reads, GetKeyInfo, GetKeyTimes),
         Alone(null, "it checks the approvers' signatures", ApproveQuorumToken, ApproveRequest, RejectRequest),
         Alone(null, "it checks the credentials of as many admins as the request needs", ApproveWithPasswords),

@@ -1,0 +1,122 @@
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Records;
+using Strongroom.Client;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Kms.Kmip;
+using Strongroom.Kms.Maintenance;
+using Strongroom.Pkcs11;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Clients.Credentials;
+
+/// <summary>Asks the HSMs, the KMS and the records for an application's credentials and keys.</summary>
+public sealed class AppDescription(Layout layout)
+{
+    /// <summary>Returns a crypto-user's logins and all its keys.</summary>
+    /// <param name="admin">A client that is logged in as an admin or an auditor.</param>
+    public static async Task<DescribeUserReply> AskHsmAsync(HsmClient admin, string name, CancellationToken cancel)
+    {
+        List<WireUserKey> keys = [];
+        DescribeUserReply page;
+        try
+        {
+            do
+            {
+                page = await admin.CallAsync<DescribeUserRequest, DescribeUserReply>(new(name, keys.LastOrDefault().Key), cancel);
+                keys.AddRange(page.Keys);
+            } while (page.More);
+        }
+        catch (HsmRefusedException refused) when (refused.Rv == Ckr.FunctionNotSupported)
+        {
+            throw new RefusalException("The HSM runs an earlier release, which can't list a user's keys. Run:", "strongroom upgrade", refused);
+        }
+
+        return page with
+        {
+            Keys = [.. keys],
+        };
+    }
+
+    /// <summary>Returns a crypto-user's passwords and keys for logins and approvals.</summary>
+    public static IEnumerable<Credential> OfCryptoUser(WireUser user, DescribeUserReply details)
+    {
+        var state = user.Locked ? "locked" : "active";
+        yield return new("password", user.Name) { LastUsed = TimeOf(details.LastLogin), State = state };
+        if (TimeOf(details.FormerPasswordEnds) is { } end)
+        {
+            yield return new("former password", user.Name) { Ends = end, State = state };
+        }
+
+        if (user.Approves)
+        {
+            yield return new("approval key", user.Name);
+        }
+
+        if (user.MultiFactor)
+        {
+            yield return new("second factor", user.Name);
+        }
+    }
+
+    /// <summary>Returns a credential for each certificate.</summary>
+    public static IEnumerable<Credential> OfClients(IEnumerable<KmipClient> clients) =>
+        from client in clients
+        from certificate in client.Certificates
+        select new Credential("KMIP client", client.Name) { LastUsed = certificate.LastUsed, Ends = certificate.NotAfter };
+
+    /// <summary>Returns an IAM user's credentials, except its KMIP clients, which only the KMS knows.</summary>
+    public Credential[] OfIamUser(User user, RecordSet records)
+    {
+        var uses = new SharedKeyUses(new EndpointFiles(layout).Records).Read();
+        var keys = user.Keys.Select(key => new Credential("access key", key.Id)
+        {
+            LastUsed = uses.GetValueOrDefault(key.Id)?.Time,
+            Ends = ReplacedKeys.EndOf(records, key.Id),
+            State = key.IsDisabled ? "disabled" : "active",
+        });
+        var tokens =
+            from token in records.All(VaultToken.Kind)
+            where token.UserId == user.Id
+            select new Credential("Vault token", token.Name) { LastUsed = uses.GetValueOrDefault(token.UseId)?.Time };
+        Credential[] console = ConsoleAccess.HasPassword(records, user.Id) ? [new("console password", user.Name)] : [];
+        return [.. keys, .. tokens, .. console];
+    }
+
+    /// <exception cref="RefusalException">This machine's KMS does not serve.</exception>
+    public async Task<UserReport> AskKmsAsync(UserRequest request, CancellationToken cancel)
+    {
+        var report = await MaintenanceSocket.AskAsync(layout.KmsSocket, new() { User = request }, cancel);
+        if (report is { User: null, Failure: null })
+        {
+            throw new RefusalException("This machine's KMS runs an earlier release. Run:", OwnCommand.In(layout, "upgrade"));
+        }
+
+        var cause = report?.Failure?.TrimEnd('.') ?? "its server does not answer";
+        return report?.User
+            ?? throw new RefusalException($"This machine's KMS does not serve: {cause}. Use another machine, or run:", OwnCommand.In(layout, "status"));
+    }
+
+    /// <summary>Names the credentials of the IAM user with a crypto-user's name. Returns null if there are none.</summary>
+    public async Task<string?> NameOthersAsync(ApplicationList list, string name, CancellationToken cancel)
+    {
+        // This machine's copy is enough for a warning, and can be read while the KMS does not serve.
+        var records = list.HasKms && !ApplicationList.IsReserved(name) ? new EndpointFiles(layout).Records.Read() : null;
+        if (records?.Identities() is not { } identities || ApplicationPolicy.FindUser(identities, name) is not { } user)
+        {
+            return null;
+        }
+
+        var report = await MaintenanceSocket.AskAsync(layout.KmsSocket, new() { User = new(user.Id) }, cancel);
+        var working = OfIamUser(user, records).Concat(OfClients(report?.User?.Clients ?? [])).Where(one => one.State == "active");
+        var names = Credential.Describe(working.DistinctBy(one => (one.Kind, one.Name)));
+        if (report?.User is null)
+        {
+            return names is "" ? "any KMIP clients" : $"{names}, and any KMIP clients";
+        }
+
+        return names is "" ? null : names;
+    }
+
+    private static DateTimeOffset? TimeOf(ulong seconds) => seconds == 0 ? null : DateTimeOffset.FromUnixTimeSeconds((long)seconds);
+}

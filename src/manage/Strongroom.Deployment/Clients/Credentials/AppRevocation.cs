@@ -1,0 +1,142 @@
+using System.Text;
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Records;
+using Strongroom.Client;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Clusters.Approvals;
+using Strongroom.Deployment.Clusters.Users;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Pkcs11;
+using Strongroom.Wire;
+using Role = Strongroom.Wire.Role;
+
+namespace Strongroom.Deployment.Clients.Credentials;
+
+/// <summary>
+/// Ends all credentials and logins of an application. Its users stay, because keys, policies and grants belong to them. The parts that need no admin
+/// come first, and a part that fails does not stop the others.
+/// </summary>
+public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgress<ProgressReport> progress, TimeProvider time)
+{
+    private readonly ApplicationList _list = new(layout, cluster);
+    private readonly AppDescription _description = new(layout);
+    private readonly EndpointFiles _endpoint = new(layout);
+    private readonly List<string> _left = [];
+
+    /// <summary>Deletes an IAM user's access keys and Vault tokens. The sessions that began with an access key end with it.</summary>
+    internal static RecordSet WithoutCredentials(RecordSet all, string userId)
+    {
+        var identities = all.Identities()!;
+        var keys = Array.Find(identities.Users, user => user.Id == userId)?.Keys ?? [];
+        return all.WithIdentities(keys.Aggregate(identities, (record, key) => record.WithoutKey(key.Id)))
+            .Without(VaultToken.Kind, token => token.UserId == userId);
+    }
+
+    /// <param name="login">Is called only if the application has a crypto-user.</param>
+    /// <exception cref="RefusalException">A credential may still work.</exception>
+    public async Task RunAsync(string name, Func<Task<AppAdmin>> login, CancellationToken cancel)
+    {
+        IReadOnlyList<WireUser> users = [];
+        RecordSet? records = null;
+        await TryAsync("its password", async () => users = await _list.ListUsersAsync(cancel));
+        await TryAsync("its access keys, Vault tokens and KMIP clients", () => Task.FromResult(records = _list.ReadRecords()));
+        var application = ApplicationList.Find(ApplicationList.Of(users, records), name);
+        if (application is null && _left is [])
+        {
+            throw _list.Missing(name);
+        }
+
+        if (application?.IamUser is { } iamUser)
+        {
+            await TryAsync("its access keys and Vault tokens", () => Task.Run(() => EndInRecords(iamUser), cancel));
+            await TryAsync("its KMIP clients", () => EndClientsAsync(iamUser, cancel));
+        }
+
+        if (application?.CryptoUser is { } cryptoUser)
+        {
+            await EndPasswordAsync(cryptoUser, login, cancel);
+        }
+
+        // No server answers with a view of the records that is older than this.
+        await Task.Delay(RevocationDelay.Default, time, cancel);
+        if (_left is not [])
+        {
+            throw new RefusalException($"{name} is not fully revoked. {string.Join(' ', _left)}", "Remove the cause, and repeat this command.");
+        }
+    }
+
+    private async Task TryAsync(string credentials, Func<Task> part)
+    {
+        try
+        {
+            await part();
+        }
+        catch (Exception failed) when (failed is RefusalException or IdentityException or HsmUnreachableException or HsmRefusedException or IOException)
+        {
+            _left.Add(
+                $"{char.ToUpperInvariant(credentials[0])}{credentials[1..]} may still work: {failed.Message.Replace(" Use another machine, or run:", "", StringComparison.Ordinal).TrimEnd('.')}."
+            );
+        }
+    }
+
+    private void EndInRecords(User user)
+    {
+        Credential[] ended = [];
+        _endpoint.Records.Change(all =>
+        {
+            var present = Array.Find(all.Identities()!.Users, other => other.Id == user.Id);
+            ended = present is null ? [] : _description.OfIamUser(present, all);
+            return present is null ? all : ConsoleAccess.Revoke(WithoutCredentials(all, user.Id), user.Id, time.GetUtcNow());
+        });
+        progress.Done(ended is [] ? $"{user.Name} has no access key or Vault token" : $"deleted {Credential.Describe(ended)}; their sessions have ended");
+    }
+
+    private async Task EndClientsAsync(User user, CancellationToken cancel)
+    {
+        foreach (var client in (await _description.AskKmsAsync(new(user.Id) { RevokesClients = true }, cancel)).Clients)
+        {
+            progress.Done($"revoked the KMIP client {client.Name}; its objects are kept");
+        }
+    }
+
+    private async Task EndPasswordAsync(WireUser user, Func<Task<AppAdmin>> login, CancellationToken cancel)
+    {
+        var isEnded = false;
+        try
+        {
+            await using var admin = await login();
+            try
+            {
+                await ChangePasswordAsync(admin, user, cancel);
+            }
+            catch (HsmRefusedException refused) when (user.Approves && refused.Rv == Ckr.ActionProhibited)
+            {
+                await ChangePasswordAsync(admin, user with { Approves = false }, cancel);
+                _left.Add("Its approval key still works, because a key's quorum needs this approver. Share such keys with another user first.");
+            }
+
+            isEnded = true;
+            progress.Done($"ended the password and the logins of the crypto-user {user.Name}");
+            await TryAsync("its password", () => RevocationDelay.RequireAllHsmsAsync(admin.Client, cancel));
+        }
+        finally
+        {
+            if (!isEnded)
+            {
+                _left.ForEach(progress.Warning);
+                progress.Warning($"The password of {user.Name} and its logins still work.");
+            }
+        }
+    }
+
+    // Nobody learns the new password. A thief may have registered a key, which would outlast the password.
+    private static Task ChangePasswordAsync(AppAdmin admin, WireUser user, CancellationToken cancel)
+    {
+        var target = ApprovalActs.PasswordTarget(user.Name, user.Approves, user.MultiFactor);
+        var password = Encoding.UTF8.GetBytes(RandomPassword.Draw());
+        return admin.Approve(new ApprovedChange(ApprovedOperation.ChangePassword, target, Role.CryptoUser), () =>
+            admin.Client.ChangePasswordAsync(user.Name, Role.CryptoUser, password, user.Approves, user.MultiFactor, cancel)
+        );
+    }
+}

@@ -1,0 +1,72 @@
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Records;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Clusters.Users;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Procedures.Reporting;
+using Strongroom.Wire;
+using Role = Strongroom.Wire.Role;
+
+namespace Strongroom.Deployment.Clients.Credentials;
+
+/// <summary>Finds a cluster's applications among its users and the IAM users. No record lists them, so those of all releases appear.</summary>
+public sealed class ApplicationList(Layout layout, DeployedCluster cluster)
+{
+    private static readonly string[] Reserved = [EndpointFiles.Administrator, "kmsuser"];
+
+    private readonly EndpointFiles _endpoint = new(layout);
+
+    /// <summary>Whether the applications of this cluster can have IAM users.</summary>
+    public bool HasKms => new KmsFiles(layout).Read()?.Cluster == cluster.Cluster && _endpoint.Exist;
+
+    public static bool IsReserved(string name) => Reserved.Contains(name, StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>Returns the applications, ordered by name. IAM users of people are left out: see <see cref="IsPerson"/>.</summary>
+    /// <param name="records">Null if the cluster has no KMS.</param>
+    public static Application[] Of(IReadOnlyList<WireUser> users, RecordSet? records)
+    {
+        var identities = records?.Identities();
+        var iamUsers = (identities?.Users ?? [])
+            .Where(user => user.Account == identities!.Accounts[0])
+            .ToDictionary(user => user.Name, StringComparer.OrdinalIgnoreCase);
+        List<Application> all = [];
+        foreach (var user in users.Where(user => user.Role == (ulong)Role.CryptoUser))
+        {
+            iamUsers.Remove(user.Name, out var iamUser);
+            all.Add(new(user.Name, user, iamUser));
+        }
+
+        var names = users.Select(user => user.Name).ToHashSet(StringComparer.OrdinalIgnoreCase);
+        all.AddRange(iamUsers.Values.Where(user => !IsPerson(user, names, records!)).Select(user => new Application(user.Name, null, user)));
+        return [.. all.Where(one => !IsReserved(one.Name)).OrderBy(one => one.Name, StringComparer.OrdinalIgnoreCase)];
+    }
+
+    public static Application? Find(Application[] all, string name) => Array.Find(all, one => one.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
+
+    /// <summary>Returns the records with the changes of all machines. Null if the cluster has no KMS.</summary>
+    public RecordSet? ReadRecords() => HasKms ? _endpoint.Records.ReadNewest() : null;
+
+    public async Task<IReadOnlyList<WireUser>> ListUsersAsync(CancellationToken cancel)
+    {
+        await using var client = await new ClusterControl(layout).ConnectAsync(cluster, cancel);
+        return await client.ListUsersAsync(cancel);
+    }
+
+    public async Task<Application[]> ListAsync(CancellationToken cancel) => Of(await ListUsersAsync(cancel), ReadRecords());
+
+    public async Task<Application> RequireAsync(string name, CancellationToken cancel) => Find(await ListAsync(cancel), name) ?? throw Missing(name);
+
+    public RefusalException Missing(string name)
+    {
+        if (IsReserved(name) || (HasKms && ApplicationPolicy.FindUser(_endpoint.Identities.Read().Record, name) is not null))
+        {
+            return new($"{name} is not an application, but a person or a user of Strongroom itself.", "Use `strongroom user` or `strongroom iam` for it.");
+        }
+
+        return new($"There is no application {Printable.Text(name)}. To list them, run:", OwnCommand.In(layout, "app list"));
+    }
+
+    // A person is also an admin or an auditor of the cluster, or has a password for the console.
+    private static bool IsPerson(User user, HashSet<string> clusterUsers, RecordSet records) =>
+        user.Policies.All(policy => policy.Name != ApplicationPolicy.Name) && (clusterUsers.Contains(user.Name) || ConsoleAccess.HasPassword(records, user.Id));
+}

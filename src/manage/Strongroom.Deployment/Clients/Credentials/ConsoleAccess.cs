@@ -1,0 +1,42 @@
+using System.Globalization;
+using System.Text.Json.Serialization;
+using Strongroom.Aws.Records;
+using Strongroom.Deployment.Upgrades;
+
+namespace Strongroom.Deployment.Clients.Credentials;
+
+/// <summary>An IAM user's access to the console. The setting <c>revoked-user-ID</c> has the time of its last revocation, in Unix seconds.</summary>
+public static class ConsoleAccess
+{
+    private const string Prefix = "revoked-user-";
+
+    private static readonly RecordKind<Password> Passwords = new(EarlierReleases.ConsoleLogins, ConsoleAccessJson.Default.Password, one =>
+        $"{one.UserId}/{one.Machine}"
+    );
+
+    /// <summary>The part of the console's record that names it.</summary>
+    internal sealed record Password(string UserId, string? Machine);
+
+    public static bool HasPassword(RecordSet records, string userId) => records.All(Passwords).Any(one => one.UserId == userId);
+
+    /// <summary>Whether a session that began at this time was revoked.</summary>
+    public static bool IsRevoked(RecordSet records, string userId, DateTimeOffset began) => began <= RevocationOf(records, userId);
+
+    /// <summary>Returns null if the user was never revoked.</summary>
+    internal static DateTimeOffset? RevocationOf(RecordSet records, string userId) =>
+        long.TryParse(Setting.Read(records, Prefix + userId), CultureInfo.InvariantCulture, out var seconds)
+            ? DateTimeOffset.FromUnixTimeSeconds(seconds)
+            : null;
+
+    /// <summary>Deletes the user's password, and ends the sessions that have begun by now.</summary>
+    internal static RecordSet Revoke(RecordSet records, string userId, DateTimeOffset now) =>
+        Setting.Write(Forget(records, userId), Prefix + userId, (now.ToUnixTimeSeconds() + 1).ToString(CultureInfo.InvariantCulture));
+
+    /// <summary>Deletes the records of a deleted user.</summary>
+    internal static RecordSet Forget(RecordSet records, string userId) =>
+        Setting.Write(records.Without(Passwords, one => one.UserId == userId), Prefix + userId, null);
+}
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]
+[JsonSerializable(typeof(ConsoleAccess.Password))]
+internal sealed partial class ConsoleAccessJson : JsonSerializerContext;

@@ -1,0 +1,43 @@
+using System.Net;
+using System.Net.Sockets;
+using Strongroom.Client;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Clients.Credentials;
+
+/// <summary>The time in which a server that is cut off from the others can still accept a revoked credential.</summary>
+internal static class RevocationDelay
+{
+    /// <summary>That of KMS servers, and that of HSMs unless the setting revocation-within is higher.</summary>
+    public static readonly TimeSpan Default = TimeSpan.FromSeconds(1);
+
+    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(3);
+
+    /// <summary>If the cluster's delay is too long to wait for it, asks each HSM. An HSM answers only when it has this client's changes.</summary>
+    /// <exception cref="RefusalException">An HSM does not answer.</exception>
+    public static async Task RequireAllHsmsAsync(HsmClient admin, CancellationToken cancel)
+    {
+        var within = (await admin.ListSettingsAsync(cancel)).FirstOrDefault(setting => setting.Name == "revocation-within").Value;
+        if (within is null or "1s")
+        {
+            return;
+        }
+
+        foreach (var hsm in (await admin.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), cancel)).Hsms)
+        {
+            try
+            {
+                var address = (await Outgoing.ResolveAsync(hsm.Address, cancel))[0];
+                await using var client = admin.At(new IPEndPoint(address, (int)hsm.Port), AnswerWithin);
+                await client.ListUsersAsync(cancel);
+            }
+            catch (Exception failed) when (failed is HsmRefusedException or HsmUnreachableException or SocketException)
+            {
+                throw new RefusalException(
+                    $"the HSM at {hsm.Address} does not answer. If it is cut off but runs, it accepts the old credentials for up to {within} (revocation-within)",
+                    inner: failed
+                );
+            }
+        }
+    }
+}

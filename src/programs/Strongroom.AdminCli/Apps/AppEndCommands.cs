@@ -1,0 +1,87 @@
+using Strongroom.AdminCli.Approvals;
+using Strongroom.Deployment.Clients.Credentials;
+using Strongroom.Kms.Maintenance;
+
+namespace Strongroom.AdminCli.Apps;
+
+/// <summary><c>strongroom app revoke</c> and <c>app delete</c>.</summary>
+internal static class AppEndCommands
+{
+    private static readonly Option<string?> NewOwner = new("--new-owner")
+    {
+        Description = "crypto-user who gets the application's keys and other objects in the HSMs",
+        HelpName = "USER",
+    };
+    private static readonly Option<bool> Yes = new("--yes") { Description = "don't ask if KMS keys lose their only user" };
+
+    public static Command CreateRevoke()
+    {
+        var command = CommandLineOptions.Command(
+            "revoke",
+            "End all credentials and logins of an application, on all machines. Its keys and permissions stay. A crypto-user needs an admin.",
+            "strongroom app revoke web --as alice",
+            RevokeAsync,
+            CommandApprovals.LoginOptions
+        );
+        command.Add(AppOptions.Name);
+        return command;
+    }
+
+    public static Command CreateDelete()
+    {
+        var command = CommandLineOptions.Command(
+            "delete",
+            "Delete an application with all its credentials. No key is deleted. A crypto-user needs an admin.",
+            "strongroom app delete web --new-owner archive --as alice",
+            DeleteAsync,
+            [.. CommandApprovals.LoginOptions, NewOwner, Yes]
+        );
+        command.Add(AppOptions.Name);
+        return command;
+    }
+
+    private static async Task<int> RevokeAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var (layout, name) = (parsed.Layout(), parsed.GetValue(AppOptions.Name)!);
+        using var approvals = new CommandApprovals(parsed) { WaitsOnTerminal = true };
+        var revocation = new AppRevocation(layout, AppOptions.ClusterOf(parsed), Screen.Progress, TimeProvider.System);
+        await revocation.RunAsync(name, () => AppOptions.LoginAsync(approvals, cancel), cancel);
+        Screen.Done($"no credential of {name} works any more");
+        Screen.Line("To give it new credentials, run:");
+        Screen.Command(OwnCommand.In(layout, "app rotate", [name, "--out", $"{name}-new.bundle", .. CommandApprovals.Again(parsed)]));
+        return 0;
+    }
+
+    private static async Task<int> DeleteAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var layout = parsed.Layout();
+        var application = await new ApplicationList(layout, AppOptions.ClusterOf(parsed)).RequireAsync(parsed.GetValue(AppOptions.Name)!, cancel);
+        if (application.CryptoUser is null && parsed.GetValue(NewOwner) is not null)
+        {
+            Screen.Note($"{application.Name} has no crypto-user, so --new-owner gets nothing. KMS keys have no owner.");
+        }
+
+        using var approvals = new CommandApprovals(parsed) { WaitsOnTerminal = true };
+        await using var admin = await AppOptions.LoginIfAsync(application.CryptoUser is not null, approvals, cancel);
+        var deletion = new AppDeletion(layout, Screen.Progress, TimeProvider.System)
+        {
+            NewOwner = parsed.GetValue(NewOwner),
+            Confirm = keys => Confirm(application.Name, keys, parsed.GetValue(Yes)),
+        };
+        await deletion.RunAsync(application, admin, cancel);
+        return 0;
+    }
+
+    private static void Confirm(string name, UsableKey[] keys, bool isConfirmed)
+    {
+        Screen.Line($"These KMS keys stay, but without {name} only their administrators can use them:");
+        Screen.Table(
+            ["KMS key", "aliases", "other users"],
+            [.. keys.Select(key => new Cell[] { key.Arn, Cell.List(key.Aliases), key.HasOtherUsers is null ? "not checked" : "none" })]
+        );
+        if (!isConfirmed && !Question.Confirm($"Delete {name}?", "Nothing was deleted: there is no terminal to confirm it on. Add --yes."))
+        {
+            throw new RefusalException("Nothing was deleted.");
+        }
+    }
+}

@@ -1,0 +1,156 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using Strongroom.AdminCli.Approvals;
+using Strongroom.AdminCli.Clusters;
+using Strongroom.Deployment.Clients.Credentials;
+using Strongroom.Kms.Maintenance;
+using Strongroom.Wire;
+
+namespace Strongroom.AdminCli.Apps;
+
+/// <summary><c>strongroom app list</c> and <c>app show</c>.</summary>
+internal static class AppListCommands
+{
+    private static readonly string[] CredentialHeadings = ["credential", "name", "state", "last used", "ends"];
+    private static readonly string[] HsmHeadings = ["HSM key", "label", "owner", "other users"];
+    private static readonly string[] KmsHeadings = ["KMS key", "aliases", "state", "through", "operations", "conditions"];
+
+    public static Command CreateList() =>
+        CommandLineOptions.Command(
+            "list",
+            "List the applications. Needs no login.",
+            "strongroom app list",
+            ListAsync,
+            CommandLineOptions.Directory,
+            ClusterCommand.Cluster,
+            CommandLineOptions.Json
+        );
+
+    public static Command CreateShow()
+    {
+        var command = CommandLineOptions.Command(
+            "show",
+            "List an application's credentials with their last use, and the keys that it can use. A crypto-user needs an admin.",
+            "strongroom app show web --as alice",
+            ShowAsync,
+            [CommandLineOptions.Directory, ClusterCommand.Cluster, .. CommandApprovals.PasswordOptions, SecondFactorLogin.Token, CommandLineOptions.Json]
+        );
+        command.Add(AppOptions.Name);
+        return command;
+    }
+
+    private static async Task<int> ListAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var applications = await new ApplicationList(parsed.Layout(), AppOptions.ClusterOf(parsed)).ListAsync(cancel);
+        Results.Print(
+            parsed,
+            ["application", "crypto user", "IAM user", "access keys"],
+            [
+                .. applications.Select(one =>
+                    new Cell[]
+                    {
+                        one.Name,
+                        Flag(one.CryptoUser is not null),
+                        Flag(one.IamUser is not null),
+                        Cell.Number((ulong)(one.IamUser?.Keys.Length ?? 0)),
+                    }
+                ),
+            ]
+        );
+        return 0;
+    }
+
+    private static async Task<int> ShowAsync(ParseResult parsed, CancellationToken cancel)
+    {
+        var list = new ApplicationList(parsed.Layout(), AppOptions.ClusterOf(parsed));
+        var application = await list.RequireAsync(parsed.GetValue(AppOptions.Name)!, cancel);
+        using var approvals = new CommandApprovals(parsed);
+        await using var admin = await AppOptions.LoginIfAsync(application.CryptoUser is not null, approvals, cancel);
+        List<Credential> credentials = [];
+        WireUserKey[] hsmKeys = [];
+        UsableKey[] kmsKeys = [];
+        if (application.CryptoUser is { } cryptoUser)
+        {
+            var details = await AppDescription.AskHsmAsync(admin!.Client, cryptoUser.Name, cancel);
+            credentials.AddRange(AppDescription.OfCryptoUser(cryptoUser, details));
+            hsmKeys = details.Keys;
+        }
+
+        if (application.IamUser is { } iamUser)
+        {
+            var description = new AppDescription(parsed.Layout());
+            var report = await description.AskKmsAsync(new(iamUser.Id) { ListsKeys = true }, cancel);
+            credentials.AddRange([.. description.OfIamUser(iamUser, list.ReadRecords()!), .. AppDescription.OfClients(report.Clients)]);
+            kmsKeys = report.Keys;
+        }
+
+        Print(parsed, application, [.. credentials.Select(RowOf)], [.. hsmKeys.Select(RowOf)], [.. kmsKeys.Select(RowOf)]);
+        return 0;
+    }
+
+    private static void Print(ParseResult parsed, Application application, Cell[][] credentials, Cell[][] hsmKeys, Cell[][] kmsKeys)
+    {
+        if (parsed.GetValue(CommandLineOptions.Json))
+        {
+            Results.Print(
+                new JsonObject
+                {
+                    ["application"] = application.Name,
+                    ["credentials"] = Results.ToJson(CredentialHeadings, credentials),
+                    ["hsm_keys"] = Results.ToJson(HsmHeadings, hsmKeys),
+                    ["kms_keys"] = Results.ToJson(KmsHeadings, kmsKeys),
+                }
+            );
+            return;
+        }
+
+        PrintTable(CredentialHeadings, credentials, $"{application.Name} has no credential.");
+        if (application.CryptoUser is not null)
+        {
+            Screen.Line("");
+            PrintTable(HsmHeadings, hsmKeys, "It can use no secret or private key in the HSMs.");
+        }
+
+        if (application.IamUser is not null)
+        {
+            Screen.Line("");
+            PrintTable(KmsHeadings, kmsKeys, "It can use no KMS key.");
+            Screen.Note("The list lacks the keys of the roles that it can assume.");
+        }
+    }
+
+    private static void PrintTable(string[] headings, Cell[][] rows, string empty)
+    {
+        if (rows is [])
+        {
+            Screen.Line(empty);
+            return;
+        }
+
+        Screen.Table(headings, rows);
+    }
+
+    private static Cell[] RowOf(Credential credential) =>
+        [
+            credential.Kind,
+            credential.Name,
+            new(credential.State, credential.State == "active" ? Tone.Good : Tone.Waiting),
+            credential.LastUsed is { } used ? Cell.Time(used) : "",
+            credential.Ends is { } end ? Cell.Time(end) : "",
+        ];
+
+    private static Cell[] RowOf(WireUserKey key) => [$"0x{key.Key:x16}", Encoding.UTF8.GetString(key.Label.Span), key.Owner, Cell.Number(key.OtherUsers)];
+
+    // A table with whole ARNs would not fit on a screen.
+    private static Cell[] RowOf(UsableKey key) =>
+        [
+            new($"{key.Arn.Split(':')[3]} {key.Arn.Split('/')[^1]}", Data: key.Arn),
+            Cell.List(key.Aliases),
+            key.State,
+            Cell.List(key.Through),
+            Cell.List(key.Operations),
+            key.Conditions,
+        ];
+
+    private static Cell Flag(bool value) => new(value ? "yes" : "no", Data: value);
+}

@@ -1,0 +1,33 @@
+using Strongroom.AdminCli.Approvals;
+using Strongroom.AdminCli.Clusters;
+using Strongroom.Deployment.Clients.Credentials;
+using Strongroom.Deployment.Clusters.Approvals;
+using Strongroom.Wire;
+
+namespace Strongroom.AdminCli.Apps;
+
+/// <summary>The argument and the login that the commands of <c>strongroom app</c> share.</summary>
+internal static class AppOptions
+{
+    public static Argument<string> Name { get; } = new("NAME") { Description = "the name of its crypto-user and of its IAM user" };
+
+    public static DeployedCluster ClusterOf(ParseResult parsed) => new ClusterControl(parsed.Layout()).Find(parsed.GetValue(ClusterCommand.Cluster));
+
+    public static async Task<AppAdmin> LoginAsync(CommandApprovals approvals, CancellationToken cancel)
+    {
+        var client = await approvals.LoginAsync(Role.Admin, cancel);
+        return new(client, (change, act) => approvals.RunInLoginAsync(new AdminApprovals(client, QuorumService.User), change, act, cancel));
+    }
+
+    /// <summary>Returns null for an application without a crypto-user. An admin whom the command line names must still prove that name.</summary>
+    public static async Task<AppAdmin?> LoginIfAsync(bool hasCryptoUser, CommandApprovals approvals, CancellationToken cancel)
+    {
+        if (hasCryptoUser)
+        {
+            return await LoginAsync(approvals, cancel);
+        }
+
+        await approvals.ProveRequesterAsync(cancel);
+        return null;
+    }
+}

@@ -1,0 +1,167 @@
+"""An application's whole life, as docs/operate/applications.md describes it."""
+import json
+import re
+import subprocess
+from pathlib import Path
+from typing import Any
+
+import boto3
+import pytest
+from botocore.exceptions import ClientError
+from conftest import ROOT, Deployment
+
+
+class Operator:
+    def __init__(self, deployment: Deployment, folder: Path) -> None:
+        self.deployment, self.folder = deployment, folder
+        self.admin = ["--as", "admin", "--as-password-file", str(deployment.folder / "customer/admin.password")]
+        self.kms = self.client({"access_key_id": deployment.variables["AWS_ACCESS_KEY_ID"], "secret_access_key": deployment.variables["AWS_SECRET_ACCESS_KEY"]})
+
+    def attempt(self, *words: str) -> tuple[int, str]:
+        done = subprocess.run(["strongroom", *words], env=self.deployment.variables, cwd=self.folder, stdin=subprocess.DEVNULL, capture_output=True, text=True)
+        return done.returncode, done.stdout + done.stderr
+
+    def run(self, *words: str) -> str:
+        code, text = self.attempt(*words)
+        assert code == 0, text
+        return text
+
+    def refusal(self, *words: str) -> str:
+        code, text = self.attempt(*words)
+        assert code == 1, text
+        return " ".join(text.split())
+
+    def issue(self, verb: str, name: str, *words: str) -> dict[str, str]:
+        self.run("app", verb, name, "--out", f"{name}-{verb}.bundle", *words)
+        return dict(json.loads((self.folder / f"{name}-{verb}.bundle").read_text()))
+
+    def show(self, name: str) -> Any:
+        return json.loads(self.deployment.run("strongroom", "app", "show", name, "--json", *self.admin))
+
+    def names(self) -> list[str]:
+        return [row["application"] for row in json.loads(self.run("app", "list", "--json"))]
+
+    def client(self, bundle: dict[str, str]) -> Any:
+        variables = self.deployment.variables
+        key = {"aws_access_key_id": bundle["access_key_id"], "aws_secret_access_key": bundle["secret_access_key"]}
+        return boto3.client("kms", endpoint_url=variables["AWS_ENDPOINT_URL"], verify=variables["AWS_CA_BUNDLE"], region_name=variables["AWS_REGION"], **key)
+
+    def create_key(self, alias: str, **kind: str) -> str:
+        arn = str(self.kms.create_key(**kind)["KeyMetadata"]["Arn"])
+        self.kms.create_alias(AliasName=f"alias/{alias}", TargetKeyId=arn)
+        return arn
+
+    def as_user(self, bundle: dict[str, str], line: str) -> str:
+        return self.deployment.run("cloudhsm-cli", *line.split(), CLOUDHSM_ROLE="crypto-user", CLOUDHSM_PIN=bundle["pin"])
+
+
+@pytest.fixture
+def operator(deployment: Deployment, tmp_path: Path) -> Operator:
+    return Operator(deployment, tmp_path)
+
+
+def test_application_without_a_crypto_user_uses_every_kind_of_key(operator: Operator) -> None:
+    bundle = operator.issue("create", "order-service")
+    assert "pin" not in bundle and "pin" not in operator.issue("create", "plain", "--kms-only")
+    assert "order-service" not in operator.run("user", "list")
+
+    # No HSM has this address.
+    (operator.folder / "far.bundle").write_text(json.dumps(bundle | {"hsms": ["127.0.0.1:1"]}))
+    assert "accepts the access key" in operator.run("connect", "far.bundle", "--dir", "client")
+
+    kinds = {
+        "SYMMETRIC_DEFAULT": ("ENCRYPT_DECRYPT", "Decrypt GenerateDataKeyPair ReEncryptTo"),
+        "ECC_NIST_P256": ("SIGN_VERIFY", "Sign Verify"),
+        "ECC_NIST_P384": ("KEY_AGREEMENT", "DeriveSharedSecret"),
+        "HMAC_256": ("GENERATE_VERIFY_MAC", "GenerateMac VerifyMac"),
+        "ML_KEM_768": ("ENCAPSULATE_DECAPSULATE", "Encapsulate Decapsulate"),
+    }
+    wanted = {operator.create_key(f"order-service/{spec}", KeySpec=spec, KeyUsage=usage): uses for spec, (usage, uses) in kinds.items()}
+    operator.create_key("order-service-of-others")
+    shown = {key["kms_key"]: key["operations"] for key in operator.show("order-service")["kms_keys"]}
+    assert shown.keys() == wanted.keys()
+    assert all(set(uses.split()) <= set(shown[arn]) for arn, uses in wanted.items()), shown
+
+
+def test_second_alias_keeps_old_data_readable(operator: Operator) -> None:
+    shop = operator.client(operator.issue("create", "shop", "--kms-only"))
+    operator.create_key("shop")
+    ciphertext = shop.encrypt(KeyId="alias/shop", Plaintext=b"old")["CiphertextBlob"]
+    [script] = re.findall(r"^```sh\n(.*?)^```", (ROOT / "docs/operate/applications.md").read_text(), re.S | re.M)
+
+    operator.deployment.run("bash", "-ec", script, NEW_KEY=operator.create_key("next"))
+
+    assert shop.decrypt(CiphertextBlob=ciphertext)["Plaintext"] == b"old"
+    operator.kms.delete_alias(AliasName="alias/shop/former")
+    with pytest.raises(ClientError, match="AccessDenied"):
+        shop.decrypt(CiphertextBlob=ciphertext)
+
+
+def test_revocation_ends_all_credentials_and_keeps_the_keys(operator: Operator) -> None:
+    first = operator.issue("create", "leaky", *operator.admin)
+    second = operator.issue("rotate", "leaky", *operator.admin)
+    operator.as_user(second, "key generate-symmetric aes --label leaky --key-length-bytes 32")
+    operator.create_key("leaky")
+    shown = operator.show("leaky")
+    assert [one["credential"] for one in shown["credentials"]] == ["password", "former password", "access key", "access key"]
+    assert [bool(one["ends"]) for one in shown["credentials"]] == [False, True, True, False] and shown["credentials"][0]["last_used"]
+    assert [key["label"] for key in shown["hsm_keys"]] == ["leaky"]
+
+    assert "password of leaky and its logins still work" in operator.refusal("app", "revoke", "leaky")
+    for bundle in (first, second):
+        operator.as_user(bundle, "key list")
+        with pytest.raises(ClientError, match="UnrecognizedClient"):
+            operator.client(bundle).describe_key(KeyId="alias/leaky")
+
+    operator.run("app", "revoke", "leaky", *operator.admin)
+    for bundle in (first, second):
+        with pytest.raises(AssertionError, match="password is wrong"):
+            operator.as_user(bundle, "key list")
+
+    (operator.folder / "leaky-rotate.bundle").unlink()
+    third = operator.issue("rotate", "leaky", *operator.admin)
+    assert "leaky" in operator.as_user(third, "key list")
+    operator.client(third).encrypt(KeyId="alias/leaky", Plaintext=b"again")
+
+
+def test_deletion_names_the_keys_that_would_lose_their_only_user(operator: Operator) -> None:
+    leaver, heir = (operator.issue("create", name, *operator.admin) for name in ("leaver", "heir"))
+    for label in ("alone", "common"):
+        operator.as_user(leaver, f"key generate-symmetric aes --label {label} --key-length-bytes 32")
+    operator.as_user(leaver, "key share --filter attr.label=common --username heir --role crypto-user")
+    alone, common = operator.create_key("leaver"), operator.create_key("leaver/common")
+    operator.kms.create_alias(AliasName="alias/heir", TargetKeyId=common)
+
+    refusal = operator.refusal("app", "delete", "leaver", *operator.admin)
+    assert "'alone'" in refusal and "'common'" not in refusal and "--new-owner" in refusal
+    refusal = operator.refusal("app", "delete", "leaver", "--new-owner", "heir", *operator.admin)
+    assert alone in refusal and common not in refusal and "--yes" in refusal
+    operator.client(leaver).encrypt(KeyId=alone, Plaintext=b"still")
+
+    operator.run("app", "delete", "leaver", "--new-owner", "heir", "--yes", *operator.admin)
+
+    assert "leaver" not in operator.names() and "alone" in operator.as_user(heir, "key list")
+    assert operator.kms.describe_key(KeyId=alone)["KeyMetadata"]["KeyState"] == "Enabled"
+    with pytest.raises(ClientError, match="UnrecognizedClient"):
+        operator.client(leaver).describe_key(KeyId=alone)
+
+
+@pytest.mark.parametrize(("verb", "next_verb"), [("delete", "delete"), ("change-password", "revoke")])
+def test_change_of_the_crypto_user_names_what_still_works(operator: Operator, verb: str, next_verb: str) -> None:
+    name = f"half_{next_verb}"
+    bundle = operator.issue("create", name, *operator.admin)
+    (operator.folder / "password").write_text("another-password\n")
+    password = ["--password-file", "password"] if verb == "change-password" else []
+
+    printed = operator.run("user", verb, "--name", name, *password, *operator.admin)
+
+    assert bundle["access_key_id"] in printed and f"app {next_verb}" in printed
+    operator.issue("rotate", name, *operator.admin)
+    operator.run("app", next_verb, name, *operator.admin)
+
+
+@pytest.mark.parametrize("name", ["admin", "kmsuser", "nobody"])
+def test_other_names_are_no_applications(operator: Operator, name: str) -> None:
+    assert name not in operator.names()
+    for verb in ("show", "revoke", "delete"):
+        assert "application" in operator.refusal("app", verb, name, *operator.admin)

@@ -1,0 +1,43 @@
+"""An application with every kind of credential is revoked, and the probe asks every machine."""
+
+import json
+
+from machines.admins import ALICE, REQUEST
+from machines.lab import Lab
+from probe.probe import assert_kept
+from probe.services import Services
+from snapshots import Scene, Snapshots
+
+
+def add_application(scene: Scene, name: str) -> list[str]:
+    """Returns the names by which the probe knows its credentials, apart from the passwords."""
+    lab, promises, a = scene.lab, scene.promises, scene.lab["a"]
+    lab.admins.run(a, f"strongroom app create {name} --out /media/{name}-1.bundle {ALICE}")
+    lab.admins.run(a, f"strongroom app rotate {name} --out /media/{name}-2.bundle {ALICE}")
+    a.run(f"strongroom iam policy put --user {name} --name all --file /media/allow.json")
+    for number in (1, 2):
+        bundle = json.loads((lab.media / f"{name}-{number}.bundle").read_text())
+        promises.logins[f"{name}-password-{number}"] = bundle["pin"]
+        promises.access_keys[f"{name}-{number}"] = f"{bundle['access_key_id']}:{bundle['secret_access_key']}"
+    session = Services(lab, a.address).aws(promises.access_keys[f"{name}-1"], "sts", "get_session_token")["Credentials"]
+    promises.access_keys[f"{name}-session"] = f"{session['AccessKeyId']}:{session['SecretAccessKey']}:{session['SessionToken']}"
+    promises.vault_tokens[name] = a.run(f"strongroom vault create-token --user {name} --name {name} 2>/dev/null").strip()
+    a.run(f"strongroom kmip create-client --user {name} --name {name} --scope db --out /media/{name}")
+    promises.kmip_clients.append(name)
+    return [name, f"{name}-1", f"{name}-2", f"{name}-session"]
+
+
+def test_every_credential_of_a_revoked_application_fails_on_every_machine(lab: Lab, snapshots: Snapshots) -> None:
+    scene = snapshots.start(lab, snapshots.full)
+    promises, b = scene.promises, lab["b"]
+    without_approvals = add_application(scene, "shop")
+    scene.settle()
+
+    first = b.attempt(f"strongroom app revoke shop {ALICE}")
+    assert first.code == 1 and REQUEST.search(first.text) and "password of shop and its logins still work" in first.text, first.text
+    promises.withdrawn += without_approvals
+    assert_kept(lab, promises)
+
+    assert "no credential of shop works any more" in lab.admins.run(b, f"strongroom app revoke shop {ALICE}")
+    promises.withdrawn += ["shop-password-1", "shop-password-2"]
+    assert_kept(lab, promises)
