@@ -66,6 +66,7 @@ public sealed class PlumbingTests
             "WatchedLoops", // Waits exactly as long as it has logged.
             "EvidenceCollector", // Waits once, until other machines have signed their logs.
             "IamApi", // Waits once, until all servers use a change.
+            "RevocationDelay", // Waits once, until all servers use a change.
             "KeyStoreConnections", // Waits once, for running calls.
             "ManualBackups", // Waits once, for the next full second.
             "PasswordLogins" // Makes all refusals take the same time.

@@ -52,7 +52,7 @@ public sealed class AppDeletion(Layout layout, IProgress<ProgressReport> progres
             await DeleteIamUserAsync(application.IamUser, cancel);
         }
 
-        await Task.Delay(RevocationDelay.Default, time, cancel);
+        await RevocationDelay.WaitAsync(time, cancel);
     }
 
     private static void RequireNoObjects(string name, DescribeUserReply details)

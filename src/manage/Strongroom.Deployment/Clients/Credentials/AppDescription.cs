@@ -89,12 +89,12 @@ public sealed class AppDescription(Layout layout)
         var report = await MaintenanceSocket.AskAsync(layout.KmsSocket, new() { User = request }, cancel);
         if (report is { User: null, Failure: null })
         {
-            throw new RefusalException("This machine's KMS runs an earlier release. Run:", OwnCommand.In(layout, "upgrade"));
+            throw new RefusalException("This machine's KMS runs an earlier release.", OwnCommand.In(layout, "upgrade"));
         }
 
         var cause = report?.Failure?.TrimEnd('.') ?? "its server does not answer";
         return report?.User
-            ?? throw new RefusalException($"This machine's KMS does not serve: {cause}. Use another machine, or run:", OwnCommand.In(layout, "status"));
+            ?? throw new RefusalException($"This machine's KMS does not serve: {cause}.", $"Use another machine, or run:\n{OwnCommand.In(layout, "status")}");
     }
 
     /// <summary>Names the credentials of the IAM user with a crypto-user's name. Returns null if there are none.</summary>

@@ -39,8 +39,8 @@ public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgr
     {
         IReadOnlyList<WireUser> users = [];
         RecordSet? records = null;
-        await TryAsync("its password", async () => users = await _list.ListUsersAsync(cancel));
-        await TryAsync("its access keys, Vault tokens and KMIP clients", () => Task.FromResult(records = _list.ReadRecords()));
+        await TryAsync("Its password", async () => users = await _list.ListUsersAsync(cancel));
+        await TryAsync("Its access keys, Vault tokens and KMIP clients", () => Task.FromResult(records = _list.ReadRecords()));
         var application = ApplicationList.Find(ApplicationList.Of(users, records), name);
         if (application is null && _left is [])
         {
@@ -49,8 +49,8 @@ public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgr
 
         if (application?.IamUser is { } iamUser)
         {
-            await TryAsync("its access keys and Vault tokens", () => Task.Run(() => EndInRecords(iamUser), cancel));
-            await TryAsync("its KMIP clients", () => EndClientsAsync(iamUser, cancel));
+            await TryAsync("Its access keys and Vault tokens", () => Task.Run(() => EndInRecords(iamUser), cancel));
+            await TryAsync("Its KMIP clients", () => EndClientsAsync(iamUser, cancel));
         }
 
         if (application?.CryptoUser is { } cryptoUser)
@@ -58,8 +58,7 @@ public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgr
             await EndPasswordAsync(cryptoUser, login, cancel);
         }
 
-        // No server answers with a view of the records that is older than this.
-        await Task.Delay(RevocationDelay.Default, time, cancel);
+        await RevocationDelay.WaitAsync(time, cancel);
         if (_left is not [])
         {
             throw new RefusalException($"{name} is not fully revoked. {string.Join(' ', _left)}", "Remove the cause, and repeat this command.");
@@ -74,9 +73,7 @@ public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgr
         }
         catch (Exception failed) when (failed is RefusalException or IdentityException or HsmUnreachableException or HsmRefusedException or IOException)
         {
-            _left.Add(
-                $"{char.ToUpperInvariant(credentials[0])}{credentials[1..]} may still work: {failed.Message.Replace(" Use another machine, or run:", "", StringComparison.Ordinal).TrimEnd('.')}."
-            );
+            _left.Add($"{credentials} may still work: {failed.Message.TrimEnd('.')}.");
         }
     }
 
@@ -118,7 +115,7 @@ public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgr
 
             isEnded = true;
             progress.Done($"ended the password and the logins of the crypto-user {user.Name}");
-            await TryAsync("its password", () => RevocationDelay.RequireAllHsmsAsync(admin.Client, cancel));
+            await TryAsync("Its password", () => RevocationDelay.RequireAllHsmsAsync(admin.Client, cancel));
         }
         finally
         {

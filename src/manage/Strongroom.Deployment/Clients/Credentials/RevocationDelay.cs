@@ -8,10 +8,10 @@ namespace Strongroom.Deployment.Clients.Credentials;
 /// <summary>The time in which a server that is cut off from the others can still accept a revoked credential.</summary>
 internal static class RevocationDelay
 {
-    /// <summary>That of KMS servers, and that of HSMs unless the setting revocation-within is higher.</summary>
-    public static readonly TimeSpan Default = TimeSpan.FromSeconds(1);
-
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(3);
+
+    /// <summary>Waits for the delay of KMS servers. HSMs have the same, unless the setting revocation-within is higher.</summary>
+    public static Task WaitAsync(TimeProvider time, CancellationToken cancel) => Task.Delay(TimeSpan.FromSeconds(1), time, cancel);
 
     /// <summary>If the cluster's delay is too long to wait for it, asks each HSM. An HSM answers only when it has this client's changes.</summary>
     /// <exception cref="RefusalException">An HSM does not answer.</exception>

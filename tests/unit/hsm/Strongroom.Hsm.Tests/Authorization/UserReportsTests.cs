@@ -1,11 +1,10 @@
 using Strongroom.Hsm.Identifiers;
-using Strongroom.Hsm.Objects;
 using Strongroom.Hsm.Outcomes;
 using Strongroom.Hsm.Tests.Cluster;
 using Strongroom.Hsm.Users;
 using static Strongroom.Hsm.Tests.Cluster.TestHsm;
 
-namespace Strongroom.Hsm.Tests.Requests;
+namespace Strongroom.Hsm.Tests.Authorization;
 
 public sealed class UserReportsTests
 {
