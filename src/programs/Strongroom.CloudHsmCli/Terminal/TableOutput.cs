@@ -54,12 +54,19 @@ internal static class TableOutput
             plain.AddRow(new Text(name, new Style(decoration: Decoration.Bold)), new Text(Cell(value)));
         }
 
+        // Above the answer's list, its count would look like a heading.
+        var first = fields.Take(title is null ? 1 : 0).Where(field => field.Value is JsonArray).ToArray();
+        foreach (var (name, value) in first)
+        {
+            WriteNode(console, name, value!);
+        }
+
         if (plain.Rows.Count > 0)
         {
             console.Write(plain);
         }
 
-        foreach (var (name, value) in fields.Where(field => field.Value is JsonArray or JsonObject))
+        foreach (var (name, value) in fields.Skip(first.Length).Where(field => field.Value is JsonArray or JsonObject))
         {
             WriteNode(console, name, value!);
         }
