@@ -70,6 +70,13 @@ public sealed class CallerRights
             ? Decide(action, resource)
             : Policy.Decide([Policy.For(_policies, outlook)], new PolicyRequest(action, resource, Context));
 
+    /// <summary>Prepares the forecasts for many requests with one outlook. They do not authorise a call.</summary>
+    public Func<PolicyRequest, Decision> PrepareForecasts(Outlook outlook)
+    {
+        Policy[] rewritten = [Policy.For(_policies, outlook)];
+        return request => Policy.Decide(rewritten, request);
+    }
+
     /// <summary>Describes the conditions of the caller's own policies that a forecast can't decide.</summary>
     public IEnumerable<string> DescribeOpen(Outlook outlook, PolicyRequest request) => Policy.DescribeOpen(_policies, outlook, request);
 

@@ -111,6 +111,7 @@ internal static class KmsOperations
             ["ListResourceTags"] = tags.ListAsync,
             ["CreateGrant"] = grants.CreateAsync,
             ["ListGrants"] = grants.ListAsync,
+            ["ListGrantDetails"] = new GrantDetailsList(state, access, grants).ListAsync,
             ["ListRetirableGrants"] = grants.ListRetirableAsync,
             ["RetireGrant"] = grants.RetireAsync,
             ["RevokeGrant"] = grants.RevokeAsync,

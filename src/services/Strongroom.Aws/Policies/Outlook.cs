@@ -7,4 +7,7 @@ public readonly record struct Outlook(Known Known, string? Action = null, bool I
 {
     /// <summary>Whether denials with open conditions are left out even in the worst case.</summary>
     public bool IgnoresOpenDenials { get; init; }
+
+    /// <summary>Whether one forecast must cover several actions. All values that differ between actions are then open.</summary>
+    public bool IsForAllActions { get; init; }
 }

@@ -22,6 +22,8 @@ internal static class UnknownValues
             + "kms:ResourceAliases kms:TrailingDaysWithoutKeyUsage"
     );
 
+    private static readonly FrozenSet<string> OfSomeActions = Names("kms:GrantIsForAWSResource kms:TrailingDaysWithoutKeyUsage");
+
     public static Statement[] Rewrite(IEnumerable<Statement> statements, Outlook outlook) =>
         [
             .. from statement in statements
@@ -66,12 +68,22 @@ internal static class UnknownValues
             };
     }
 
-    // A forecast for an action is about all calls of a user, and only those with temporary credentials have a value for MFA.
-    private static bool IsKnown(string key, Outlook outlook) =>
-        outlook.Action is not { } action
-            ? IsKnown(key, outlook.Known)
-            : !key.Equals("aws:MultiFactorAuthPresent", StringComparison.OrdinalIgnoreCase)
-                && (IsKnown(key, outlook.Known) || PolicyAction.All.GetValueOrDefault(action)?.CanHave(key) == false);
+    private static bool IsKnown(string key, Outlook outlook)
+    {
+        // A forecast for an action is about all calls of a user, and only those with temporary credentials have a value for MFA.
+        var isOfAllCalls = outlook.Action is not null || outlook.IsForAllActions;
+        if (isOfAllCalls && key.Equals("aws:MultiFactorAuthPresent", StringComparison.OrdinalIgnoreCase))
+        {
+            return false;
+        }
+
+        if (outlook.IsForAllActions && OfSomeActions.Contains(key))
+        {
+            return false;
+        }
+
+        return IsKnown(key, outlook.Known) || (outlook.Action is { } action && PolicyAction.All.GetValueOrDefault(action)?.CanHave(key) == false);
+    }
 
     private static bool IsKnown(string key, Known known) =>
         OfCaller.Contains(key)

@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text;
 
@@ -8,9 +9,13 @@ internal sealed class GrantSummary
 {
     private const int MaxNamed = 5;
     private static readonly Dictionary<string, string> Unmet = new() { [""] = "" };
+
+    // A key's grants are immutable, so their summary is valid for as long as they exist.
+    private static readonly ConditionalWeakTable<KeyGrants, GrantSummary> Known = [];
+
     private readonly Dictionary<string, (string Words, string Hash)> _constraints = [];
 
-    public GrantSummary(KeyGrants grants)
+    private GrantSummary(KeyGrants grants)
     {
         var groups = from grant in grants.ById.Values from operation in grant.Operations group grant by (grant.Grantee, grant.GranteeId, Operation: operation);
         foreach (var (index, same) in groups.Index())
@@ -35,6 +40,8 @@ internal sealed class GrantSummary
 
     /// <summary>A constraint of these grants is met by no encryption context.</summary>
     public KeyGrants Grants { get; } = KeyGrants.None;
+
+    public static GrantSummary Of(KeyGrants grants) => Known.GetValue(grants, static all => new(all));
 
     /// <summary>Returns the real constraints of one of <see cref="Grants"/> in words, and a hash of all of them. Both are empty if it has none.</summary>
     public (string Words, string Hash) ConstraintsOf(GrantRecord grant) => _constraints.GetValueOrDefault(grant.Id, ("", ""));

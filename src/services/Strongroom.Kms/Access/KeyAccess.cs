@@ -156,6 +156,28 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
         return Combine(call, operation, key, context, decisions, view.Grants);
     }
 
+    /// <summary>
+    /// Leaves out operations that every <see cref="Forecast(AwsCall, string, KeyView, string?, Outlook, EncryptionContext?)"/> would refuse. All
+    /// operations together take about as long as one such forecast.
+    /// </summary>
+    public OperationRule[] FindPossible(AwsCall call, OperationRule[] rules, KeyView view, Known known)
+    {
+        var (key, outlook) = (view.Key, new Outlook(known & ~Known.Alias) { IsForAllActions = true });
+        var any = PolicyRequest.WithoutValues("", key.Arn);
+        if (call.Rights.NeedsValues || key.Policy.NeedsValues)
+        {
+            SetConditions(call, "DescribeKey", key.Record, null, null, view.Aliases);
+            any = new PolicyRequest("", key.Arn, call.Rights.Context);
+        }
+
+        var (decideOwn, policy) = (call.Rights.PrepareForecasts(outlook), key.Policy.For(outlook));
+        return Array.FindAll(rules, rule =>
+        {
+            var request = any with { Action = rule.Action };
+            return Combine(call, rule.Operation, key, null, (decideOwn(request), policy.Decide(call.Caller, request)), view.Grants) is null;
+        });
+    }
+
     /// <summary>Whether a denial certainly keeps a KMIP client from an operation. See <see cref="RequireForKmip"/>.</summary>
     /// <param name="context">That of one object. Null stands for any object of any scope.</param>
     public bool IsDeniedToKmip(AwsCall call, string operation, KeyView view, EncryptionContext? context) =>

@@ -19,6 +19,11 @@ internal sealed class KeyAccessReport(KmsState state, KeyAccess access)
     public async Task<JsonObject> DescribeAsync(AwsCall call, CancellationToken cancel)
     {
         var now = KeyView.Of(state, access.RequireForReport(call));
+        if (call.Input.ContainsKey("Limit") ? call.Input.ContainsKey("Change") : call.Input.ContainsKey("Offset") || call.Input.ContainsKey("Text"))
+        {
+            throw KmsErrors.Invalid("Offset and Text need Limit. Limit can't be combined with Change.");
+        }
+
         string[] hidden =
         [
             .. access.Allows(call with { Rights = call.Rights.ForOtherResource() }, "ListGrants", now.Key) ? [] : (string[])["kms:ListGrants"],
@@ -142,8 +147,10 @@ internal sealed class KeyAccessReport(KmsState state, KeyAccess access)
         var proposed = new KeyPermissions(call, access, next);
         var present = ReferenceEquals(now, next) ? proposed : new(call, access, now);
         var callers = call.Rights.CallersOf(now.Key.Record.Account, proposed.Named.Concat(present.Named)).ToArray();
-        var sessions = callers.Where(one => one is { IsAnySession: false, Caller.RoleArn: not null }).Select(one => one.Caller);
-        var (own, others) = (OfOwnAccount(proposed), proposed.OfOtherAccounts().ToArray());
+        var page = call.Input.ContainsKey("Limit") ? AccessPage.Of(call, proposed, callers, OfClients(proposed)) : null;
+        var sessions = (page?.Callers ?? callers).Where(one => one is { IsAnySession: false, Caller.RoleArn: not null }).Select(one => one.Caller);
+        var own = page is null ? OfOwnAccount(proposed) : [.. proposed.OfCallers(page.Callers, cancel), .. page.OfClients];
+        var others = proposed.OfOtherAccounts().ToArray();
         var report = new JsonObject
         {
             ["KeyArn"] = now.Key.Arn,
@@ -155,6 +162,11 @@ internal sealed class KeyAccessReport(KmsState state, KeyAccess access)
             ["Notes"] = Members.Array(NotesOn(now.Key.Record, own).Select(note => (JsonNode)note)),
             ["MissingPermissions"] = Members.Array(hidden.Select(name => (JsonNode)name)),
         };
+        if (page is not null)
+        {
+            report["Count"] = page.Count;
+        }
+
         if (present != proposed)
         {
             KeyPermission[] before = [.. OfOwnAccount(present), .. present.OfOtherAccounts()],
@@ -168,7 +180,8 @@ internal sealed class KeyAccessReport(KmsState state, KeyAccess access)
 
         return report;
 
-        KeyPermission[] OfOwnAccount(KeyPermissions permissions) =>
-            [.. permissions.OfCallers(callers, cancel), .. hidden.Contains("kms:ListKmipClients") ? [] : permissions.OfKmipClients(state.Kmip)];
+        KeyPermission[] OfOwnAccount(KeyPermissions permissions) => [.. permissions.OfCallers(callers, cancel), .. OfClients(permissions)];
+
+        KeyPermission[] OfClients(KeyPermissions permissions) => hidden.Contains("kms:ListKmipClients") ? [] : [.. permissions.OfKmipClients(state.Kmip)];
     }
 }

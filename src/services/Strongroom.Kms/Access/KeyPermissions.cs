@@ -12,13 +12,15 @@ internal sealed class KeyPermissions
     private readonly AwsCall _asking;
     private readonly KeyAccess _access;
     private readonly GrantSummary _grants;
+    private readonly OperationRule[] _rules;
     private readonly KeyView _view,
         _withoutGrants;
 
     /// <param name="asking">The call that asks. Its time and region apply.</param>
     public KeyPermissions(AwsCall asking, KeyAccess access, KeyView view)
     {
-        (_asking, _access, _grants) = (asking, access, new(view.Grants));
+        (_asking, _access, _grants) = (asking, access, GrantSummary.Of(view.Grants));
+        _rules = OperationRule.For(view.Key.Record);
         (_view, _withoutGrants) = (view with { Grants = _grants.Grants }, view with { Grants = KeyGrants.None });
     }
 
@@ -32,14 +34,15 @@ internal sealed class KeyPermissions
 
     public List<KeyPermission> OfCallers(IEnumerable<(Caller Caller, bool IsAnySession)> callers, CancellationToken cancel)
     {
-        var (rules, found) = (OperationRule.For(Key).ToArray(), new List<KeyPermission>());
+        List<KeyPermission> found = [];
         foreach (var (caller, isAnySession) in callers)
         {
             cancel.ThrowIfCancellationRequested();
             var (name, role) = isAnySession ? (caller.RoleArn!, null) : (caller.Arn, caller.RoleArn);
+            var known = isAnySession ? Facts : Facts | Known.Session;
             found.AddRange(
-                from rule in rules
-                let own = Find(caller, rule, isAnySession ? Facts : Facts | Known.Session)
+                from rule in _access.FindPossible(CallOf(caller), _rules, _view, known)
+                let own = Find(caller, rule, known)
                 where own is not null
                 select own with
                 {
@@ -50,6 +53,18 @@ internal sealed class KeyPermissions
         }
 
         return found;
+    }
+
+    /// <summary>Whether <see cref="OfCallers"/> would find a permission for this caller.</summary>
+    public bool HasAny(Caller caller, bool isAnySession)
+    {
+        var known = isAnySession ? Facts : Facts | Known.Session;
+        return Array.Exists(_access.FindPossible(CallOf(caller), _rules, _view, known), rule =>
+        {
+            var call = CallOf(caller);
+            return NamesFor(call, rule).Any(alias => _access.Forecast(call, rule.Operation, _view, alias, new Outlook(known, rule.Action)) is null)
+                && LimitOf(call, rule, ByPolicies) is not null;
+        });
     }
 
     /// <summary>Lists the most that callers of other accounts could get. Their own policies decide the rest, and are not shown.</summary>
@@ -118,9 +133,9 @@ internal sealed class KeyPermissions
 
     private KeyPermission? Find(Caller caller, OperationRule rule, Known known)
     {
-        // Each operation needs a call of its own, because it leaves values of condition keys there. A key's names differ only under conditions.
+        // Each operation needs a call of its own, because it leaves values of condition keys there.
         var call = CallOf(caller);
-        string?[] names = rule.TakesAlias && (call.Rights.NeedsValues || _view.Key.Policy.NeedsValues) ? [null, .. _view.Aliases] : [null];
+        var names = NamesFor(call, rule);
         var possible = names.Select(name => (Name: name ?? "its id", Found: Find(call, rule, name, known))).Where(one => one.Found is not null).ToArray();
         if (possible is [] || LimitOf(call, rule, possible[0].Found!.Through) is not { } limit)
         {
@@ -177,6 +192,10 @@ internal sealed class KeyPermissions
 
         bool Allows(KeyView seen, Outlook outlook) => _access.Forecast(call, rule.Operation, seen, alias, outlook) is null;
     }
+
+    // Null stands for the key's id. A key's names differ only under conditions.
+    private string?[] NamesFor(AwsCall call, OperationRule rule) =>
+        rule.TakesAlias && (call.Rights.NeedsValues || _view.Key.Policy.NeedsValues) ? [null, .. _view.Aliases] : [null];
 
     // Describes the check that an operation makes besides the permission for the key. Null if that always fails.
     private string? LimitOf(AwsCall call, OperationRule rule, string through)

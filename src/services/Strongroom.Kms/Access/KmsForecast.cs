@@ -14,7 +14,13 @@ internal sealed partial class KmsForecast(KmsState state, KeyAccess access)
             call = call with { Operation = call.Operation == "ListKeyAccess" ? "ListKeys" : "GetKeyPolicy" };
         }
 
-        var action = call.Operation == "ListKeyDetails" ? "kms:ListKeys" : $"kms:{call.Operation}";
+        call = call.Operation switch
+        {
+            "ListKeyDetails" => call with { Operation = "ListKeys" },
+            "ListGrantDetails" => call with { Operation = "ListGrants" },
+            _ => call,
+        };
+        var action = $"kms:{call.Operation}";
         var (name, alias) = (call.Input.OptionalText("KeyId"), call.Input.OptionalText("AliasName"));
         if (call.Operation is "CreateAlias" or "DeleteAlias")
         {

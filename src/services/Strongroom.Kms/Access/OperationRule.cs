@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+
 namespace Strongroom.Kms.Access;
 
 /// <summary>What must be true so that an operation can use a key.</summary>
@@ -66,15 +68,21 @@ internal sealed record OperationRule(string Operation, KeyNeed Need, bool TakesA
             ]
     ).ToDictionary(rule => rule.Operation, StringComparer.Ordinal);
 
+    private static readonly ConcurrentDictionary<(string Usage, bool IsSymmetric), OperationRule[]> ByKind = new();
+
     /// <summary>The name of the permission.</summary>
     public string Action { get; } = $"kms:{Operation}";
 
     /// <summary>The operations that fit a key and that its policy decides, by name.</summary>
-    public static IEnumerable<OperationRule> For(KeyRecord key) =>
-        All
-            .Values.Where(rule => rule.Operation is not ("ListAliases" or "ReplaceKeyPolicy") && (rule.Usage ?? key.Usage) == key.Usage)
-            .Where(rule => key.Spec == KeyKinds.Symmetric || !rule.Operation.StartsWith("GenerateDataKey", StringComparison.Ordinal))
-            .OrderBy(rule => rule.Operation, StringComparer.Ordinal);
+    public static OperationRule[] For(KeyRecord key) =>
+        ByKind.GetOrAdd((key.Usage, key.Spec == KeyKinds.Symmetric), static kind =>
+            [
+                .. All
+                    .Values.Where(rule => rule.Operation is not ("ListAliases" or "ReplaceKeyPolicy") && (rule.Usage ?? kind.Usage) == kind.Usage)
+                    .Where(rule => kind.IsSymmetric || !rule.Operation.StartsWith("GenerateDataKey", StringComparison.Ordinal))
+                    .OrderBy(rule => rule.Operation, StringComparer.Ordinal),
+            ]
+        );
 
     public static OperationRule Of(string operation) => All[operation];
 }

@@ -229,7 +229,7 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
 
     private static AwsException NoGrant(string id) => KmsErrors.NotFound($"Grant ID {id} not found");
 
-    private JsonObject Show(AwsCall call, GrantRecord grant) =>
+    public JsonObject Show(AwsCall call, GrantRecord grant) =>
         Members.Compact(
             new JsonObject
             {

@@ -3,7 +3,7 @@ using System.Buffers;
 namespace Strongroom.Kms.Keys;
 
 /// <summary>Compares keys with the filters of ListKeyDetails. It checks no permissions, so its results must not reach a caller directly.</summary>
-/// <param name="text">The text to find, in upper or lower case. Empty matches every key.</param>
+/// <param name="text">A tag, or a part of an id, alias or description in upper or lower case. Empty matches every key.</param>
 /// <param name="keyState">The state to find, or null for all states.</param>
 internal sealed class KeyDetailsFilter(KmsState kmsState, string text, string? keyState)
 {
@@ -14,11 +14,12 @@ internal sealed class KeyDetailsFilter(KmsState kmsState, string text, string? k
 
     public bool IsIn(string value) => text.Length == 0 || value.AsSpan().ContainsAny(_text);
 
+    /// <summary>Whether the text is a tag's whole name or value, NAME=VALUE, or NAME=. Tags are case-sensitive.</summary>
     public bool IsInTags(KeyRecord key)
     {
         foreach (var tag in key.Tags)
         {
-            if (text.Contains('=', StringComparison.Ordinal) ? IsIn($"{tag.Key}={tag.Value}") : IsIn(tag.Key) || IsIn(tag.Value))
+            if (text == tag.Key || text == tag.Value || IsPair(tag))
             {
                 return true;
             }
@@ -47,4 +48,10 @@ internal sealed class KeyDetailsFilter(KmsState kmsState, string text, string? k
             .ToArray();
         return matches.Length <= MaxMatches ? matches : null;
     }
+
+    // Names and values can contain = too.
+    private bool IsPair(Tag tag) =>
+        text.StartsWith(tag.Key, StringComparison.Ordinal)
+        && text.AsSpan(tag.Key.Length) is ['=', .. var value]
+        && (value.IsEmpty || value.SequenceEqual(tag.Value));
 }

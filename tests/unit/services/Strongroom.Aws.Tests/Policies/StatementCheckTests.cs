@@ -155,7 +155,7 @@ public sealed class StatementCheckTests
 
         // These are checked as other actions.
         Assert.Equal(
-            ["kms:DescribeKeyAccess", "kms:ListKeyAccess", "kms:ListKeyDetails", "kms:ReceiveKey", "kms:ReEncrypt", "kms:SendKey"],
+            ["kms:DescribeKeyAccess", "kms:ListGrantDetails", "kms:ListKeyAccess", "kms:ListKeyDetails", "kms:ReceiveKey", "kms:ReEncrypt", "kms:SendKey"],
             actions.Where(action => !PolicyAction.All.ContainsKey(action)).Order(StringComparer.OrdinalIgnoreCase)
         );
     }

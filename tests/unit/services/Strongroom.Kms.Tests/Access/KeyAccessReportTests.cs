@@ -48,6 +48,7 @@ public sealed class KeyAccessReportTests(KmsWorld world) : IClassFixture<KmsWorl
             }
 
             var report = await CallAsync("DescribeKeyAccess", new() { ["KeyId"] = names[^1] }, Region);
+            await AssertPagesAsync(key, Region, report);
             foreach (var (principal, operation) in callers.Keys.SelectMany(_ => Operations, (principal, operation) => (principal, operation)))
             {
                 var results = await Task.WhenAll(InputsOf(operation, names).Select(input => world.CallAsync(callers[principal], operation, input, Region)));
@@ -302,6 +303,31 @@ public sealed class KeyAccessReportTests(KmsWorld world) : IClassFixture<KmsWorl
     {
         var asker = world.AddUser($"asker{Guid.NewGuid():N}", $$"""{"Statement":{"Effect":"Allow","Action":["{{actions}}"],"Resource":"*"} }""");
         Assert.Equal(result, (await world.CallAsync(asker, "DescribeKeyAccess", new() { ["KeyId"] = await world.KeyAsync() })).Result);
+    }
+
+    // Each page has one user or role with access. Together, the pages have the entries of the whole report.
+    private async Task AssertPagesAsync(string key, string region, JsonObject whole)
+    {
+        List<string> entries = [];
+        for (var (offset, count) = (0, 1); offset < count; offset++)
+        {
+            var page = await CallAsync(
+                "DescribeKeyAccess",
+                new()
+                {
+                    ["KeyId"] = key,
+                    ["Text"] = "/reported",
+                    ["Offset"] = offset,
+                    ["Limit"] = 1,
+                },
+                region
+            );
+            count = (int)page["Count"]!;
+            Assert.Equal(count > 0, OwnEntries(page).Any());
+            entries.AddRange(OwnEntries(page));
+        }
+
+        Assert.Equal(OwnEntries(whole).Order(StringComparer.Ordinal), entries.Order(StringComparer.Ordinal));
     }
 
     // Other tests add users meanwhile.

@@ -42,6 +42,53 @@ public sealed class KeySearchTests(KmsWorld world)
         Assert.Empty(await FindAsync(Region, "moving"));
     }
 
+    [Fact]
+    public async Task Tags_match_exactly()
+    {
+        const string Region = "zz-north-7";
+        var (seven, seventy) = (await TaggedAsync("team", "team7"), await TaggedAsync("team", "team70"));
+        var odd = await TaggedAsync("x=y", "z=");
+        (string Text, string[] Keys)[] rows =
+        [
+            ("team=team7", [seven]),
+            ("team7", [seven]),
+            ("team", [seven, seventy]),
+            ("team=", [seven, seventy]),
+            ("x=y=z=", [odd]),
+            ("team=team", []),
+            ("eam=team7", []),
+            ("Team=team7", []),
+        ];
+        foreach (var (text, keys) in rows)
+        {
+            Assert.Equal((text, string.Join(' ', keys.Order(StringComparer.Ordinal))), (text, string.Join(' ', await FindAsync(Region, text))));
+        }
+
+        async Task<string> TaggedAsync(string name, string value)
+        {
+            var tags = new JsonArray(new JsonObject { ["TagKey"] = name, ["TagValue"] = value });
+            return (await CallAsync(Region, "CreateKey", new() { ["Tags"] = tags }))["KeyMetadata"]!["KeyId"]!.ToString();
+        }
+    }
+
+    [Theory]
+    [InlineData(null, "OK", 1)]
+    [InlineData("SELF", "OK", 1)]
+    [InlineData("OTHER_ACCOUNTS_VIA_RAM SELF", "OK", 1)]
+    [InlineData("OTHER_ACCOUNTS_VIA_RAM", "OK", 0)]
+    [InlineData("ANYBODY", "ValidationException", 0)]
+    public async Task ListKeys_has_the_own_keys_only_when_their_owner_is_asked_for(string? owners, string result, int count)
+    {
+        await world.KeyAsync();
+        var request = new JsonObject
+        {
+            ["Limit"] = 1,
+            ["ResourceOwners"] = owners is null ? null : Members.Array(owners.Split(' ').Select(one => (JsonNode)one)),
+        };
+        var answer = await world.CallAsync("ListKeys", Members.Compact(request));
+        Assert.Equal((result, count), (answer.Result, result == "OK" ? answer.Ok["Keys"]!.AsArray().Count : 0));
+    }
+
     [Theory]
     [InlineData("Name", 1)]
     [InlineData("State", 2)]

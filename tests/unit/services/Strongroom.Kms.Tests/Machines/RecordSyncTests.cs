@@ -45,6 +45,24 @@ public sealed class RecordSyncTests(KmsWorld world) : IDisposable
     }
 
     [Fact]
+    public async Task Use_of_an_access_key_reaches_the_other_server()
+    {
+        await using var first = await StartAsync("first");
+        await using var second = await StartAsync("second");
+        var id = first.AddUser("added").Id;
+        var uses = $$$"""{"{{{id}}}":{"time":"2030-01-01T00:00:00Z","service":"kms","region":"eu-west-1"}}""";
+        await File.WriteAllTextAsync(Path.Combine(first.Identities.Records.Folder, "key-uses.json"), uses, TestContext.Current.CancellationToken);
+
+        using var stop = new CancellationTokenSource();
+        var sharing = new SharedKeyUses(first.Identities.Records).RunAsync(() => true, TimeProvider.System, stop.Token);
+        await Waiting.UntilAsync(() => new SharedKeyUses(second.Identities.Records).Read().ContainsKey(id));
+        await stop.CancelAsync();
+        await sharing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+
+        Assert.Equal("eu-west-1", new SharedKeyUses(second.Identities.Records).Read()[id].Region);
+    }
+
+    [Fact]
     public async Task Simultaneous_changes_at_two_servers_create_a_name_once_and_lose_nothing()
     {
         await using var first = await StartAsync("first");

@@ -1,0 +1,33 @@
+using Strongroom.Kms.Access;
+
+namespace Strongroom.Kms.Grants;
+
+/// <summary>
+/// ListGrantDetails, which AWS does not have: searches and counts a key's grants, and returns a page of them. The newest
+/// come first. It needs the permission of ListGrants.
+/// </summary>
+internal sealed class GrantDetailsList(KmsState state, KeyAccess access, GrantOperations grants)
+{
+    private const int DefaultLimit = 50;
+
+    public Task<JsonObject> ListAsync(AwsCall call, CancellationToken cancel)
+    {
+        var key = access.Require(call, "ListGrants", call.Input.Text("KeyId")).Record;
+        var text = Partitions.Stored(call.Input.OptionalText("Text") ?? "");
+        var matches = state.GrantsOf(key.Name).ById.Values.Where(grant => Matches(grant, text)).ToArray();
+        var page = matches
+            .OrderByDescending(grant => grant.Created)
+            .Skip(call.Input.Number("Offset") ?? 0)
+            .Take(call.Input.Number("Limit") ?? DefaultLimit)
+            .Select(grant => grants.Show(call, grant));
+        return Task.FromResult(new JsonObject { ["Grants"] = Members.Array(page), ["Count"] = matches.Length });
+    }
+
+    // Ids are random, so a part of one would match most searches for a number.
+    private static bool Matches(GrantRecord grant, string text) =>
+        grant.Id == text
+        || grant.Grantee.Contains(text, StringComparison.OrdinalIgnoreCase)
+        || grant.Name?.Contains(text, StringComparison.OrdinalIgnoreCase) == true
+        || grant.Operations.Contains(text, StringComparer.OrdinalIgnoreCase)
+        || (grant.ContextEquals ?? grant.ContextSubset)?.Any(entry => entry.Value == text || $"{entry.Key}={entry.Value}" == text) == true;
+}
