@@ -35,18 +35,9 @@ internal static class StatusTables
         MachineTable.Show(status);
         ShowTable(Elsewhere, status.OtherHsms.Select(ElsewhereRow));
         ClusterKeyStatus.Report(status.Hsms, Screen.Progress);
-        foreach (var backups in status.Backups)
+        foreach (var gap in status.Backups.Select(backups => backups.Gap).OfType<string>())
         {
-            if (backups.NewKeys > 0)
-            {
-                Screen.Line(
-                    $"{backups.Cluster}: {(backups.NewKeys == 1 ? "1 key is" : $"{backups.NewKeys} keys are")} newer than the last backup, or re-encrypted since then."
-                );
-            }
-            else if (backups.MayLackChanges)
-            {
-                Screen.Line($"{backups.Cluster}: the last backup may lack recent changes, such as passwords, settings or deletions.");
-            }
+            Screen.Line(gap);
         }
     }
 

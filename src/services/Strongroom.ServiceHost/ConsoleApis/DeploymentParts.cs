@@ -1,5 +1,7 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
+using Strongroom.Deployment.Backups.Checks;
+using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
 
@@ -20,19 +22,25 @@ internal static class DeploymentParts
             .. (status.Machines?.Machines ?? []).Select(machine =>
                 Part("member", machine.Name, machine.Trouble is null ? "Healthy" : "Down", $"{machine.Address}, {machine.Trouble ?? machine.Store}")
             ),
-            .. status.Backups.Select(backups =>
-                Part(
-                    "backups",
-                    backups.Region,
-                    backups.IsFailing ? "Failed"
-                        : backups.Last is null ? "No backup"
-                        : backups.Problems.Length > 0 ? "Warning"
-                        : "Backed up",
-                    backups.Store ?? "on this machine",
-                    backups.Cluster
-                )
-            ),
+            .. status.Backups.Select(backups => Backups(status.Directory, backups)),
         ];
+
+    // The texts are those of `strongroom status`.
+    private static JsonObject Backups(string directory, BackupStatus backups)
+    {
+        var worst = new FindingList(BackupFindings.Of(directory, [backups])).AtLeast(Severity.Note).FirstOrDefault();
+        var state = worst switch
+        {
+            { IsFault: true } => "Failed",
+            _ when backups.Last is null => "No backup",
+            not null => "Warning",
+            _ when backups.NewKeys > 0 => "Lacks keys",
+            _ => "Backed up",
+        };
+        var part = Part("backups", backups.Region, state, backups.Store ?? "on this machine", backups.Cluster);
+        part["Note"] = worst?.Summary ?? backups.Gap;
+        return Members.Compact(part);
+    }
 
     private static IEnumerable<JsonObject> Servers(DeploymentStatus status)
     {

@@ -69,7 +69,9 @@ internal static class ActivityPage
                 await EventTable.OfAsync(visit, events),
                 PagerOf(visit, events.Length, hasMore ? events[^1].Time : null),
                 When(timeline.HasOtherMachines, Hint("The last minute of calls to other machines may be missing.")),
-                Hint("To include the audit logs of a cluster's HSMs, log in to that cluster as an admin. Keys are shown with their present alias.")
+                Hint(
+                    "To include the audit logs of a cluster's HSMs, log in to that cluster as an admin or an auditor. Keys are shown with their present alias."
+                )
             ),
             Export("CSV", null),
             Export("JSON", "json")

@@ -7,11 +7,10 @@ using Strongroom.Deployment.Clusters.KeyRules;
 using Strongroom.Deployment.Servers.Trail.Reading;
 using Strongroom.Files;
 using Strongroom.WebConsole.Clusters;
-using Strongroom.Wire;
 
 namespace Strongroom.WebConsole.Activity;
 
-/// <summary>The newest matching events of all logs that the person can read. Audit logs need the login of a cluster's admin.</summary>
+/// <summary>The newest matching events of all logs that the person can read. Audit logs need the login of a cluster's admin or auditor.</summary>
 internal sealed class Timeline(Visit visit, string key, string show)
 {
     // Logs are only nearly in the order of time, and a page must not end between events of the same millisecond. So more events are read than shown.
@@ -46,7 +45,7 @@ internal sealed class Timeline(Visit visit, string key, string show)
     // Taken once, so that a logout during an export makes it fail instead of leaving events out.
     private readonly KeyValuePair<string, ClusterLogin>[] _clusters =
     [
-        .. visit.Session.Clusters.Where(one => one.Value is { Role: Role.Admin, Challenge: null }),
+        .. visit.Session.Clusters.Where(one => one.Value is { IsOfficer: true, Challenge: null }),
     ];
 
     /// <summary>The ARNs of the keys that have the searched alias. Calls about them match too.</summary>

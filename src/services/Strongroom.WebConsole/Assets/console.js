@@ -1,4 +1,4 @@
-// The server renders every page. This script sends forms, opens dialogs, copies ids, shows local times and watches the session.
+// The server renders every page. This script sends forms, opens dialogs, searches people, copies ids, shows local times and watches the session.
 "use strict";
 
 const two = (number) => String(number).padStart(2, "0");
@@ -93,6 +93,32 @@ document.addEventListener("input", ({ target }) => {
 });
 
 addEventListener("beforeunload", (event) => edited.size > 0 && event.preventDefault());
+
+// The search for users and roles. Those that are chosen stay in the list.
+async function findPeople(search) {
+  const text = search.value;
+  const list = search.parentElement.querySelector(".checks");
+  const response = await fetch(`${search.dataset.finds}&text=${encodeURIComponent(text)}`).catch(() => null);
+  const found = response?.headers.has("Console-Fragment") ? await response.text() : '<p class="muted">The search failed. Load the page again.</p>';
+  if (search.value !== text) return;
+  const chosen = [...list.querySelectorAll(":checked")];
+  list.innerHTML = found;
+  for (const input of list.querySelectorAll("input")) {
+    if (chosen.some((one) => one.value === input.value)) input.parentElement.remove();
+  }
+  list.prepend(...chosen.map((input) => input.parentElement));
+  list.ariaBusy = "false";
+}
+
+for (const search of document.querySelectorAll("[data-finds]")) {
+  let pause;
+  search.addEventListener("keydown", (event) => event.key === "Enter" && event.preventDefault());
+  search.addEventListener("input", () => {
+    search.parentElement.querySelector(".checks").ariaBusy = "true";
+    clearTimeout(pause);
+    pause = setTimeout(findPeople, 150, search);
+  });
+}
 
 // The policy editor's line numbers
 for (const area of document.querySelectorAll(".editor textarea")) {

@@ -11,6 +11,11 @@ internal static class ApprovalsTab
 {
     public static async Task<Html> ShowAsync(Visit visit, ShownCluster cluster, ClusterLogin login)
     {
+        if (login.Role == Role.Auditor)
+        {
+            return Notice("quiet", "Auditors don't approve changes. The page Activity shows who has approved each change.");
+        }
+
         Html[] waiting =
         [
             .. visit.Site.Waiting.Of(cluster.Id).Where(entry => entry.Login.Role == login.Role).Select(entry => Show(visit, cluster, login, entry)),

@@ -54,8 +54,8 @@ internal static class ClusterKeysTab
 
     public static async Task<Html> ShowAsync(Visit visit, ShownCluster cluster, ClusterLogin login)
     {
-        // PKCS#11 gives an admin no read-only session.
-        await using var session = await login.Client.OpenSessionAsync(readWrite: login.Role == Role.Admin, visit.Cancel);
+        // PKCS#11 gives a security officer no read-only session.
+        await using var session = await login.Client.OpenSessionAsync(readWrite: login.IsOfficer, visit.Cancel);
         WireQueryTerm[] query = visit.IsSet("text") ? [new((ulong)QueryOperator.Like, Cka.Label, Encoding.UTF8.GetBytes($"*{visit["text"]}*"))] : [];
         ulong[] types = [Cka.Label, Cka.Class, Cka.KeyType, Cka.Id, Cka.ValueLen, Cka.ModulusBits, .. Flags.Select(flag => flag.Type)];
         var found = await session.SearchAsync(query, HandleOf(visit["after"]) ?? 0, 0, PageSize + 1, count: false, types, visit.Cancel);
@@ -71,7 +71,7 @@ internal static class ClusterKeysTab
         return Card(
             "Keys",
             Join(
-                When(!isUser, Notice("quiet", "Admins can't create or use keys. Log in as a crypto user for that.")),
+                When(!isUser, Notice("quiet", "Admins and auditors can't create or use keys. Log in as a crypto user for that.")),
                 Form.Filter("cluster", Field.Hidden("id", cluster.Id), Field.Hidden("tab", "keys"), Field.Optional("Label", "text", visit["text"])),
                 Table(
                     ["Key", "Type", "Attributes", "Owner", "Last used", "Actions"],
@@ -112,7 +112,7 @@ internal static class ClusterKeysTab
             Below(info.Owner, shared.Length == 0 ? "" : "shared with " + string.Join(", ", shared)),
             lastUse,
             Actions(
-                When(!isOwner && login.Role == Role.Admin, Link(To("activity", ("key", reference), ("show", "all")), "Uses")),
+                When(login.IsOfficer, Link(To("activity", ("key", reference), ("show", "all")), "Uses")),
                 When(
                     isOwner && Number(Cka.Class) != Cko.PublicKey,
                     Form.Dialog(

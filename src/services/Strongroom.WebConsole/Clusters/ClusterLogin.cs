@@ -17,7 +17,10 @@ internal sealed class ClusterLogin(HsmClient client, string user, Role role) : I
 
     public string User => user;
 
-    public Role Role => role;
+    public Role Role { get; set; } = role;
+
+    /// <summary>Whether the user is an admin or an auditor. Both log in as the security officer, and can read all keys and logs.</summary>
+    public bool IsOfficer => Role is Role.Admin or Role.Auditor;
 
     /// <summary>The cluster's region.</summary>
     public required string Region { get; init; }
@@ -25,7 +28,7 @@ internal sealed class ClusterLogin(HsmClient client, string user, Role role) : I
     /// <summary>The calls of the request that began the login. They check the permission while the person sends no request.</summary>
     public required PersonCalls Calls { get; init; }
 
-    public UserType UserType => role == Role.Admin ? UserType.So : UserType.User;
+    public UserType UserType => IsOfficer ? UserType.So : UserType.User;
 
     /// <summary>The challenge that a user with a second factor must sign. Null when the login is complete.</summary>
     public byte[]? Challenge { get; set; }

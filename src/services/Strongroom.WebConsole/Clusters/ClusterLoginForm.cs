@@ -4,6 +4,7 @@ using System.Text.Json;
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters.Users;
 using Strongroom.Files;
+using Strongroom.Wire;
 
 namespace Strongroom.WebConsole.Clusters;
 
@@ -20,9 +21,9 @@ internal static class ClusterLoginForm
                 Form.Of(
                     Address("login"),
                     Form.Submit("Log in to the cluster"),
-                    Hint("A cluster has its own users, and its HSMs check their rights. Admins manage users. Crypto users own keys."),
+                    Hint("A cluster has its own users, and its HSMs check their rights. Admins manage users. Auditors read. Crypto users own keys."),
                     Field.Text("User", "user"),
-                    Field.Choice("Role", "role", RoleName.Creatable),
+                    Field.Choice("Role", "role", RoleName.All),
                     Field.Password("Password", "password"),
                     Field.Check("I have a second factor", "second-factor")
                 )
@@ -70,7 +71,7 @@ internal static class ClusterLoginForm
         var isKept = false;
         try
         {
-            await NameUserAsync(visit, login);
+            await IdentifyAsync(visit, login);
             if (visit.IsSet("second-factor"))
             {
                 // The HSM checks the password only together with the signature.
@@ -101,7 +102,7 @@ internal static class ClusterLoginForm
     public static async Task<Reply> FinishAsync(Visit visit)
     {
         var login = Begun(visit);
-        await NameUserAsync(visit, login);
+        await IdentifyAsync(visit, login);
         var signature = QuorumTokenFile.Bytes(QuorumTokenFile.Only(TokenOf(visit), "The file"), "signed", "The file");
         await WithPasswordAsync(visit, password =>
             login.Client.LoginWithMfaAsync(login.UserType, login.User, password, login.Challenge, signature, visit.Cancel)
@@ -129,13 +130,20 @@ internal static class ClusterLoginForm
         }
     }
 
-    // People sometimes type a password into the field for the name, or USER:PASSWORD. So the event gets only the name of a user who exists.
-    private static async Task NameUserAsync(Visit visit, ClusterLogin login)
+    private static async Task IdentifyAsync(Visit visit, ClusterLogin login)
     {
+        // People sometimes type a password into the field for the name, or USER:PASSWORD. So the event gets only the name of a user who exists.
         var name = login.User.Split(':')[0];
-        if ((await login.Client.ListUsersAsync(visit.Cancel)).Any(user => user.Name == name))
+        var roles = (await login.Client.ListUsersAsync(visit.Cancel)).Where(user => user.Name == name).Select(user => (Role)user.Role).ToArray();
+        if (roles is not [])
         {
             visit.EventDetails["User"] = name;
+        }
+
+        // An admin and an auditor log in alike, and can't have the same name. So the name decides, not the chosen role.
+        if (login.IsOfficer)
+        {
+            login.Role = roles.Contains(Role.Auditor) ? Role.Auditor : Role.Admin;
         }
     }
 

@@ -3,14 +3,34 @@ namespace Strongroom.WebConsole.Keys;
 /// <summary>Shows the answers of the KMS's DescribeKeyAccess.</summary>
 internal static class KeyAccessTable
 {
-    private const int MaxShown = 5;
+    private const int MaxShown = 5,
+        PageSize = 10;
     private static readonly string[] Important = ["Decrypt", "Encrypt", "Sign", "PutKeyPolicy", "ScheduleKeyDeletion"];
 
     public static async Task<Html> OfAsync(Visit visit, ShownKey key)
     {
-        var report = await key.AskAsync(visit, "DescribeKeyAccess");
+        var (page, text) = (ListPage.Of(visit, PageSize), visit["text"]);
+        var report = await visit.KmsAsync(
+            "DescribeKeyAccess",
+            new()
+            {
+                ["KeyId"] = key.Name,
+                ["Text"] = text.OrNull(),
+                ["Offset"] = page.Offset,
+                ["Limit"] = PageSize,
+            }
+        );
+        var count = (int)report.Number("Count");
         var rows = report.Items("Access").Select(one => new[] { NameOf(visit, one), one.Text("Through"), Permissions(one) });
-        return Join(Warnings(report), Table(["User or role", "Through", "Permissions"], rows, "No user or role of this account has access."), NotesOf(report));
+        var isLong = count > PageSize || text.Length > 0 || page.Number > 1;
+        var empty = isLong ? "No user or role with access was found." : "No user or role of this account has access.";
+        return Join(
+            Warnings(report),
+            When(isLong, key.Filter("policy", Field.Optional("Name of a user or role", "text", text))),
+            Table(["User or role", "Through", "Permissions"], rows, empty),
+            When(isLong, page.Links(count, "name", number => key.AddressOf("policy", text, number))),
+            NotesOf(report)
+        );
     }
 
     /// <summary>Shows who gains and who loses by a change.</summary>
@@ -37,8 +57,10 @@ internal static class KeyAccessTable
             )
         );
 
-    public static string NameOf(Visit visit, JsonNode entry) =>
-        entry.Text("Principal") is "*" ? "Each caller" : entry.Text("Principal").Split($":{visit.Session.Person.Account}:")[^1];
+    public static string NameOf(Visit visit, JsonNode entry) => NameOf(visit, entry.Text("Principal"));
+
+    /// <summary>Shortens the ARNs of the person's own account.</summary>
+    public static string NameOf(Visit visit, string principal) => principal is "*" ? "Each caller" : principal.Split($":{visit.Session.Person.Account}:")[^1];
 
     public static Html Permissions(JsonNode entry)
     {

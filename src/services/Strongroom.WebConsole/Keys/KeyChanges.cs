@@ -20,16 +20,11 @@ internal static class KeyChanges
             "DeleteAlias" => (new() { ["AliasName"] = item }, "The alias was deleted.", ""),
             "TagResource" => (new() { ["Tags"] = Tags(visit) }, "The tags were saved.", ""),
             "UntagResource" => (new() { ["TagKeys"] = new[] { item }.ToJson() }, "The tag was removed.", ""),
-            "PutKeyPolicy" => (new() { ["PolicyName"] = "default", ["Policy"] = visit["policy"] }, "The policy was saved.", "policy"),
+            "PutKeyPolicy" => (new() { ["PolicyName"] = "default", ["Policy"] = await KeyPolicyTab.NewPolicyAsync(visit) }, "The policy was saved.", "policy"),
             "CreateGrant" => (Grant(visit), "The grant was created.", "grants"),
             "RevokeGrant" => (new() { ["GrantId"] = item }, "The grant was revoked.", "grants"),
             _ => throw new RefusedException($"The console can't call '{operation}'."),
         };
-        if (operation == "PutKeyPolicy")
-        {
-            await KeyPolicyTab.RequireUnchangedAsync(visit);
-        }
-
         if (operation == "ScheduleKeyDeletion")
         {
             var key = new ShownKey(visit.Id, new JsonObject());

@@ -3,26 +3,17 @@ namespace Strongroom.WebConsole.Keys;
 /// <summary>A key's grants. A key can have 50,000, so the tab shows one page.</summary>
 internal static class KeyGrantsTab
 {
+    private const int PageSize = 25;
+
     public static async Task<Html> ShowAsync(Visit visit, ShownKey key) =>
         await CardAsync(
             "Grants",
-            async () =>
-            {
-                var page = await visit.KmsAsync("ListGrants", new() { ["KeyId"] = key.Name, ["Marker"] = visit["after"].OrNull() });
-                return Join(
-                    Table(
-                        ["Grantee", "Operations", "Constraints", "Created", "Action"],
-                        page.Items("Grants").Select(grant => Row(key, grant)),
-                        "The key has no grants."
-                    ),
-                    Pager(visit.IsSet("after") ? Address(key, null) : null, page["NextMarker"] is null ? null : Address(key, page.Text("NextMarker")))
-                );
-            },
+            () => ListAsync(visit, key),
             Form.Dialog(
                 "Create grant",
                 "Create a grant",
                 key.Change("CreateGrant"),
-                GranteeFields(await NewKeyPage.PrincipalsAsync(visit)),
+                GranteeFields(await PeopleChoice.ReadAsync(visit)),
                 Field.Checks("Operations", "operation", OperationsOf(key).Select(name => (name, name))),
                 Field.Optional("Name", "name"),
                 When(
@@ -32,15 +23,54 @@ internal static class KeyGrantsTab
             )
         );
 
-    private static Html GranteeFields((string Arn, string Name)[] principals) =>
-        principals.Length == 0
-            ? Field.Text("Grantee", "grantee", hint: "The ARN of a user or role.")
-            : Join(
-                Field.Choice("Grantee", "principal", [("", "Choose a user or role"), .. principals]),
-                Field.Optional("Or the ARN of another grantee", "grantee")
-            );
+    private static async Task<Html> ListAsync(Visit visit, ShownKey key)
+    {
+        var (page, text) = (ListPage.Of(visit, PageSize), visit["text"]);
+        var found = await visit.KmsAsync(
+            "ListGrantDetails",
+            new()
+            {
+                ["KeyId"] = key.Name,
+                ["Text"] = text.OrNull(),
+                ["Offset"] = page.Offset,
+                ["Limit"] = PageSize,
+            }
+        );
+        var count = (int)found.Number("Count");
+        if (count == 0 && text.Length == 0)
+        {
+            return $"""<p class="empty">The key has no grants.</p>""";
+        }
 
-    private static string Address(ShownKey key, string? after) => To("key", ("id", key.Name), ("tab", "grants"), ("after", after));
+        var rows = found.Items("Grants").Select(grant => Row(visit, key, grant));
+        return Join(
+            key.Filter("grants", Field.Optional("Grantee, name, operation, id, or a context such as tenant=7", "text", text)),
+            Table(["Grantee", "Operations", "Encryption context", "Created", "Action"], rows, count > 0 ? "This page has no grants." : "No grant matches."),
+            page.Links(count, "grant", number => key.AddressOf("grants", text, number))
+        );
+    }
+
+    private static Html GranteeFields(PeopleChoice people) =>
+        people.IsEmpty
+            ? Field.Text("Grantee", "grantee", hint: "The ARN of a user or role.")
+            : Join(people.One("Grantee", "principal"), Field.Optional("Or the ARN of another grantee", "grantee"));
+
+    private static Html ContextOf(JsonNode? constraints)
+    {
+        var equal = constraints?["EncryptionContextEquals"];
+        if ((equal ?? constraints?["EncryptionContextSubset"]) is not JsonObject entries)
+        {
+            return Quiet("Any");
+        }
+
+        if (entries.Count == 0)
+        {
+            return Quiet(equal is null ? "Any" : "Must be empty");
+        }
+
+        var lines = entries.Select(entry => H($"<div><code>{entry.Key}={entry.Value?.ToString()}</code></div>"));
+        return Join(Quiet(equal is null ? "Must contain" : "Must be exactly"), Join(lines));
+    }
 
     private static string[] OperationsOf(ShownKey key) =>
         [
@@ -66,17 +96,17 @@ internal static class KeyGrantsTab
             "RetireGrant",
         ];
 
-    private static Html?[] Row(ShownKey key, JsonNode grant) =>
+    private static Html?[] Row(Visit visit, ShownKey key, JsonNode grant) =>
         [
-            Below(Id(grant.Text("GranteePrincipal")), grant.Text("Name")),
+            Below(KeyAccessTable.NameOf(visit, grant.Text("GranteePrincipal")), grant.Text("Name")),
             string.Join(", ", grant.Texts("Operations")),
-            grant["Constraints"] is { } constraints ? H($"<code>{constraints.Indented()}</code>") : null,
+            ContextOf(grant["Constraints"]),
             Time(grant.Moment("CreationDate")),
             Form.Danger(
                 "Revoke",
                 $"Revoke the grant for {grant.Text("GranteePrincipal").ShortName()}?",
                 key.Change("RevokeGrant", grant.Text("GrantId")),
-                Facts(("Grant id", Id(grant.Text("GrantId"))))
+                Facts(("ARN", Id(grant.Text("GranteePrincipal"))), ("Grant id", Id(grant.Text("GrantId"))))
             ),
         ];
 }

@@ -21,7 +21,7 @@ internal static class KeyListPage
         var (page, sort, text) = (ListPage.Of(visit, PageSize), visit["sort"].OrNull() ?? "Name", visit["text"]);
         var filter = Form.Filter(
             "keys",
-            Field.Optional("Alias, id, ARN, description or tag", "text", text),
+            Field.Optional("Alias, id, ARN, description, or a whole tag such as team=shop", "text", text),
             Field.Choice("State", "state", States, visit["state"]),
             Field.Hidden("sort", sort)
         );
@@ -84,12 +84,14 @@ internal static class KeyListPage
                         details.Text("KeyUsage"),
                         Utc(details.Moment("CreationDate")),
                         Utc(key["KeyLastUsage"].Moment("Timestamp")),
+                        string.Join(", ", KeyTable.TagsOf(key)),
                     ]
             );
             marker = found.Text("NextToken");
         } while (marker.Length > 0);
 
-        return new Download("keys.csv", "text/csv", Csv.Of(["key id", "aliases", "description", "state", "spec", "usage", "created", "last used"], rows));
+        string[] headings = ["key id", "aliases", "description", "state", "spec", "usage", "created", "last used", "tags"];
+        return new Download("keys.csv", "text/csv", Csv.Of(headings, rows));
 
         static string Utc(DateTimeOffset? time) => time?.UtcDateTime.ToString("yyyy-MM-ddTHH:mm:ssZ", CultureInfo.InvariantCulture) ?? "";
     }

@@ -16,17 +16,41 @@ internal static class KeyPolicyTab
                 Field.Editor("Policy in JSON", "policy", InLines(policy), rows: Math.Clamp(InLines(policy).AsSpan().Count('\n') + 2, 12, 30))
             );
         });
-        var seesAccess = policy is not null && await key.MayAsync(visit, "DescribeKeyAccess");
-        return Join(seesAccess ? await CardAsync("Who has access now", () => KeyAccessTable.OfAsync(visit, key)) : null, editor);
+        if (policy is null)
+        {
+            return editor;
+        }
+
+        var adding = Form.Dialog(
+            "Add key users",
+            "Add users to the key's policy",
+            key.Change("PutKeyPolicy"),
+            Field.Hidden("shown", Logins.Secrets.Hash(policy)),
+            Field.Hidden("adds-users", "yes"),
+            KeyUsers.Fields(await PeopleChoice.ReadAsync(visit))
+        );
+        var access = await key.MayAsync(visit, "DescribeKeyAccess")
+            ? await CardAsync("Who has access now", () => KeyAccessTable.OfAsync(visit, key), adding)
+            : Card("Key users", Hint("To see who has access now, you need the permission iam:SimulatePrincipalPolicy."), adding);
+        return Join(access, editor);
     }
 
-    /// <summary>Refuses to overwrite a change that somebody made while the editor was open.</summary>
-    public static async Task RequireUnchangedAsync(Visit visit)
+    /// <summary>Returns the policy that a form of this tab asks for. Refuses to overwrite a change that somebody made meanwhile.</summary>
+    public static async Task<string> NewPolicyAsync(Visit visit)
     {
-        if (Logins.Secrets.Hash(await ReadAsync(visit, visit.Id)) != visit["shown"])
+        var current = await ReadAsync(visit, visit.Id);
+        if (Logins.Secrets.Hash(current) != visit["shown"])
         {
             throw new RefusedException("Somebody has changed the policy since you opened it. Copy your text, then load the page again.");
         }
+
+        if (!visit.IsSet("adds-users"))
+        {
+            return visit["policy"];
+        }
+
+        var key = (await ShownKey.ReadAsync(visit)).Details;
+        return KeyUsers.Add(current, KeyUsers.Chosen(visit), KeyUsers.ActionsFor(key.Text("KeySpec"), key.Text("KeyUsage")));
     }
 
     public static async Task<Reply> PreviewAsync(Visit visit)

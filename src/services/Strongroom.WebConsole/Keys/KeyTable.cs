@@ -1,8 +1,10 @@
 namespace Strongroom.WebConsole.Keys;
 
-/// <summary>Keys from ListKeyDetails, one line each. A column is left out if the person may read it for none of them.</summary>
+/// <summary>Keys from ListKeyDetails. A column is left out if the person may read it for none of them.</summary>
 internal static class KeyTable
 {
+    private const int MaxTags = 4;
+
     /// <param name="sort">A value of SortBy. A minus before it reverses the order.</param>
     /// <param name="addressOf">Returns the address of the list in another order.</param>
     public static Html Of(JsonNode[] keys, DateTimeOffset now, string sort, Func<string, string> addressOf, string empty)
@@ -12,8 +14,8 @@ internal static class KeyTable
             ("Key", "Name", "KeyId", Name),
             ("Key id", null, "KeyId", key => ShortId(key.Text("KeyId"))),
             ("State", "State", "KeyMetadata", key => Badge(key["KeyMetadata"].Text("KeyState"))),
-            ("Type", "Type", "KeyMetadata", key => Cut(KmsKeyKind.NameOf(key["KeyMetadata"].Text("KeySpec"), key["KeyMetadata"].Text("KeyUsage")))),
-            ("Tags", null, "Tags", key => Cut(string.Join(", ", key.Items("Tags").Select(tag => $"{tag.Text("TagKey")}={tag.Text("TagValue")}")))),
+            ("Type", "Type", "KeyMetadata", key => Kind(key["KeyMetadata"])),
+            ("Tags", null, "Tags", Tags),
             ("Rotation", "Rotation", "RotationDays", key => key.Number("RotationDays") is > 0 and var days ? Count(days, "day") : Quiet("Off")),
             ("Last used", "LastUsed", "KeyLastUsage", key => key["KeyLastUsage"].Moment("Timestamp") is { } time ? Ago(time, now) : Quiet("Never")),
         ];
@@ -35,13 +37,26 @@ internal static class KeyTable
         }
     }
 
+    public static string[] TagsOf(JsonNode key) => [.. key.Items("Tags").Select(tag => $"{tag.Text("TagKey")}={tag.Text("TagValue")}")];
+
+    private static Html Kind(JsonNode? details)
+    {
+        var parts = KmsKeyKind.NameOf(details.Text("KeySpec"), details.Text("KeyUsage")).Split(" · ", 2);
+        return Below(parts[0], parts.ElementAtOrDefault(1) ?? "");
+    }
+
+    private static Html Tags(JsonNode key)
+    {
+        var links = TagsOf(key).Select(tag => Link(To("keys", ("text", tag)), tag)).ToArray();
+        var rest = H($"""<details class="more"><summary>{links.Length - MaxTags} more</summary>{links.Skip(MaxTags)}</details>""");
+        return $"""<div class="tags">{links.Take(MaxTags)}{When(links.Length > MaxTags, rest)}</div>""";
+    }
+
     private static Html Name(JsonNode key)
     {
         var (id, description) = (key.Text("KeyId"), key["KeyMetadata"].Text("Description"));
         var name = string.Join(", ", key.Texts("Aliases").Select(alias => alias.ShortName()).DefaultIfEmpty(key["Aliases"] is null ? id : "No alias"));
         var address = key["KeyMetadata"] is null ? To("use", ("text", id)) : To("key", id);
-        return $"""<span title="{name} {description}">{Link(address, name)} {Quiet(description)}</span>""";
+        return $"""<div title="{name}">{Link(address, name)}</div><div class="muted" title="{description}">{description}</div>""";
     }
-
-    private static Html Cut(string text) => $"""<span title="{text}">{text}</span>""";
 }

@@ -22,25 +22,9 @@ internal static class NewKeyPage
         "kms:RotateKeyOnDemand",
     ];
 
-    private static readonly Dictionary<string, string[]> Uses = new()
-    {
-        [KmsKeyKind.Encryption] = ["kms:Encrypt", "kms:Decrypt", "kms:ReEncrypt*", "kms:GenerateDataKey*"],
-        ["SIGN_VERIFY"] = ["kms:Sign", "kms:Verify"],
-        ["GENERATE_VERIFY_MAC"] = ["kms:GenerateMac", "kms:VerifyMac"],
-        ["KEY_AGREEMENT"] = ["kms:DeriveSharedSecret"],
-        ["ENCAPSULATE_DECAPSULATE"] = ["kms:Encapsulate", "kms:Decapsulate"],
-    };
-
-    /// <summary>Returns the users and roles that the person may list.</summary>
-    public static async Task<(string Arn, string Name)[]> PrincipalsAsync(Visit visit) =>
-        [
-            .. (await visit.TryAsync("iam", "ListUsers", [])).Items("Items").Select(user => (user.Text("Arn"), user.Text("Name"))),
-            .. (await visit.TryAsync("iam", "ListRoles", [])).Items("Items").Select(role => (role.Text("Arn"), role.Text("Name") + " (role)")),
-        ];
-
     public static async Task<Reply> ShowAsync(Visit visit)
     {
-        var principals = await PrincipalsAsync(visit);
+        var people = await PeopleChoice.ReadAsync(visit);
         (string, string)[] stores =
         [
             .. from store in (await visit.TryAsync("kms", "DescribeCustomKeyStores", [])).Items("CustomKeyStores")
@@ -62,12 +46,8 @@ internal static class NewKeyPage
         var access = Join(
             Field.Check("Let the account's IAM policies give access to this key", "account", isChecked: true),
             Hint("If you turn this off, only the people below have access, and you are a key administrator."),
-            When(
-                principals.Length > 0,
-                Field.Checks("Key administrators", "administrator", principals, "They manage the key. They can also change its policy.")
-            ),
-            When(principals.Length > 0, Field.Checks("Key users", "user", principals, "They use the key for its purpose.")),
-            Field.Area("More key users", "more", rows: 2, hint: "One ARN or account number in each line.")
+            people.Many("Key administrators", "administrator", "They manage the key. They can also change its policy."),
+            KeyUsers.Fields(people)
         );
         var buttons = Join(Form.Submit("Create key"), Form.Submit("Show the policy", "", "keys/new/policy"));
         return new Page(KeyListPage.Section, "Create a key", Form.Of("keys/new", buttons, Columns(Card("Key", key), Card("Access", access))))
@@ -140,7 +120,7 @@ internal static class NewKeyPage
     private static Fragment? AskAboutOutsiders(Visit visit)
     {
         var account = visit.Session.Person.Account;
-        var outsiders = MoreUsers(visit).Where(name => name != account && name.Split(':').ElementAtOrDefault(4) != account).ToArray();
+        var outsiders = KeyUsers.Typed(visit).Where(name => name != account && name.Split(':').ElementAtOrDefault(4) != account).ToArray();
         if (outsiders is [] || visit["seen"] == string.Join(' ', outsiders))
         {
             return null;
@@ -156,36 +136,23 @@ internal static class NewKeyPage
         );
     }
 
-    private static string[] MoreUsers(Visit visit) => visit["more"].Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
-
     private static (string Spec, string Usage) KindOf(Visit visit) =>
-        visit["kind"].Split(' ') is [var spec, var usage] && Uses.ContainsKey(usage) ? (spec, usage) : throw new RefusedException("Choose a purpose and type.");
+        visit["kind"].Split(' ') is [var spec, var usage] && KeyUsers.IsUsage(usage) ? (spec, usage) : throw new RefusedException("Choose a purpose and type.");
 
     private static string PolicyOf(Visit visit)
     {
         var (person, (spec, usage)) = (visit.Session.Person, KindOf(visit));
-        var more = MoreUsers(visit);
-        string[] reading = !KmsKeyKind.HasPublicKey(spec) ? ["kms:DescribeKey"] : ["kms:DescribeKey", "kms:GetPublicKey"];
         (string Sid, string[] Principals, string[] Actions)[] statements =
         [
             ("Enable IAM User Permissions", visit.IsSet("account") ? [$"arn:{person.Arn.Split(':')[1]}:iam::{person.Account}:root"] : [], ["kms:*"]),
             ("Allow access for Key Administrators", [.. visit.All("administrator").Union(visit.IsSet("account") ? [] : [person.Arn])], Administration),
-            ("Allow use of the key", [.. visit.All("user").Union(more)], [.. Uses[usage], .. reading]),
+            (KeyUsers.Sid, KeyUsers.Chosen(visit), KeyUsers.ActionsFor(spec, usage)),
         ];
         return new JsonObject
         {
             ["Version"] = "2012-10-17",
             ["Statement"] = new JsonArray([
-                .. statements
-                    .Where(one => one.Principals.Length > 0)
-                    .Select(one => new JsonObject
-                    {
-                        ["Sid"] = one.Sid,
-                        ["Effect"] = "Allow",
-                        ["Principal"] = new JsonObject { ["AWS"] = one.Principals.ToJson() },
-                        ["Action"] = one.Actions.ToJson(),
-                        ["Resource"] = "*",
-                    }),
+                .. statements.Where(one => one.Principals.Length > 0).Select(one => KeyUsers.Statement(one.Sid, one.Principals, one.Actions)),
             ]),
         }.Indented();
     }

@@ -17,7 +17,10 @@ internal static class RulesPage
     // A page ends after this many findings or KMS keys, whichever comes first.
     private const int MaxFindings = 200,
         KmsKeysPerCall = 200,
-        MaxKmsKeys = 5000;
+        MaxKmsKeys = 2000;
+
+    // The overview has much else to read.
+    private const int MaxKmsKeysOfOverview = 1000;
 
     private const int ConcurrentRequests = 128;
 
@@ -61,7 +64,7 @@ internal static class RulesPage
                 return null;
             }
 
-            var (findings, next, seen, hidden) = await CheckKmsKeysAsync(visit, rules);
+            var (findings, next, seen, hidden) = await CheckKmsKeysAsync(visit, rules, MaxKmsKeysOfOverview);
             var count = findings.Count(one => one.IsViolation);
             return count > 0 ? $"The KMS keys have {(next.Length > 0 ? "at least " : "")}{Count(count, "violation")} of the key rules."
                 : hidden > 0 || next.Length > 0 ? $"The key rules were checked for only {Count(seen - hidden, "key")}."
@@ -85,7 +88,7 @@ internal static class RulesPage
         }
     }
 
-    private static async Task<(List<RuleFinding> Findings, string Next, int Seen, int Hidden)> CheckKmsKeysAsync(Visit visit, KeyRuleFile rules)
+    private static async Task<(List<RuleFinding> Findings, string Next, int Seen, int Hidden)> CheckKmsKeysAsync(Visit visit, KeyRuleFile rules, int maxKeys)
     {
         var (findings, marker, seen, hidden) = (new List<RuleFinding>(), visit["after"], 0, 0);
         do
@@ -103,13 +106,13 @@ internal static class RulesPage
             ];
             findings.AddRange(RuleCheck.OfAccounts(rules, facts, visit.Site.Time.GetUtcNow()));
             (marker, seen, hidden) = (page.Text("NextToken"), seen + keys.Length, hidden + keys.Length - facts.Length);
-        } while (marker.Length > 0 && findings.Count < MaxFindings && seen < MaxKmsKeys);
+        } while (marker.Length > 0 && findings.Count < MaxFindings && seen < maxKeys);
         return (findings, marker, seen, hidden);
     }
 
     private static async Task<Html> KmsKeysAsync(Visit visit, KeyRuleFile rules)
     {
-        var (findings, marker, seen, hidden) = await CheckKmsKeysAsync(visit, rules);
+        var (findings, marker, seen, hidden) = await CheckKmsKeysAsync(visit, rules, MaxKmsKeys);
         return Join(
             When(hidden > 0, Notice("warn", $"To check {Count(hidden, "more key")}, you need kms:DescribeKey.")),
             TableOf(findings, seen - hidden, key => Link(To("key", key.Id), key.Name)),
@@ -119,9 +122,9 @@ internal static class RulesPage
 
     private static async Task<Html> ClusterKeysAsync(Visit visit, KeyRuleFile rules, string cluster)
     {
-        if (ClusterLogin.Of(visit, cluster) is not { Role: Role.Admin, Client: var admin })
+        if (ClusterLogin.Of(visit, cluster) is not { IsOfficer: true, Client: var admin })
         {
-            return Hint($"To check its keys, {Link(To("cluster", ("id", cluster), ("tab", "keys")), "log in to this cluster")} as an admin.");
+            return Hint($"To check its keys, {Link(To("cluster", ("id", cluster), ("tab", "keys")), "log in to this cluster")} as an admin or an auditor.");
         }
 
         try

@@ -43,6 +43,12 @@ internal sealed record ShownKey(string Name, JsonNode Details)
         return new ShownKey(details.Text(details.Text("AWSAccountId") == visit.Session.Person.Account ? "KeyId" : "Arn"), details);
     }
 
+    /// <summary>The search of a tab's list.</summary>
+    public Html Filter(string tab, Html field) => Form.Filter("key", Field.Hidden("id", Name), Field.Hidden("tab", tab), field);
+
+    /// <summary>Returns the address of a page of a tab's list.</summary>
+    public string AddressOf(string tab, string text, string page) => To("key", ("id", Name), ("tab", tab), ("text", text), ("page", page));
+
     /// <summary>Returns the address of a form that calls an operation from <see cref="KeyChanges"/>.</summary>
     public string Change(string operation, string? item = null) => To("key/change", ("id", Name), ("do", operation), ("item", item));
 

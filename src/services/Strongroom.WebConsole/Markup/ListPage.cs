@@ -12,15 +12,27 @@ internal readonly record struct ListPage(int Number, int Size)
 
     public static ListPage Of(Visit visit, int size) => new(visit.IsSet("page") ? Math.Clamp(visit.Number("page"), 1, MaxNumber) : 1, size);
 
-    /// <summary>Returns the count, and links to the neighbouring pages.</summary>
+    /// <summary>Returns the count, and links to the first, the last and the neighbouring pages.</summary>
     /// <param name="addressOf">Returns the address of the page with a number.</param>
     public Html Links(int count, string thing, Func<string, string> addressOf)
     {
-        var last = Math.Max(1, (count + Size - 1) / Size);
-        var range = last > 1 && Number <= last ? $"{Count(Offset + 1)} to {Count(Math.Min(count, Offset + Size))} of " : "";
-        var links = Join(When(Number > 1, Button(Math.Min(Number - 1, last), "Previous page")), When(Number < last, Button(Number + 1, "Next page")));
+        var (current, last) = (Number, Math.Max(1, (count + Size - 1) / Size));
+        var range = last > 1 && current <= last ? $"{Count(Offset + 1)} to {Count(Math.Min(count, Offset + Size))} of " : "";
+        int[] numbers = [.. Enumerable.Range(current - 2, 5).Concat([1, last]).Where(one => one >= 1 && one <= last).Distinct().Order()];
+        var links = Join(
+            When(current > 1, LinkButton(Address(Math.Min(current - 1, last)), "Previous page")),
+            When(last > 1, Join(numbers.Select(Numbered))),
+            When(current < last, LinkButton(Address(current + 1), "Next page"))
+        );
         return $"""<div class="actions pager">{Quiet(range + Count(count, thing))}{links}</div>""";
 
-        Html Button(int number, string text) => LinkButton(addressOf(number.ToString(CultureInfo.InvariantCulture)), text);
+        string Address(int number) => addressOf(number.ToString(CultureInfo.InvariantCulture));
+
+        Html Numbered(int number)
+        {
+            var gap = When(number > 1 && !numbers.Contains(number - 1), Quiet("…"));
+            var mark = When(number == current, $" aria-current=\"page\"");
+            return $"""{gap}<a class="button" href="{Address(number)}" aria-label="Page {number}"{mark}>{Count(number)}</a>""";
+        }
     }
 }

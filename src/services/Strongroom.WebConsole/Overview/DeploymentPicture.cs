@@ -67,12 +67,15 @@ internal static class DeploymentPicture
 
     private static Html Region(string region, OverviewData seen, int? keys)
     {
-        var backups = seen.PartsOf("backups").Where(part => part.Text("Name") == region).Select(part => part.Text("State")).Distinct();
+        var backups = seen.PartsOf("backups").Where(part => part.Text("Name") == region).ToArray();
+        var states = backups.Select(part => part.Text("State")).Distinct();
+        var notes = backups.Select(part => part.Text("Note")).Where(note => note.Length > 0);
         return Box(
             Link(To("./", ("region", region)), region),
             Join(
                 When(keys is not null, Node(To("keys", ("region", region)), "Keys", Badge(Count(keys ?? 0), "quiet"))),
-                Join(backups.Select(state => Node("backups", "Backups", Badge(state))))
+                Join(states.Select(state => Node("backups", "Backups", Badge(state)))),
+                Join(notes.Select(note => Hint(note)))
             )
         );
     }

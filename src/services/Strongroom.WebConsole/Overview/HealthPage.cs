@@ -7,7 +7,9 @@ internal static class HealthPage
     {
         var report = await visit.CallAsync("strongroom", "DescribeDeployment", []);
         var problems = report.Items("Findings").OrderByDescending(one => one.Flag("IsFault")).Select(Problem);
-        var rows = report.Items("Parts").Select(part => new[] { NameOf(part), Badge(part.Text("State")), Id(part.Text("Cluster")), part.Text("Detail") });
+        var rows = report
+            .Items("Parts")
+            .Select(part => new[] { NameOf(part), Badge(part.Text("State")), Id(part.Text("Cluster")), Below(part.Text("Detail"), part.Text("Note")) });
         var parts = Card("Parts", Table(["Part", "State", "Cluster", "Details"], rows, "The deployment has no parts."));
         return new Page(OverviewPage.Section, "Health of the deployment", Join(problems.Append(parts)))
         {

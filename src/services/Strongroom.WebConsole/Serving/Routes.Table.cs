@@ -43,6 +43,7 @@ internal static class Routes
         Get("keys", KeyListPage.ShowAsync, Api("kms:ListKeys")),
         Get("keys/export", KeyListPage.ExportAsync, Api("kms:ListKeys")),
         Get("keys/new", NewKeyPage.ShowAsync, Session(Parts)),
+        Get("keys/people", PeopleChoice.FindAsync, Session(Parts)),
         Post("keys/new", NewKeyPage.CreateAsync, Api("kms:CreateKey", "kms:CreateAlias")),
         Post("keys/new/policy", NewKeyPage.ShowPolicyAsync, Session("It only shows the form's input as a policy.")),
         Get("key", KeyPage.ShowAsync, Api("kms:DescribeKey")),

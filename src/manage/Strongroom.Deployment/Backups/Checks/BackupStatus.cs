@@ -16,6 +16,21 @@ public sealed record BackupStatus(string Cluster, string Region, string? Store, 
     /// <summary>Whether the last backup may lack a change that a restore needs, such as a password or a deletion.</summary>
     public bool MayLackChanges { get; init; }
 
+    /// <summary>A sentence about what the last backup lacks. Null if it is up to date.</summary>
+    public string? Gap
+    {
+        get
+        {
+            if (NewKeys > 0)
+            {
+                var keys = NewKeys == 1 ? "1 key is" : $"{NewKeys} keys are";
+                return $"{Cluster}: {keys} newer than the last backup, or re-encrypted since then.";
+            }
+
+            return MayLackChanges ? $"{Cluster}: the last backup may lack recent changes, such as passwords, settings or deletions." : null;
+        }
+    }
+
     internal BackupPosition? Position { get; init; }
 
     /// <summary>Like <see cref="Last"/>, but backups of other machines count too. Null without a store.</summary>

@@ -7,7 +7,6 @@ public static class RoleName
 {
     public static readonly string[] Creatable = ["admin", "crypto-user"];
 
-    /// <summary>Also has the auditor, who does not use the console.</summary>
     public static readonly string[] All = [.. Creatable, "auditor"];
 
     public static string Of(Role role) =>

@@ -33,6 +33,30 @@ public sealed class AuditorTests(ShopConsole shop)
     }
 
     [Fact]
+    public async Task Auditor_of_a_cluster_is_named_as_one_and_can_only_read()
+    {
+        const string Password = "a-password-1";
+        using var officer = await HttpPerson.LogInAsync(shop, "olivia");
+        var (file, admin) = (Path.Combine(shop.Deployment.Dir, "audrey.password"), Path.Combine(shop.Layout.Customer, "admin.password"));
+        File.WriteAllText(file, Password);
+        shop.Deployment.Strongroom("user", "create", "--name", "audrey", "--role", "auditor", "--password-file", file, "--as-password-file", admin)
+            .MustSucceed();
+        foreach (var role in (string[])["admin", "auditor"])
+        {
+            await officer.PostAsync($"cluster/login?id={shop.Cluster}", $"user=audrey&role={role}&password={Password}");
+            foreach (var tab in (string[])["users", "keys", "approvals"])
+            {
+                var page = await officer.GetAsync($"cluster?id={shop.Cluster}&tab={tab}");
+                Assert.Contains("as the auditor audrey", page, StringComparison.Ordinal);
+                Assert.DoesNotMatch("notice bad|Create user|Change quorum|Delete the user", page);
+            }
+
+            Assert.Contains("\"CreateUser\",\"audrey\"", await officer.GetAsync("activity/export?key=audrey"), StringComparison.Ordinal);
+            await officer.PostAsync($"cluster/logout?id={shop.Cluster}");
+        }
+    }
+
+    [Fact]
     public async Task Timeline_pages_in_both_directions_within_its_time()
     {
         await using var tab = await shop.LogInAsync("aaron");

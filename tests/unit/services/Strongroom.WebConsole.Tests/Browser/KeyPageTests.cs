@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using Microsoft.Playwright;
 using Strongroom.Aws.Clients;
 
 namespace Strongroom.WebConsole.Tests.Browser;
@@ -17,7 +16,7 @@ public sealed class KeyPageTests(ServedConsole console)
         await tab.FollowAsync("KMS keys");
         await tab.FollowAsync("Create key");
         await tab.FillAsync(("Alias", "payments"), ("Description", "Card data of the shop"), ("Tags", "team=shop"), ("Let the account", "no"));
-        await tab.Page.GetByRole(AriaRole.Group, new() { Name = "Key users" }).GetByLabel("alice").CheckAsync();
+        await tab.ChooseAsync("Key users", "alice");
         await tab.CheckAsync("new-key");
         await tab.SubmitAsync("Create key");
         Assert.Matches(@"Last used\s+Never", await tab.TextAsync());
@@ -34,7 +33,7 @@ public sealed class KeyPageTests(ServedConsole console)
         await tab.FollowAsync("Policy");
         var policy = await tab.Page.GetByLabel("Policy in JSON").InputValueAsync();
         await PreviewAsync(tab, "{", "MalformedPolicyDocumentException");
-        Assert.Equal("{", await tab.Page.Locator("textarea").First.InputValueAsync());
+        Assert.Equal("{", await tab.Page.Locator(".editor textarea").InputValueAsync());
         await PreviewAsync(tab, policy.Replace(alice, alice + "x", StringComparison.Ordinal), $"do not exist: {alice}x");
         await PreviewAsync(tab, policy.Replace("kms:Put*", "kms:Get*", StringComparison.Ordinal), "you could not change the policy again");
         await PreviewAsync(tab, policy.Replace(alice, "*", StringComparison.Ordinal), "gives access to every account");
@@ -75,7 +74,7 @@ public sealed class KeyPageTests(ServedConsole console)
     [Fact]
     public async Task Key_is_used_rotated_granted_disabled_and_scheduled_for_deletion()
     {
-        var grantee = console.AddUser("grantee");
+        console.AddUser("grantee");
         await using var tab = await console.LogInAsync();
         var id = await CreateAsync("Invoices");
         await tab.GoAsync($"key?id={id}&tab=try");
@@ -87,7 +86,8 @@ public sealed class KeyPageTests(ServedConsole console)
 
         await tab.FollowAsync("Grants");
         await tab.PressAsync("Create grant");
-        await tab.FillAsync(("Grantee", grantee), ("Encrypt", "yes"));
+        await tab.ChooseAsync("Grantee", "grantee");
+        await tab.FillAsync(("Encrypt", "yes"));
         await tab.PressAsync("Create grant");
         Assert.Equal("Encrypt", await tab.TextAsync("tr:has-text('user/grantee') [data-label=Gains]"));
         await tab.CheckAsync("grant-preview");

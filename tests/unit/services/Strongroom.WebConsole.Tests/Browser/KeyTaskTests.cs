@@ -61,7 +61,7 @@ public sealed class KeyTaskTests(ServedConsole console)
         await using var tab = await OpenKeyAsync("kay", "Manage a key", "parcels");
         await tab.FollowAsync("Grants");
         await tab.PressAsync("Create grant");
-        await tab.FillAsync(("Grantee", application), ("Encrypt", "yes"));
+        await tab.FillAsync(("Or the ARN", application), ("Encrypt", "yes"));
         await tab.PressAsync("Create grant");
         Assert.Equal("Encrypt", await tab.TextAsync("tr:has-text('user/shipping') [data-label=Gains]"));
         await tab.SubmitAsync("Confirm");

@@ -11,7 +11,7 @@ public sealed class OfficerTests(ShopConsole shop)
     {
         await using var tab = await shop.LogInAsync("olivia");
         Assert.Matches(
-            @"Endpoint\s+Serving\s+KMS\s+Serving[\s\S]*production\s+Active(\s+Zone \S+\s+hsm-\w+\s+Active){3}\s+Store SQLite\s+Healthy[\s\S]*Backed up\s+xx-west-1\s+Keys\s+1",
+            @"Endpoint\s+Serving\s+KMS\s+Serving[\s\S]*production\s+Active(\s+Zone \S+\s+hsm-\w+\s+Active){3}\s+Store SQLite\s+Healthy[\s\S]*Backups\s+(Backed up|Lacks keys)[\s\S]*xx-west-1\s+Keys\s+1",
             await tab.TextAsync(".picture")
         );
         await tab.CheckAsync("shop", alsoDark: true);
@@ -81,7 +81,7 @@ public sealed class OfficerTests(ShopConsole shop)
         await using var tab = await shop.LogInAsync("olivia");
         await tab.FollowAsync("KMS keys");
         await tab.CheckAsync("key-list");
-        Assert.InRange((await tab.Page.Locator("tbody").BoundingBoxAsync())!.Height, 25 * 20, 25 * 40);
+        Assert.InRange((await tab.Page.Locator("tbody").BoundingBoxAsync())!.Height, 25 * 20, 25 * 60);
         await tab.FillAsync(("Alias, id", "team="));
         await tab.SubmitAsync("Search");
         await tab.FollowAsync("Key");

@@ -85,6 +85,20 @@ public sealed class Tab : IAsyncDisposable
         }
     }
 
+    /// <summary>Chooses a user or role in a group of fields. It searches if the group offers that.</summary>
+    public async Task ChooseAsync(string group, string name)
+    {
+        var fields = (await ScopeAsync(null)).GetByRole(AriaRole.Group, new() { Name = group, Exact = true });
+        if (await fields.GetByRole(AriaRole.Searchbox).CountAsync() > 0)
+        {
+            await Page.WaitForLoadStateAsync();
+            await fields.GetByRole(AriaRole.Searchbox).FillAsync(name.Split(' ')[0]);
+            await fields.Locator(".checks[aria-busy=false]").WaitForAsync();
+        }
+
+        await fields.GetByLabel(name, new() { Exact = true }).CheckAsync();
+    }
+
     public Task SeeAsync(string text) => Assertions.Expect(Page.Locator("body")).ToContainTextAsync(text, new() { UseInnerText = true, Timeout = MaxWait });
 
     public Task<string> TextAsync(string selector = "main") => Page.Locator(selector).First.InnerTextAsync();

@@ -1,0 +1,61 @@
+namespace Strongroom.WebConsole.Keys;
+
+/// <summary>
+/// The fields in which a person chooses among the users and roles that they may list. A field shows only a few. The
+/// script replaces these by the matches of a search, and keeps those that are chosen.
+/// </summary>
+internal sealed class PeopleChoice((string Arn, string Name)[] all)
+{
+    private const int MaxShown = 8;
+
+    public bool IsEmpty => all.Length == 0;
+
+    public static async Task<PeopleChoice> ReadAsync(Visit visit)
+    {
+        var (users, roles) = (await visit.TryAsync("iam", "ListUsers", []), await visit.TryAsync("iam", "ListRoles", []));
+        return new([
+            .. users.Items("Items").Select(user => (user.Text("Arn"), user.Text("Name"))),
+            .. roles.Items("Items").Select(role => (role.Text("Arn"), role.Text("Name") + " (role)")),
+        ]);
+    }
+
+    public static async Task<Reply> FindAsync(Visit visit) =>
+        new Fragment((await ReadAsync(visit)).Matches(visit["field"], visit["type"] == "radio" ? "radio" : "checkbox", visit["text"]));
+
+    /// <param name="name">The field of the form that gets the chosen ARN.</param>
+    public Html? One(string legend, string name) => Group(legend, name, "radio", "");
+
+    /// <param name="name">The field of the form that gets the chosen ARNs.</param>
+    public Html? Many(string legend, string name, string hint) => Group(legend, name, "checkbox", hint);
+
+    private Html? Group(string legend, string name, string type, string hint)
+    {
+        var address = To("keys/people", ("field", name), ("type", type));
+        var search = H(
+            $"""<input type="search" data-finds="{address}" aria-label="Search users and roles" placeholder="Search users and roles" autocomplete="off">"""
+        );
+        return When(
+            !IsEmpty,
+            $"""
+            <fieldset class="people"><legend>{legend}</legend>{When(hint.Length > 0, Hint(hint))}{When(all.Length > MaxShown, search)}
+            <div class="checks" aria-live="polite">{Matches(name, type, "")}</div></fieldset>
+            """
+        );
+    }
+
+    // A whole name comes first, because no longer text would find it among the names that contain it.
+    private Html Matches(string name, string type, string text)
+    {
+        var found = all.Where(one => one.Name.Contains(text, StringComparison.OrdinalIgnoreCase) || one.Arn == text)
+            .OrderByDescending(one => one.Arn.EndsWith($"/{text}", StringComparison.OrdinalIgnoreCase))
+            .ToArray();
+        var choices = found
+            .Take(MaxShown)
+            .Select(one => H($"""<label class="check"><input type="{type}" name="{name}" value="{one.Arn}">{one.Name}</label>"""));
+        return Join(
+            Join(choices),
+            When(found is [], Hint("No user or role matches.")),
+            When(found.Length > MaxShown, Hint($"Search to find the other {Count(found.Length - MaxShown)}."))
+        );
+    }
+}
