@@ -3,9 +3,7 @@ using Strongroom.AdminCli.Approvals;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.Deployment.Clients.Bundles;
 using Strongroom.Deployment.Clients.Credentials;
-using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Deployment.Disk.Setup;
-using Strongroom.Wire;
 
 namespace Strongroom.AdminCli.Apps;
 

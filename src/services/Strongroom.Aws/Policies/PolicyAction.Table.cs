@@ -69,7 +69,7 @@ public sealed record PolicyAction(string Name, string[] Resources, string[] Keys
     // The console's own permissions, and AWS's actions as which no call here is checked. The first CloudHSM service shares its prefix with the present one.
     private static readonly (string Service, string Operations)[] NamesOnly =
     [
-        ("strongroom", "CreateSessionCredentials DescribeDeployment EndSession ListSessions VerifyTrail"),
+        ("strongroom", "CreateSessionCredentials DescribeApplication DescribeDeployment EndSession ListApplications ListSessions VerifyTrail"),
         ("cloudhsm", "ClusterLogin"),
         ("sts", "AssumeRoleWithSAML AssumeRoot DecodeAuthorizationMessage GetAccessKeyInfo GetCallerIdentity GetFederationToken"),
         ("sts", "GetServiceBearerToken GetSessionToken SetContext SetSourceIdentity GetDelegatedAccessToken GetWebIdentityToken TagGetWebIdentityToken"),

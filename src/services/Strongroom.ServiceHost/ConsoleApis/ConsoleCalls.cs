@@ -94,6 +94,7 @@ internal sealed class ConsoleCalls(
     private IAwsApi[] OwnApis(IdentityStore identities)
     {
         var iam = new IamOperations(identities, time);
+        var applications = new ApplicationOperations(layout, control, identities);
         var (addresses, passwords) = (new LoginAddresses(layout, time), new PasswordLogins(layout, time));
         return
         [
@@ -122,6 +123,8 @@ internal sealed class ConsoleCalls(
             ),
             new ConsoleApi("strongroom")
                 .With("DescribeDeployment", "", _ => "*", DescribeDeploymentAsync)
+                .With("ListApplications", "", ApplicationOperations.ResourceOf, applications.ListAsync)
+                .With("DescribeApplication", "Name WithKeys?", ApplicationOperations.ResourceOf, applications.DescribeAsync)
                 .With("ListRegions", "", null, call => KnownRegions.Write(control, served().OfType<KmsServer>(), call.Caller.AccountId))
                 .With("VerifyTrail", "", _ => "*", (_, cancel) => control.AskAsync(ControlRequests.VerifyTrail, cancel))
                 .With("CreateSessionCredentials", "NotAfter", _ => "*", new ConsoleCredentials(identities, time).Issue)

@@ -14,6 +14,7 @@ internal static class PeoplePage
         ("Users", "people", "iam:ListUsers"),
         ("Groups", "people?kind=Group", "iam:ListGroups"),
         ("Roles", "people?kind=Role", "iam:ListRoles"),
+        ("Applications", "applications", "strongroom:ListApplications"),
         ("Sessions", "sessions", "strongroom:ListSessions"),
     ];
 

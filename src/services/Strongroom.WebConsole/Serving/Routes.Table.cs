@@ -105,6 +105,8 @@ internal static class Routes
         .. Calls("people/change", PeopleChanges.RunAsync, "iam", "CreateAccessKey UpdateAccessKey DeleteAccessKey CreateLoginProfile DeleteLoginProfile"),
         .. Calls("people/change", PeopleChanges.RunAsync, "iam", "CreateGroup DeleteGroup PutGroupPolicy DeleteGroupPolicy AddUserToGroup RemoveUserFromGroup"),
         .. Calls("people/change", PeopleChanges.RunAsync, "iam", "CreateRole DeleteRole PutRolePolicy DeleteRolePolicy UpdateAssumeRolePolicy"),
+        Get("applications", ApplicationsPage.ShowAsync, Api("strongroom:ListApplications")),
+        Get("application", ApplicationPage.ShowAsync, Api("strongroom:DescribeApplication")),
         Get("sessions", SessionsPage.ShowAsync, Console("strongroom:ListSessions", null)),
         Post("sessions/end", SessionsPage.EndAsync, Console("strongroom:EndSession", "strongroom:EndSession")),
         // Oversight

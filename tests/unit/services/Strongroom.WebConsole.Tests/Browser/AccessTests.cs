@@ -60,6 +60,7 @@ public sealed class AccessTests(ServedConsole console)
                 ("stores", _) => "id=cks-1234567890abcdef0",
                 ("kmip", _) => "id=nobody&confirmation=nobody&item=a",
                 ("backups", _) => $"id=backup-nowherenowh&destination={West}",
+                ("application", _) => "id=nobody",
                 ("clusters", _) => "zones=1",
                 ("cluster", _) => $"id={console.Cluster}&confirmation={console.Cluster}&zone=xx-central-1a&item=hsm-nowherenowh&days=7&certificate=a&anchor=a",
                 ("people" or "person", _) => $"id=nobody&item=delete&document=a&status=Active&{KindAndConfirmation(route.Act)}",

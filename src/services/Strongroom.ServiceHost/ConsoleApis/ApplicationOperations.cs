@@ -1,0 +1,118 @@
+using System.Text.Json.Nodes;
+using Strongroom.Aws;
+using Strongroom.Aws.Identities;
+using Strongroom.Client;
+using Strongroom.Deployment.Clients.Credentials;
+using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Servers.ControlPlane;
+using Strongroom.Kms.Maintenance;
+
+namespace Strongroom.ServiceHost.ConsoleApis;
+
+/// <summary>The operations ListApplications and DescribeApplication: what <c>app list</c> and <c>app show</c> say about the KMS's cluster.</summary>
+internal sealed class ApplicationOperations(Layout layout, ControlPlaneClient control, IdentityStore identities)
+{
+    private static readonly TimeSpan ReachWithin = TimeSpan.FromSeconds(5);
+
+    private readonly AppDescription _description = new(layout);
+
+    /// <summary>Returns the resource of both operations. All applications belong to the first account, so other accounts are refused.</summary>
+    public static string ResourceOf(AwsCall call)
+    {
+        if (call.Caller.AccountId != call.Rights.FirstAccount)
+        {
+            throw call.Rights.Denied($"strongroom:{call.Operation}", "*", "because the applications belong to another account");
+        }
+
+        return "*";
+    }
+
+    public async Task<JsonObject> ListAsync(AwsCall call, CancellationToken cancel)
+    {
+        var (cluster, all) = await FindAllAsync(cancel);
+        return new() { ["Cluster"] = cluster, ["Applications"] = Members.Array(all.Select(Write)) };
+    }
+
+    public async Task<JsonObject> DescribeAsync(AwsCall call, CancellationToken cancel)
+    {
+        // The keys show what policies allow, as DescribeKeyAccess does.
+        var withKeys = call.Input.ContainsKey("WithKeys");
+        if (withKeys)
+        {
+            call.Rights.Require("iam:SimulatePrincipalPolicy", "*");
+            call.Rights.Require("kms:ListKeys", "*");
+        }
+
+        var (name, (cluster, all)) = (call.Input.Text("Name"), await FindAllAsync(cancel));
+        var application = ApplicationList.Find(all, name) ?? throw new AwsException("NotFoundException", $"There is no application {name}.");
+        var answer = Write(application);
+        answer["Cluster"] = cluster;
+        if (application.IamUser is { } user)
+        {
+            var report = await AskKmsAsync(new(user.Id) { ListsKeys = withKeys }, cancel);
+            var credentials = _description.OfIamUser(user, identities.Records.Read()).Concat(AppDescription.OfClients(report.Clients));
+            answer["Credentials"] = Members.Array(credentials.Select(Write));
+            answer["Keys"] = Members.Array(report.Keys.Select(Write));
+        }
+
+        return answer;
+    }
+
+    private static JsonObject Write(Application application) =>
+        new()
+        {
+            ["Name"] = application.Name,
+            ["CryptoUser"] = application.CryptoUser?.Name,
+            ["IamUser"] = application.IamUser?.Name,
+            ["AccessKeys"] = application.IamUser?.Keys.Length,
+        };
+
+    private static JsonObject Write(Credential credential) =>
+        new()
+        {
+            ["Kind"] = credential.Kind,
+            ["Name"] = credential.Name,
+            ["State"] = credential.State,
+            ["LastUsed"] = credential.LastUsed?.ToUnixTimeSeconds(),
+            ["Ends"] = credential.Ends?.ToUnixTimeSeconds(),
+        };
+
+    private static JsonObject Write(UsableKey key) =>
+        new()
+        {
+            ["Arn"] = key.Arn,
+            ["Alias"] = key.Aliases.FirstOrDefault(),
+            ["State"] = key.State,
+            ["Through"] = string.Join(", ", key.Through),
+            ["Actions"] = Members.Array(key.Operations.Select(name => (JsonNode)name)),
+            ["Conditions"] = key.Conditions,
+        };
+
+    private async Task<UserReport> AskKmsAsync(UserRequest request, CancellationToken cancel)
+    {
+        try
+        {
+            return await _description.AskKmsAsync(request, cancel);
+        }
+        catch (RefusalException away)
+        {
+            throw new AwsException(AwsException.Unavailable, away.Message);
+        }
+    }
+
+    private async Task<(string Cluster, Application[] All)> FindAllAsync(CancellationToken cancel)
+    {
+        var cluster = new KmsFiles(layout).Read()?.Cluster
+            ?? throw new AwsException("NotFoundException", "The deployment has no KMS. Each cluster's tab Users lists its applications.");
+        try
+        {
+            var options = await ClusterAccess.AskAsync(control, cluster, cancel);
+            await using var client = new HsmClient(options with { Connections = 1, ReachWithin = ReachWithin });
+            return (cluster, ApplicationList.Of(await client.ListUsersAsync(cancel), identities.Records.Read()));
+        }
+        catch (Exception away) when (away is RefusalException or HsmUnreachableException or HsmRefusedException or HsmNotTrustedException)
+        {
+            throw new AwsException(AwsException.Unavailable, $"The users of {cluster} can't be listed: {away.Message.TrimEnd('.')}. Run: strongroom status");
+        }
+    }
+}

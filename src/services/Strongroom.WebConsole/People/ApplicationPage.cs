@@ -1,0 +1,136 @@
+using System.Text;
+using Strongroom.Client;
+using Strongroom.Deployment.Clients.Credentials;
+using Strongroom.WebConsole.Clusters;
+using Strongroom.WebConsole.Keys;
+using Strongroom.Wire;
+
+namespace Strongroom.WebConsole.People;
+
+/// <summary>One application, as <c>strongroom app show</c> describes it. The HSMs tell only an admin or an auditor about its crypto user.</summary>
+internal static class ApplicationPage
+{
+    private const int PageSize = 25;
+
+    public static async Task<Reply> ShowAsync(Visit visit)
+    {
+        var application = await DescribeAsync(visit, withKeys: false);
+        var name = application.Text("Name");
+        (string Name, string Tab, bool IsOffered, Func<Visit, JsonObject, Task<Html>> Show)[] tabs =
+        [
+            ("Credentials", "", true, CredentialsAsync),
+            ("KMS keys", "kms", application["IamUser"] is not null && await visit.MayAsync("kms:ListKeyAccess"), KmsKeysAsync),
+            ("HSM keys", "hsm", application["CryptoUser"] is not null, HsmKeysAsync),
+        ];
+        var shown = tabs.FirstOrDefault(one => one.Tab == visit["tab"], tabs[0]);
+        var menu = Tabs(shown.Name, [.. from one in tabs where one.IsOffered || one.Tab == shown.Tab select (one.Name, AddressOf(visit, one.Tab))]);
+        return new Page(PeoplePage.Section, name, Join(menu, await CardAsync(shown.Name, () => shown.Show(visit, application))))
+        {
+            Parent = ("Applications", "applications"),
+            Commands = [$"strongroom app show {Shell.Word(name)}"],
+        };
+    }
+
+    private static Task<JsonObject> DescribeAsync(Visit visit, bool withKeys) =>
+        visit.CallAsync("strongroom", "DescribeApplication", new() { ["Name"] = visit.Id, ["WithKeys"] = withKeys ? "yes" : null });
+
+    private static string AddressOf(Visit visit, string tab, string? page = null) => To("application", ("id", visit.Id), ("tab", tab), ("page", page));
+
+    private static async Task<Html> CredentialsAsync(Visit visit, JsonObject application)
+    {
+        var ofHsm = await AskHsmAsync(visit, application);
+        List<Credential> credentials = [.. ofHsm?.Credentials ?? [], .. application.Items("Credentials").Select(Read)];
+        var isIncomplete = application["CryptoUser"] is not null && ofHsm is null;
+        var rows = credentials.Select(one =>
+            new[]
+            {
+                char.ToUpperInvariant(one.Kind[0]) + one.Kind[1..],
+                Id(one.Name),
+                Badge(one.State.ToUpperInvariant()),
+                Time(one.LastUsed) ?? Quiet("No use is known"),
+                Time(one.Ends) ?? Quiet("Never"),
+            }
+        );
+        return Join(
+            When(isIncomplete, LoginHint(application, "The application also has a crypto user. To see its credentials")),
+            When(
+                credentials.Count > 0 || !isIncomplete,
+                Table(["Credential", "Name", "State", "Last used", "Ends"], rows, "The application has no credential.")
+            )
+        );
+
+        static Credential Read(JsonNode one) =>
+            new(one.Text("Kind"), one.Text("Name"))
+            {
+                State = one.Text("State"),
+                LastUsed = one.Moment("LastUsed"),
+                Ends = one.Moment("Ends"),
+            };
+    }
+
+    private static async Task<Html> KmsKeysAsync(Visit visit, JsonObject application)
+    {
+        var keys = (await DescribeAsync(visit, withKeys: true)).Items("Keys");
+        return Join(
+            Paged(visit, keys, ["Key", "State", "Through", "Permissions"], Row, "The application can use no KMS key."),
+            Hint("The list lacks the keys of the roles that the application can assume.")
+        );
+
+        static Html?[] Row(JsonNode key)
+        {
+            var (arn, region) = (key.Text("Arn"), key.Text("Arn").Split(':')[3]);
+            var link = Link(To("key", ("id", arn), ("region", region)), (key.Text("Alias").OrNull() ?? arn).ShortName());
+            return [Below(link, region), Badge(key.Text("State")), key.Text("Through"), KeyAccessTable.Permissions(key)];
+        }
+    }
+
+    private static async Task<Html> HsmKeysAsync(Visit visit, JsonObject application)
+    {
+        var keys = (await AskHsmAsync(visit, application))?.Keys;
+        if (keys is null && application["CryptoUser"] is not null)
+        {
+            return LoginHint(application, "To see these keys");
+        }
+
+        return Paged(visit, keys ?? [], ["Key", "Label", "Owner", "Other users"], Row, "The application can use no secret or private key in the HSMs.");
+
+        static Html?[] Row(WireUserKey key) =>
+            [Id(ClusterKeysTab.ReferenceOf(key.Key)), Encoding.UTF8.GetString(key.Label.Span), key.Owner, Count(key.OtherUsers)];
+    }
+
+    private static Html Paged<T>(Visit visit, T[] keys, string[] headings, Func<T, Html?[]> row, string empty)
+    {
+        var page = ListPage.Of(visit, PageSize);
+        return Join(
+            Table(headings, keys.Skip(page.Offset).Take(PageSize).Select(row), keys is [] ? empty : "This page has no keys."),
+            When(keys is not [], page.Links(keys.Length, "key", number => AddressOf(visit, visit["tab"], number)))
+        );
+    }
+
+    private static Html LoginHint(JsonObject application, string purpose) =>
+        Notice(
+            "quiet",
+            $"<p>{purpose}, {Link(ShownCluster.AddressOf(application.Text("Cluster"), "users"), "log in to the cluster")} as an admin or an auditor.</p>"
+        );
+
+    // Returns null if the application has no crypto user, or the person has no login that may ask.
+    private static async Task<(Credential[] Credentials, WireUserKey[] Keys)?> AskHsmAsync(Visit visit, JsonObject application)
+    {
+        if (application["CryptoUser"] is null || ClusterLogin.Of(visit, application.Text("Cluster")) is not { IsOfficer: true, Client: var client })
+        {
+            return null;
+        }
+
+        try
+        {
+            var name = application.Text("CryptoUser");
+            var details = await AppDescription.AskHsmAsync(client, name, visit.Cancel);
+            var users = (await client.ListUsersAsync(visit.Cancel)).Where(user => user.Name == name && (Role)user.Role == Role.CryptoUser);
+            return ([.. users.SelectMany(user => AppDescription.OfCryptoUser(user, details))], details.Keys);
+        }
+        catch (Exception failed) when (failed is HsmRefusedException or HsmUnreachableException or Deployment.RefusalException)
+        {
+            throw new RefusedException($"The crypto user could not be read: {failed.Message}");
+        }
+    }
+}
