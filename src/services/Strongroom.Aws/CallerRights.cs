@@ -73,7 +73,7 @@ public sealed class CallerRights
     /// <summary>Prepares the forecasts for many requests with one outlook. They do not authorise a call.</summary>
     public Func<PolicyRequest, Decision> PrepareForecasts(Outlook outlook)
     {
-        Policy[] rewritten = [Policy.For(_policies, outlook)];
+        var rewritten = Array.ConvertAll(_policies, policy => policy.For(outlook));
         return request => Policy.Decide(rewritten, request);
     }
 

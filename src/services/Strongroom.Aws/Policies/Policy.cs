@@ -9,6 +9,11 @@ public sealed class Policy
     private readonly Statement[] _statements;
     private readonly string? _document;
 
+    // Replaced as a whole, so threads need no lock.
+    private volatile Rewritten? _rewritten;
+
+    private sealed record Rewritten(Outlook Outlook, Policy Policy);
+
     private Policy(Statement[] statements, string? document = null) =>
         (_statements, _document, NeedsValues) = (statements, document, Array.Exists(statements, statement => statement.NeedsValues));
 
@@ -46,6 +51,18 @@ public sealed class Policy
     /// <summary>Returns these policies without the conditions that a forecast can't decide.</summary>
     internal static Policy For(IEnumerable<Policy> policies, Outlook outlook) =>
         new(UnknownValues.Rewrite(policies.SelectMany(policy => policy._statements), outlook));
+
+    /// <summary>Like the static method. It keeps its last result, because a report asks again for each key.</summary>
+    internal Policy For(Outlook outlook)
+    {
+        var last = _rewritten;
+        if (last?.Outlook != outlook)
+        {
+            _rewritten = last = new(outlook, For([this], outlook));
+        }
+
+        return last.Policy;
+    }
 
     internal static IEnumerable<string> DescribeOpen(IEnumerable<Policy> policies, Outlook outlook, PolicyRequest request) =>
         UnknownValues.Describe(policies.SelectMany(policy => policy._statements), outlook, request);

@@ -168,6 +168,7 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
         {
             SetConditions(call, "DescribeKey", key.Record, null, null, view.Aliases);
             any = new PolicyRequest("", key.Arn, call.Rights.Context);
+            _ = any.Context; // The copies below then share the normalised values.
         }
 
         var (decideOwn, policy) = (call.Rights.PrepareForecasts(outlook), key.Policy.For(outlook));
