@@ -43,6 +43,7 @@ internal static class Routes
         Get("keys", KeyListPage.ShowAsync, Api("kms:ListKeys")),
         Get("keys/export", KeyListPage.ExportAsync, Api("kms:ListKeys")),
         Get("keys/new", NewKeyPage.ShowAsync, Session(Parts)),
+        Get("keys/people", PeopleChoice.FindAsync, Session(Parts)),
         Post("keys/new", NewKeyPage.CreateAsync, Api("kms:CreateKey", "kms:CreateAlias")),
         Post("keys/new/policy", NewKeyPage.ShowPolicyAsync, Session("It only shows the form's input as a policy.")),
         Get("key", KeyPage.ShowAsync, Api("kms:DescribeKey")),
@@ -104,6 +105,8 @@ internal static class Routes
         .. Calls("people/change", PeopleChanges.RunAsync, "iam", "CreateAccessKey UpdateAccessKey DeleteAccessKey CreateLoginProfile DeleteLoginProfile"),
         .. Calls("people/change", PeopleChanges.RunAsync, "iam", "CreateGroup DeleteGroup PutGroupPolicy DeleteGroupPolicy AddUserToGroup RemoveUserFromGroup"),
         .. Calls("people/change", PeopleChanges.RunAsync, "iam", "CreateRole DeleteRole PutRolePolicy DeleteRolePolicy UpdateAssumeRolePolicy"),
+        Get("applications", ApplicationsPage.ShowAsync, Api("strongroom:ListApplications")),
+        Get("application", ApplicationPage.ShowAsync, Api("strongroom:DescribeApplication")),
         Get("sessions", SessionsPage.ShowAsync, Console("strongroom:ListSessions", null)),
         Post("sessions/end", SessionsPage.EndAsync, Console("strongroom:EndSession", "strongroom:EndSession")),
         // Oversight
