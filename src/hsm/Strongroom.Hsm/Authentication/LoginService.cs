@@ -245,7 +245,7 @@ internal sealed partial class LoginService(
     {
         string path = UserRecord.PathOf(role, name);
         ulong attempt = attempts.TagOf(caller.Instance, request, path, password.Span);
-        return sources.TryAsync(caller.Address, path, () => passwords.AuthenticateAsync(role, name, password, factor, attempt, cancel), cancel);
+        return sources.TryAsync(caller.Address, path, attempt, () => passwords.AuthenticateAsync(role, name, password, factor, attempt, cancel), cancel);
     }
 
     private async ValueTask<Outcome<Ticket>> FreshAsync(

@@ -15,10 +15,17 @@ internal sealed class LoginThrottle(BootClock boot, TimeProvider clock)
     private readonly Dictionary<string, Source> _sources = [];
     private readonly Dictionary<(string Address, string User), Turn> _turns = [];
 
-    /// <summary>Runs an attempt after the earlier attempts for the same user. Delays the answer if the password was wrong.</summary>
+    /// <summary>Runs an attempt after the delays of earlier attempts for the same user. Delays the answer if the password was wrong.</summary>
     /// <param name="address">The address of the client. Empty if there is none; then the attempt is not delayed.</param>
+    /// <param name="tag">The tag of the attempt (<see cref="LoginAttempts"/>); 0 if it has none. A repeated attempt causes no delay.</param>
     /// <param name="attempt">Checks the password.</param>
-    public async ValueTask<Outcome<UserRecord>> TryAsync(string address, string user, Func<ValueTask<Outcome<UserRecord>>> attempt, CancellationToken cancel)
+    public async ValueTask<Outcome<UserRecord>> TryAsync(
+        string address,
+        string user,
+        ulong tag,
+        Func<ValueTask<Outcome<UserRecord>>> attempt,
+        CancellationToken cancel
+    )
     {
         if (address.Length == 0)
         {
@@ -31,14 +38,16 @@ internal sealed class LoginThrottle(BootClock boot, TimeProvider clock)
             await turn.Gate.WaitAsync(cancel);
             try
             {
+                await turn.Delay.WaitAsync(cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                cancel.ThrowIfCancellationRequested();
                 Outcome<UserRecord> outcome = await attempt();
                 if (outcome.IsOk)
                 {
                     Forgive(address, user);
                 }
-                else if (outcome.Cause == Refusals.PinWrong)
+                else if (outcome.Cause == Refusals.PinWrong && Count(address, user, tag) is { Ticks: > 0 } delay)
                 {
-                    await Task.Delay(Count(address, user), clock, cancel);
+                    await (turn.Delay = Task.Delay(delay, clock, cancel));
                 }
 
                 return outcome;
@@ -81,7 +90,7 @@ internal sealed class LoginThrottle(BootClock boot, TimeProvider clock)
     }
 
     // Counts a wrong password, and returns how long its answer must be delayed.
-    private TimeSpan Count(string address, string user)
+    private TimeSpan Count(string address, string user, ulong tag)
     {
         lock (_lock)
         {
@@ -90,6 +99,16 @@ internal sealed class LoginThrottle(BootClock boot, TimeProvider clock)
             {
                 Prune(now);
                 _sources[address] = source = new Source();
+            }
+
+            if (source.Tags.Contains(tag))
+            {
+                return TimeSpan.Zero;
+            }
+
+            if (tag != 0)
+            {
+                source.Tags = [.. source.Tags.TakeLast(UserRecord.MaxAttempts - 1), tag];
             }
 
             // Clients can invent any number of names, so only a limited number is counted separately.
@@ -136,12 +155,18 @@ internal sealed class LoginThrottle(BootClock boot, TimeProvider clock)
     {
         public Dictionary<string, int> Wrong { get; } = [];
 
+        public ulong[] Tags { get; set; } = [];
+
         public TimeSpan Last { get; set; }
     }
 
     private sealed class Turn
     {
-        public SemaphoreSlim Gate { get; } = new(1, 1);
+        // A server's workers can use all of the HSM's capacity for passwords, but other users don't wait behind all of them.
+        public SemaphoreSlim Gate { get; } = new(PasswordHash.AtATime);
+
+        // The delay of the last wrong password. Attempts inside the gate write and read it.
+        public volatile Task Delay = Task.CompletedTask;
 
         public int Present { get; set; }
     }

@@ -11,8 +11,10 @@ public static class PasswordHash
     /// <summary>Length of a record in bytes: parameters and a 32-byte hash.</summary>
     public const int RecordSize = PasswordParameters.Size + HashSize;
 
+    /// <summary>Maximum number of hashes that are computed at the same time.</summary>
+    public const int AtATime = 2;
+
     private const int HashSize = 32;
-    private const int AtATime = 2;
 
     private static readonly SemaphoreSlim Turns = new(AtATime);
 

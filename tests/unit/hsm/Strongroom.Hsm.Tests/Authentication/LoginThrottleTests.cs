@@ -65,6 +65,29 @@ public sealed class LoginThrottleTests
         Assert.True(GuessAsync(Guesser, "alice").IsCompleted);
     }
 
+    [Fact]
+    public void Wrong_password_of_many_workers_counts_once()
+    {
+        for (var worker = 0; worker < 60; worker++)
+        {
+            Assert.True(TryAsync(Guesser, "web", Refusals.PinWrong, tag: 7).IsCompleted);
+        }
+
+        Assert.False(TryAsync(Guesser, "web", Refusals.PinWrong, tag: 9).IsCompleted);
+    }
+
+    [Fact]
+    public async Task Login_does_not_wait_for_the_check_of_another_workers_password()
+    {
+        var check = new TaskCompletionSource<Outcome<UserRecord>>();
+        var slow = _throttle.TryAsync(Guesser, "web", tag: 7, () => new(check.Task), TestContext.Current.CancellationToken).AsTask();
+
+        Assert.True(LogInAsync(Guesser, "web").IsCompleted);
+
+        check.SetResult(Refusals.PinWrong);
+        await slow;
+    }
+
     private async Task<TimeSpan> DelayOfGuessAsync(string user)
     {
         var guess = GuessAsync(Guesser, user);
@@ -80,6 +103,6 @@ public sealed class LoginThrottleTests
     private Task<Outcome<UserRecord>> LogInAsync(string address, string user) =>
         TryAsync(address, user, new UserRecord(new UserId(1), user, Role.CryptoUser, default, 1));
 
-    private Task<Outcome<UserRecord>> TryAsync(string address, string user, Outcome<UserRecord> result) =>
-        _throttle.TryAsync(address, user, () => ValueTask.FromResult(result), TestContext.Current.CancellationToken).AsTask();
+    private Task<Outcome<UserRecord>> TryAsync(string address, string user, Outcome<UserRecord> result, ulong tag = 0) =>
+        _throttle.TryAsync(address, user, tag, () => ValueTask.FromResult(result), TestContext.Current.CancellationToken).AsTask();
 }
