@@ -47,7 +47,7 @@ OPENSSL := $(ARCHIVES) $(GLIBC)
 ENGINE := $(OUT)/cloudhsm.so
 KEYS_OBJECTS := $(patsubst openssl-keys/%.c,$(OUT)/keys_%.o,$(wildcard openssl-keys/*.c))
 ENGINE_OBJECTS := $(patsubst openssl-engine/%.c,$(OUT)/engine_%.o,$(wildcard openssl-engine/*.c)) $(KEYS_OBJECTS)
-CORE_NAMES := C_* sr_text_* sr_log sr_refuse sr_last_cause sr_rv_name sr_pbkdf2
+CORE_NAMES := C_* sr_text_* sr_log sr_refuse sr_last_cause sr_rv_name sr_pbkdf2 sr_preload
 
 # The provider is linked to no libcrypto but the core's: it finds the host's when it is loaded (openssl-provider/host.h). So one
 # module is right for every OpenSSL from 3.0.

@@ -8,7 +8,6 @@
 #include "base/log.h"
 
 const char key_user[] = "OpenSSL engine";
-const char key_login_test[] = "test this one with: openssl engine -t -post LOGIN cloudhsm";
 
 static int library;
 

@@ -15,7 +15,8 @@
   X(CLOUDHSM_R_URI, "the PKCS#11 URI names no key")                          \
   X(CLOUDHSM_R_HOST, "this program's OpenSSL can't be used by the provider") \
   X(CLOUDHSM_R_OTHER_PIN, "another PIN is in use")                           \
-  X(CLOUDHSM_R_INPUT_LENGTH, "invalid input length")
+  X(CLOUDHSM_R_INPUT_LENGTH, "invalid input length")                         \
+  X(CLOUDHSM_R_AMBIGUOUS, "the name is ambiguous")
 
 #define KEY_ERROR_NAME(name, text) name,
 enum key_error_reason { CLOUDHSM_R_NONE = 99, KEY_ERRORS(KEY_ERROR_NAME) };
@@ -23,9 +24,6 @@ enum key_error_reason { CLOUDHSM_R_NONE = 99, KEY_ERRORS(KEY_ERROR_NAME) };
 
 // Who uses the keys, in messages of the log: "OpenSSL engine" or "OpenSSL provider".
 extern const char key_user[];
-
-// How a user can test a new PIN at once. Completes a sentence that ends with "or".
-extern const char key_login_test[];
 
 // Reports an error in OpenSSL's queue and in the log. Never quote a PKCS#11 URI or an unparsed part of it, because it
 // can contain a password.

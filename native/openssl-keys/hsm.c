@@ -1,17 +1,20 @@
 #include "hsm.h"
 
+#include <limits.h>
 #include <pthread.h>
+#include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "attempts.h"
+#include "api/preload.h"
 #include "errors.h"
 #include "base/log.h"
+#include "base/text.h"
 #include "pool.h"
 #include "strongroom_vendor.h"
 
-enum { KEPT_SESSIONS = 64, PIN_SIZE = 257 };
+enum { KEPT_SESSIONS = 64, PIN_SIZE = 257, MAX_PIN_FILE = 1024, CAUSE_SIZE = 256 };
 
 // The lock protects the fields below it, for a few instructions at a time: no function of the core is called under it,
 // so that a fork, which takes the core's locks too, may take them in any order.
@@ -24,7 +27,16 @@ static struct {
   char pin[PIN_SIZE];       // kept, since servers clear the environment of their workers
   bool has_given_pin;       // by hsm_require_pin, which the environment does not change
   char accepted[PIN_SIZE];  // the PIN of the last login, here or in the parent process; empty: none
-} hsm = {.once = PTHREAD_ONCE_INIT, .lock = PTHREAD_MUTEX_INITIALIZER};
+  char refused[PIN_SIZE];   // the last PIN that the HSM has refused; empty: none
+  char no_pin[CAUSE_SIZE];  // why `pin` is empty
+} hsm = {.once = PTHREAD_ONCE_INIT, .lock = PTHREAD_MUTEX_INITIALIZER, .no_pin = "CLOUDHSM_PIN is not set"};
+
+// One thread logs in for the whole process. It holds this lock meanwhile, so a fork does not wait for the lock.
+static struct {
+  pthread_mutex_t lock;
+  _Atomic unsigned outages;  // logins that have reached no HSM
+  char cause[CAUSE_SIZE];    // of the last one
+} turn = {.lock = PTHREAD_MUTEX_INITIALIZER};
 
 static void before_fork(void) { pthread_mutex_lock(&hsm.lock); }
 
@@ -32,11 +44,12 @@ static void after_fork_in_parent(void) { pthread_mutex_unlock(&hsm.lock); }
 
 static void after_fork_in_child(void) {
   pthread_mutex_init(&hsm.lock, NULL);
+  pthread_mutex_init(&turn.lock, NULL);
   hsm.idle_count = 0;  // the sessions belong to the parent
 }
 
 static void prepare(void) {
-  hsm.ready = attempts_prepare() && pthread_atfork(before_fork, after_fork_in_parent, after_fork_in_child) == 0;
+  hsm.ready = pthread_atfork(before_fork, after_fork_in_parent, after_fork_in_child) == 0;
 }
 
 bool hsm_prepare(void) {
@@ -63,42 +76,47 @@ CK_RV hsm_first_slot(CK_SLOT_ID *slot) {
   return rv;
 }
 
-static void accept_pin(const char *pin) {
+static void remember(char *field, const char *text) {
   pthread_mutex_lock(&hsm.lock);
-  strcpy(hsm.accepted, pin);
+  strcpy(field, text);
   pthread_mutex_unlock(&hsm.lock);
 }
 
-static CK_RV log_in_with(CK_SESSION_HANDLE session, const char *pin, bool insist) {
-  CK_SLOT_ID slot;
-  CK_SLOT_INFO info = {0};  // the description contains the cluster's id
-  CK_RV rv = hsm_first_slot(&slot);
-  if (rv == CKR_OK) rv = C_GetSlotInfo(slot, &info);
-  if (rv != CKR_OK) return rv;
-  _Static_assert(sizeof info.slotDescription == ATTEMPT_CLUSTER, "");
-  struct attempt attempt;
-  switch (attempt_begin(&attempt, info.slotDescription, pin, insist)) {
-    case ATTEMPT_PERMITTED:
-      rv = C_Login(session, CKU_SR_UNATTENDED_USER, (CK_UTF8CHAR_PTR)pin, strlen(pin));
-      if (rv == CKR_OK) accept_pin(pin);  // before the next thread's attempt can find the login
-      attempt_end(&attempt, rv == CKR_PIN_INCORRECT);
-      break;
-    case ATTEMPT_REFUSED_BEFORE:
-      rv = sr_refuse(CKR_PIN_INCORRECT,
-                     "the HSM has refused this PIN before. It is not tried again, because five wrong attempts lock the "
-                     "user. Set the right PIN and restart, or %s",
-                     key_login_test);
-      break;
-    default:
-      rv = sr_refuse(CKR_DEVICE_ERROR, "another program on this machine has been trying to log in for too long");
+static bool was_refused(const char *pin) {
+  pthread_mutex_lock(&hsm.lock);
+  bool is_same = strcmp(pin, hsm.refused) == 0;
+  pthread_mutex_unlock(&hsm.lock);
+  return is_same;
+}
+
+// Other processes may try the same PIN. The HSM counts it once, because of this type of user.
+static CK_RV try_pin(CK_SESSION_HANDLE session, const char *pin) {
+  if (was_refused(pin))
+    return sr_refuse(CKR_PIN_INCORRECT,
+                     "the HSM has refused this PIN before. It is not tried again. Set the right PIN, and restart the "
+                     "program");
+  CK_RV rv = C_Login(session, CKU_SR_UNATTENDED_USER, (CK_UTF8CHAR_PTR)pin, strlen(pin));
+  if (rv == CKR_OK) remember(hsm.accepted, pin);
+  if (rv == CKR_PIN_INCORRECT) remember(hsm.refused, pin);
+  if (rv == CKR_DEVICE_ERROR) {
+    snprintf(turn.cause, sizeof turn.cause, "%s", sr_last_cause());
+    turn.outages++;
   }
   return rv;
 }
 
-static CK_RV log_in(CK_SESSION_HANDLE session, bool insist) {
+// If no HSM answers, all waiting threads fail together. Otherwise each would wait for the HSMs in turn.
+static CK_RV log_in_with(CK_SESSION_HANDLE session, const char *pin) {
+  unsigned outages = turn.outages;
+  pthread_mutex_lock(&turn.lock);
+  CK_RV rv = turn.outages == outages ? try_pin(session, pin) : sr_refuse(CKR_DEVICE_ERROR, "%s", turn.cause);
+  pthread_mutex_unlock(&turn.lock);
+  return rv;
+}
+
+static CK_RV log_in(CK_SESSION_HANDLE session) {
   char pin[PIN_SIZE];
-  CK_RV rv =
-      read_pin(pin) ? log_in_with(session, pin, insist) : sr_refuse(CKR_PIN_INCORRECT, "CLOUDHSM_PIN is not set");
+  CK_RV rv = read_pin(pin) ? log_in_with(session, pin) : sr_refuse(CKR_PIN_INCORRECT, "%s", hsm.no_pin);
   explicit_bzero(pin, sizeof pin);
   return rv;
 }
@@ -110,7 +128,7 @@ static CK_RV open_session(CK_SESSION_HANDLE *session) {
   return rv == CKR_OK ? C_OpenSession(slot, CKF_SERIAL_SESSION, NULL, NULL, session) : rv;
 }
 
-static CK_RV take_session(CK_SESSION_HANDLE *session, bool insist) {
+static CK_RV take_session(CK_SESSION_HANDLE *session) {
   pthread_mutex_lock(&hsm.lock);
   bool kept = hsm.idle_count > 0;
   if (kept) *session = hsm.idle[--hsm.idle_count];
@@ -118,7 +136,7 @@ static CK_RV take_session(CK_SESSION_HANDLE *session, bool insist) {
   if (kept) return CKR_OK;
   CK_RV rv = open_session(session);
   if (rv != CKR_OK) return rv;
-  rv = log_in(*session, insist);
+  rv = log_in(*session);
   if (rv == CKR_OK || rv == CKR_USER_ALREADY_LOGGED_IN) return CKR_OK;
   C_CloseSession(*session);
   return rv;
@@ -141,9 +159,9 @@ static bool is_about_login(CK_RV rv) {
 
 // Also succeeds if another thread was faster.
 static CK_RV log_in_again(CK_SESSION_HANDLE session) {
-  char cause[256], login_cause[256];
+  char cause[CAUSE_SIZE], login_cause[CAUSE_SIZE];
   snprintf(cause, sizeof cause, "%s", sr_last_cause());
-  CK_RV rv = log_in(session, false);
+  CK_RV rv = log_in(session);
   if (rv == CKR_OK || rv == CKR_USER_ALREADY_LOGGED_IN) return CKR_OK;
   snprintf(login_cause, sizeof login_cause, "%s", sr_last_cause());
   return sr_refuse(rv, "%s. Tried with CLOUDHSM_PIN: %s", cause, login_cause);
@@ -151,7 +169,7 @@ static CK_RV log_in_again(CK_SESSION_HANDLE session) {
 
 CK_RV hsm_in_session(hsm_work *done, void *argument) {
   CK_SESSION_HANDLE session;
-  CK_RV rv = take_session(&session, false);
+  CK_RV rv = take_session(&session);
   if (rv != CKR_OK) return rv;
   rv = done(session, argument);
   if (is_about_login(rv) && (rv = log_in_again(session)) == CKR_OK) rv = done(session, argument);
@@ -173,8 +191,37 @@ bool hsm_start(void) {
     key_error(CLOUDHSM_R_CONFIGURATION, "%s", sr_last_cause());
     return false;
   }
-  if (!has_pin()) sr_log(SR_LOG_WARN, "%s: CLOUDHSM_PIN is not set, so no key in the HSM can be used", key_user);
+  if (!has_pin()) sr_log(SR_LOG_WARN, "%s: no key in the HSM can be used: %s", key_user, hsm.no_pin);
   return true;
+}
+
+static bool read_pin_file(const char *source, char pin[PIN_SIZE], char cause[CAUSE_SIZE]) {
+  const char *path = strncmp(source, "file:", 5) == 0 ? source + 5 : source;
+  char error[PATH_MAX + 128] = ": its path is too long";
+  size_t size = 0;
+  char *text = strlen(path) < PATH_MAX ? sr_text_read(path, MAX_PIN_FILE, &size, error, sizeof error) : NULL;
+  if (text == NULL) {
+    // Leave out the path. After a mistyped URI, it may contain a password.
+    snprintf(cause, CAUSE_SIZE, "the file in pin-source can't be read%.100s", strrchr(error, ':'));
+    return false;
+  }
+  size_t length = strcspn(text, "\r\n");
+  bool good = length > 0 && length < PIN_SIZE;
+  if (good) snprintf(pin, PIN_SIZE, "%.*s", (int)length, text);
+  else snprintf(cause, CAUSE_SIZE, "the first line of the file in pin-source must have 1 to %d bytes", PIN_SIZE - 1);
+  sr_text_free(text, size);
+  return good;
+}
+
+void hsm_preload(const char *pin_source) {
+  char pin[PIN_SIZE] = "", cause[CAUSE_SIZE];
+  sr_preload();
+  if (pin_source != NULL && !read_pin_file(pin_source, pin, cause)) remember(hsm.no_pin, cause);
+  pthread_mutex_lock(&hsm.lock);
+  if (!hsm.has_given_pin && pin[0] != '\0') strcpy(hsm.pin, pin);
+  pthread_mutex_unlock(&hsm.lock);
+  read_pin(pin);
+  explicit_bzero(pin, sizeof pin);
 }
 
 enum likeness { NONE_ACCEPTED, SAME_PIN, SAME_USER, OTHER_USER };
@@ -201,7 +248,7 @@ static bool prove_pin(const char *pin) {
   CK_SESSION_HANDLE session;
   CK_RV rv = open_session(&session);
   bool is_open = rv == CKR_OK;
-  if (is_open) rv = log_in_with(session, pin, false);
+  if (is_open) rv = log_in_with(session, pin);
   bool good = rv == CKR_OK || (rv == CKR_USER_ALREADY_LOGGED_IN && compare_with_accepted(pin) == SAME_PIN);
   if (good) {
     give_back(session);
@@ -236,13 +283,23 @@ bool hsm_require_pin(const char *given) {
   return true;
 }
 
+bool hsm_require_pin_from(const char *pin_source) {
+  char pin[PIN_SIZE], cause[CAUSE_SIZE];
+  bool is_read = read_pin_file(pin_source, pin, cause);
+  if (!is_read) key_error(CLOUDHSM_R_NO_PIN, "%s", cause);
+  bool good = is_read && hsm_require_pin(pin);
+  explicit_bzero(pin, sizeof pin);
+  return good;
+}
+
 bool hsm_log_in(void) {
   if (!has_pin()) {
     key_error(CLOUDHSM_R_NO_PIN, "set CLOUDHSM_PIN to user:password (at most %d bytes)", PIN_SIZE - 1);
     return false;
   }
+  remember(hsm.refused, "");
   CK_SESSION_HANDLE session;
-  CK_RV rv = take_session(&session, true);
+  CK_RV rv = take_session(&session);
   if (rv == CKR_OK) give_back(session);
   else key_error(CLOUDHSM_R_HSM_REFUSED, "login: %s: %s", sr_rv_name(rv), sr_last_cause());
   return rv == CKR_OK;

@@ -13,6 +13,11 @@
 // Must be called once for each process. Returns false if the system refuses.
 bool hsm_prepare(void);
 
+// Reads the configuration and the PIN, and resolves the HSMs' names, before the program can change its root or clear
+// its environment. It reports nothing: problems appear at the first use of a key. `pin_source` is NULL, or a file with
+// the PIN for a program without $CLOUDHSM_PIN.
+void hsm_preload(const char *pin_source);
+
 // Reads the configuration, and the PIN if there is one. Returns false and sets an OpenSSL error if there is no
 // configuration. Does not contact the HSM, because servers also start engines when they need no key (nginx -s stop) or
 // while the HSM is unavailable.
@@ -22,6 +27,9 @@ bool hsm_start(void);
 // the environment). A process has one login, so another PIN is accepted only after that login has ended. A given PIN
 // must also be for the same user, because keys that are already loaded need that user. False: the error is set.
 bool hsm_require_pin(const char *given);
+
+// The same with the PIN in the first line of a file. `pin_source` is a path, with or without "file:" (RFC 7512, 2.4).
+bool hsm_require_pin_from(const char *pin_source);
 
 // Logs in now, so that a wrong PIN is known before it is needed; it is tried even if it was refused before. False: the
 // OpenSSL error is set.
@@ -49,7 +57,8 @@ struct hsm_search {
   const char *token, *serial;  // NULL, or what the token must be called
 };
 
-// Finds at most `room` keys. False: the error is set.
+// Finds at most `room` keys. A label or id must belong to only one key, or only to keys of the user. False: the error
+// is set.
 bool hsm_find(const struct hsm_search *search, CK_OBJECT_HANDLE *keys, size_t room, size_t *count);
 
 enum { HSM_MAX_PUBLIC_KEY = 3072 };

@@ -119,6 +119,7 @@ struct finding {
   const struct hsm_search *search;
   CK_OBJECT_HANDLE *keys;
   CK_ULONG room, count;
+  bool is_ambiguous;
 };
 
 // PKCS#11 pads a token's texts with blanks.
@@ -139,6 +140,21 @@ static CK_RV check_token(const struct hsm_search *s, bool *is_right) {
   return rv;
 }
 
+// A user can't see who owns another user's key, so all such keys count as keys of different owners.
+static CK_RV check_owners(CK_SESSION_HANDLE session, struct finding *f) {
+  const struct hsm_search *s = f->search;
+  bool is_named = (s->label != NULL && s->label[0] != '\0') || s->id_size > 0;
+  f->is_ambiguous = false;
+  if (!is_named || f->count < 2) return CKR_OK;
+  for (CK_ULONG i = 0; i < f->count && !f->is_ambiguous; i++) {
+    CK_BBOOL is_owned = CK_FALSE;
+    CK_RV rv = C_GetAttributeValue(session, f->keys[i], &(CK_ATTRIBUTE){CKA_SR_OWNED, &is_owned, sizeof is_owned}, 1);
+    if (rv != CKR_OK && rv != CKR_ATTRIBUTE_TYPE_INVALID) return rv;
+    f->is_ambiguous = !is_owned;
+  }
+  return CKR_OK;
+}
+
 static CK_RV find(CK_SESSION_HANDLE session, void *argument) {
   struct finding *f = argument;
   const struct hsm_search *s = f->search;
@@ -154,14 +170,21 @@ static CK_RV find(CK_SESSION_HANDLE session, void *argument) {
   if (rv == CKR_OK) rv = C_FindObjects(session, f->keys, f->room, &f->count);
   C_FindObjectsFinal(session);
   // Private keys are also missing when the login has ended, so in_session logs in and searches again.
-  return rv == CKR_OK && f->count == 0 ? sr_refuse(CKR_OBJECT_HANDLE_INVALID, "no key matches") : rv;
+  if (rv == CKR_OK && f->count == 0) return sr_refuse(CKR_OBJECT_HANDLE_INVALID, "no key matches");
+  return rv == CKR_OK ? check_owners(session, f) : rv;
 }
 
 bool hsm_find(const struct hsm_search *search, CK_OBJECT_HANDLE *keys, size_t room, size_t *count) {
-  struct finding f = {search, keys, room, 0};
+  struct finding f = {search, keys, room, 0, false};
   CK_RV rv = hsm_in_session(find, &f);
-  *count = f.count;
+  *count = rv == CKR_OK ? f.count : 0;
   if (rv == CKR_OBJECT_HANDLE_INVALID) return true;
+  if (rv == CKR_OK && f.is_ambiguous) {
+    key_error(CLOUDHSM_R_AMBIGUOUS,
+              "several keys match, and another user owns at least one. Add the key's id to the URI, or use a file from "
+              "`cloudhsm-cli key generate-file`");
+    return false;
+  }
   if (rv != CKR_OK) key_error(CLOUDHSM_R_HSM_REFUSED, "the search for keys: %s: %s", sr_rv_name(rv), sr_last_cause());
   return rv == CKR_OK;
 }

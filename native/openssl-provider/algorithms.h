@@ -19,7 +19,8 @@ extern const OSSL_DISPATCH cipher_functions[];
 // Three steps from a key file to a key (decoder.c), and the name of what the first one passes to the second.
 #define REFERENCE "cloudhsm-reference"
 enum { DECODER_FUNCTIONS = 5 };
-extern const OSSL_DISPATCH decoder_from_pem[], decoder_to_der[], decoder_to_key[KEY_TYPES][DECODER_FUNCTIONS];
+extern const OSSL_DISPATCH decoder_from_pem[], decoder_from_der[], decoder_to_der[];
+extern const OSSL_DISPATCH decoder_to_key[KEY_TYPES][DECODER_FUNCTIONS];
 extern const OSSL_DISPATCH store_functions[];
 extern const OSSL_DISPATCH encoder_to_text[], encoder_to_der[], encoder_to_pem[];
 

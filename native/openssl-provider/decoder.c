@@ -4,6 +4,8 @@
 // provider would take. OpenSSL tries those decoders first that are farthest from the key (OSSL_DECODER_CTX_add_extra
 // and decoder_process, 3.0 to 4.0). So ours take one step more than the default provider's:
 //   PEM -> cloudhsm-reference -> DER -> RSA, EC …      (default provider: PEM -> DER -> RSA, EC …)
+//   DER -> DER -> RSA, EC …                            (default provider: DER -> RSA, EC …)
+// A step from DER to cloudhsm-reference would form a cycle, and the default provider's PEM step would come first.
 #include <string.h>
 
 #include "algorithms.h"
@@ -13,6 +15,7 @@
 #include "reference_der.h"
 
 enum { NOT_OURS = 1 };  // the return value that lets other decoders try
+enum { MAX_DER = 4096 };  // bytes; the file of an RSA key with 8192 bits has about 1100
 
 static const char uri_label[] = "PKCS#11 PROVIDER URI";
 
@@ -35,13 +38,17 @@ static int pass_on(const uint8_t *der, size_t size, OSSL_CALLBACK *callback, voi
 }
 
 // An RSA or EC key whose private number is a reference. Returns 0 for other keys.
-static size_t convert(struct pem_block *block, uint8_t out[REFERENCE_ROOM]) {
+static size_t convert(uint8_t *bytes, size_t length, uint8_t out[REFERENCE_ROOM]) {
+  // With the FIPS provider, host_library() contains these decoders too.
+  static _Thread_local bool is_converting;
   CK_OBJECT_HANDLE handle;
-  if (!reference_extract(block->der, (size_t)block->size, &handle)) return 0;
-  const unsigned char *der = block->der;
+  if (is_converting || !reference_extract(bytes, length, &handle)) return 0;
+  const unsigned char *der = bytes;
   unsigned char *info = NULL;
   host.ERR_set_mark();
-  EVP_PKEY *key = host.d2i_AutoPrivateKey_ex(NULL, &der, block->size, host_library(), host_properties());
+  is_converting = true;
+  EVP_PKEY *key = host.d2i_AutoPrivateKey_ex(NULL, &der, (long)length, host_library(), host_properties());
+  is_converting = false;
   int size = key != NULL ? host.i2d_PUBKEY(key, &info) : 0;
   size_t written = size > 0 ? reference_write(handle, info, (size_t)size, out) : 0;
   host.EVP_PKEY_free(key);
@@ -98,23 +105,47 @@ static int from_pem(void *context, OSSL_CORE_BIO *in, int selection, OSSL_CALLBA
   if (!takes(context, selection) || !pem_read(in, labels, &block)) return NOT_OURS;
   size_t size;
   if (strcmp(block.label, REFERENCE_LABEL) == 0) size = copy_reference(&block, reference);
-  else if (strcmp(block.label, uri_label) != 0) size = convert(&block, reference);
+  else if (strcmp(block.label, uri_label) != 0) size = convert(block.der, (size_t)block.size, reference);
   else if ((size = read_following(in, reference)) == 0) size = look_up(&block, reference);
   pem_free(&block);
   return size > 0 ? pass_on(reference, size, callback, argument) : NOT_OURS;
 }
 
-static bool read_der(OSSL_CORE_BIO *in, uint8_t out[REFERENCE_ROOM], size_t *size) {
-  size_t more;
-  for (*size = 0; *size < REFERENCE_ROOM && host_input.read(in, out + *size, REFERENCE_ROOM - *size, &more) == 1;)
-    *size += more;
-  return *size > 0;
+static bool read_bytes(OSSL_CORE_BIO *in, uint8_t *out, size_t size) {
+  for (size_t at = 0, more; at < size; at += more)
+    if (host_input.read(in, out + at, size - at, &more) != 1) return false;
+  return true;
+}
+
+// Reads one SEQUENCE (X.690, 8.1.3), and nothing after it. False: the input is something else, or too long.
+static bool read_der(OSSL_CORE_BIO *in, uint8_t out[MAX_DER], size_t *size) {
+  if (!read_bytes(in, out, 2) || out[0] != 0x30 || out[1] > 0x82) return false;
+  size_t digits = out[1] < 0x80 ? 0 : out[1] - 0x80u, length = out[1] < 0x80 ? out[1] : 0;
+  if (!read_bytes(in, out + 2, digits)) return false;
+  for (size_t i = 0; i < digits; i++) length = length << 8 | out[2 + i];
+  *size = 2 + digits + length;
+  return *size <= MAX_DER && read_bytes(in, out + 2 + digits, length);
+}
+
+// For key files in DER, and for programs that decode the PEM themselves, as Postfix does.
+static int from_der(void *context, OSSL_CORE_BIO *in, int selection, OSSL_CALLBACK *callback, void *argument,
+                    OSSL_PASSPHRASE_CALLBACK *passphrase, void *passphrase_argument) {
+  (void)passphrase, (void)passphrase_argument;
+  uint8_t der[MAX_DER], reference[REFERENCE_ROOM];
+  const uint8_t *info;
+  size_t size, info_size;
+  CK_OBJECT_HANDLE handle;
+  bool is_read = takes(context, selection) && read_der(in, der, &size);
+  if (is_read && reference_parse(der, size, &handle, &info, &info_size)) return pass_on(der, size, callback, argument);
+  size = is_read ? convert(der, size, reference) : 0;
+  explicit_bzero(der, sizeof der);  // it may be an ordinary private key
+  return size > 0 ? pass_on(reference, size, callback, argument) : NOT_OURS;
 }
 
 static int to_der(void *context, OSSL_CORE_BIO *in, int selection, OSSL_CALLBACK *callback, void *argument,
                   OSSL_PASSPHRASE_CALLBACK *passphrase, void *passphrase_argument) {
   (void)context, (void)selection, (void)passphrase, (void)passphrase_argument;
-  uint8_t der[REFERENCE_ROOM];
+  uint8_t der[MAX_DER];
   const uint8_t *info;
   size_t size, info_size;
   CK_OBJECT_HANDLE handle;
@@ -123,7 +154,7 @@ static int to_der(void *context, OSSL_CORE_BIO *in, int selection, OSSL_CALLBACK
 }
 
 static int to_key(const struct key_type *type, OSSL_CORE_BIO *in, OSSL_CALLBACK *callback, void *argument) {
-  uint8_t der[REFERENCE_ROOM];
+  uint8_t der[MAX_DER];
   const uint8_t *info;
   size_t size, info_size;
   CK_OBJECT_HANDLE handle;
@@ -161,6 +192,7 @@ TO_KEY(5)
   }
 
 const OSSL_DISPATCH decoder_from_pem[] = FUNCTIONS(from_pem);
+const OSSL_DISPATCH decoder_from_der[] = FUNCTIONS(from_der);
 const OSSL_DISPATCH decoder_to_der[] = FUNCTIONS(to_der);
 const OSSL_DISPATCH decoder_to_key[KEY_TYPES][DECODER_FUNCTIONS] = {FUNCTIONS(to_key_0), FUNCTIONS(to_key_1),
                                                                     FUNCTIONS(to_key_2), FUNCTIONS(to_key_3),

@@ -7,7 +7,6 @@
 #include "base/log.h"
 
 const char key_user[] = "OpenSSL provider";
-const char key_login_test[] = "wait a minute";
 
 // A number of our own, since those that OpenSSL gives to providers end with them, and keys may outlive the provider.
 static int library;

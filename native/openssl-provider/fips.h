@@ -4,7 +4,7 @@
 
 #include "host.h"
 
-enum { MAX_ALGORITHMS = 9 };  // of one operation
+enum { MAX_ALGORITHMS = 10 };  // of one operation
 
 // Returns the algorithms of an operation, with `fips=yes` if the program requires it. The property only makes the keys
 // visible. The cluster's mode decides what the HSM allows, and host_library() gives all other work to OpenSSL's FIPS

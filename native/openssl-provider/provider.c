@@ -1,5 +1,5 @@
 // The OpenSSL provider `cloudhsm`, as CloudHSM's: programs that use OpenSSL 3.0 or later use private keys of the HSM
-// that key files or PKCS#11 URIs name, logged in with $CLOUDHSM_PIN. Everything else stays OpenSSL's own.
+// that key files or PKCS#11 URIs name, logged in with $CLOUDHSM_PIN or pin-source. Everything else stays OpenSSL's own.
 #include <stdio.h>
 #include <string.h>
 
@@ -45,10 +45,13 @@ static const OSSL_ALGORITHM exchange[] = {{"ECDH", OURS, exchange_functions, "ke
 static const OSSL_ALGORITHM cipher[] = {{"RSA", OURS, cipher_functions, "decryption in the HSM"}, END};
 static const OSSL_ALGORITHM store[] = {{"pkcs11", OURS, store_functions, "keys by PKCS#11 URI"}, END};
 
-#define FROM_FILE                                                                                 \
-  {REFERENCE, OURS ",input=pem", decoder_from_pem, "key file with a reference"}, {                \
-    "DER", OURS ",input=" REFERENCE ",structure=" REFERENCE, decoder_to_der, "reference to a key" \
-  }
+#define FROM_PEM \
+  { REFERENCE, OURS ",input=pem", decoder_from_pem, "key file with a reference" }
+#define FROM_DER(structure) \
+  { "DER", OURS ",input=der,structure=" structure, decoder_from_der, "key with a reference" }
+#define TO_DER \
+  { "DER", OURS ",input=" REFERENCE ",structure=" REFERENCE, decoder_to_der, "reference to a key" }
+#define FROM_FILE FROM_PEM, FROM_DER("type-specific"), FROM_DER("PrivateKeyInfo"), TO_DER
 static const OSSL_ALGORITHM decoder[] = {FROM_FILE,
                                          DECODER(0, "RSA"),
                                          DECODER(1, "EC"),
@@ -70,7 +73,8 @@ static const OSSL_ALGORITHM old_decoder[] = {FROM_FILE, DECODER(0, "RSA"), DECOD
 static const OSSL_ALGORITHM encoder[] = {OLD_ENCODERS, ENCODER("ML-DSA-44"), ENCODER("ML-DSA-65"), ENCODER("ML-DSA-87"),
                                          END};
 static const OSSL_ALGORITHM old_encoder[] = {OLD_ENCODERS, END};
-_Static_assert(sizeof encoder / sizeof *encoder <= MAX_ALGORITHMS + 1, "fips_mark would cut the longest list");
+_Static_assert(sizeof encoder / sizeof *encoder <= MAX_ALGORITHMS + 1, "fips_mark would cut the list");
+_Static_assert(sizeof decoder / sizeof *decoder <= MAX_ALGORITHMS + 1, "fips_mark would cut the list");
 
 static const OSSL_ALGORITHM *algorithms_of(int operation) {
   bool has_ml_dsa = host.OpenSSL_version_num() >= FIRST_WITH_ML_DSA;
@@ -143,10 +147,18 @@ static void read_input_functions(const OSSL_DISPATCH *in) {
   }
 }
 
+// The value of `pin-source` in the provider's section of openssl.cnf (provider-base(7), "Core parameters"), or NULL.
+static const char *pin_source_of(const OSSL_CORE_HANDLE *handle, const OSSL_DISPATCH *in) {
+  const char *source = NULL;
+  OSSL_PARAM params[] = {OSSL_PARAM_utf8_ptr("pin-source", &source, 0), OSSL_PARAM_END};
+  for (; in->function_id != 0; in++)
+    if (in->function_id == OSSL_FUNC_CORE_GET_PARAMS) OSSL_FUNC_core_get_params(in)(handle, params);
+  return source;
+}
+
 // OpenSSL calls it while it reads openssl.cnf, in every program: it must not contact the HSM, nor write to the log.
 __attribute__((visibility("default"))) int OSSL_provider_init(const OSSL_CORE_HANDLE *handle, const OSSL_DISPATCH *in,
                                                               const OSSL_DISPATCH **out, void **context) {
-  (void)handle;
   static const OSSL_DISPATCH functions[] = {{OSSL_FUNC_PROVIDER_TEARDOWN, FUNCTION(teardown)},
                                             {OSSL_FUNC_PROVIDER_GETTABLE_PARAMS, FUNCTION(gettable)},
                                             {OSSL_FUNC_PROVIDER_GET_PARAMS, FUNCTION(get_params)},
@@ -164,5 +176,7 @@ __attribute__((visibility("default"))) int OSSL_provider_init(const OSSL_CORE_HA
   rejection_prepare();
   *out = functions;
   *context = &one_for_all;
-  return hsm_prepare();
+  if (!hsm_prepare()) return 0;
+  hsm_preload(pin_source_of(handle, in));
+  return 1;
 }

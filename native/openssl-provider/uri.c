@@ -54,11 +54,13 @@ static bool read_part(char *name, struct uri *out) {
   *value++ = '\0';
   long size = decode(value);
   if (size < 0) return false;
+  bool has_pin = out->pin != NULL || out->pin_source != NULL;
   if (strcmp(name, "object") == 0) out->search.label = value;
   else if (strcmp(name, "token") == 0) out->search.token = value;
   else if (strcmp(name, "serial") == 0) out->search.serial = value;
   else if (strcmp(name, "type") == 0) return read_type(value, out);
-  else if (strcmp(name, "pin-value") == 0 && out->pin == NULL) out->pin = value;
+  else if (strcmp(name, "pin-value") == 0 && !has_pin) out->pin = value;
+  else if (strcmp(name, "pin-source") == 0 && !has_pin) out->pin_source = value;
   else if (strcmp(name, "id") == 0) out->search.id = (uint8_t *)value, out->search.id_size = (size_t)size;
   else return is_ignored(name);
   return true;
@@ -75,7 +77,7 @@ bool uri_parse(const char *text, struct uri *out) {
     if (!good)
       key_error(CLOUDHSM_R_URI,
                 "the provider can't use attribute %u of the URI. It knows object, id, type (private or public), token, "
-                "serial and one pin-value. In values, write ; ? & and %% as %%3B %%3F %%26 and %%25",
+                "serial, and one pin-value or pin-source. In values, write ; ? & and %% as %%3B %%3F %%26 and %%25",
                 number);
   }
   if (good) return true;
@@ -86,5 +88,5 @@ bool uri_parse(const char *text, struct uri *out) {
 void uri_free(struct uri *uri) {
   explicit_bzero(uri->text, uri->text_size);
   free(uri->text);
-  uri->text = uri->pin = NULL;
+  uri->text = uri->pin = uri->pin_source = NULL;
 }

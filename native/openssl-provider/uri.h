@@ -7,7 +7,7 @@
 struct uri {
   struct hsm_search search;  // its texts are in `text`
   bool names_class;
-  char *pin;  // pin-value; NULL: none
+  char *pin, *pin_source;  // pin-value and pin-source; at most one is not NULL
   char *text;
   size_t text_size;
 };

@@ -1,5 +1,6 @@
 #include <errno.h>
 #include <fcntl.h>
+#include <libgen.h>
 #include <limits.h>
 #include <linux/futex.h>
 #include <netdb.h>
@@ -285,6 +286,20 @@ static bool overwrite(const char *path, const char *text, size_t size) {
   return is_written;
 }
 
+// Programs under a filter can only overwrite the file. So all users who can replace it may also write it. `strongroom
+// connect` has the same rule (FileRights.AddWriters).
+static bool open_to_folders_writers(int fd, const char *path) {
+  char folder[1100];
+  struct stat status;
+  mode_t mode = 0644;
+  snprintf(folder, sizeof folder, "%s", path);
+  if (stat(dirname(folder), &status) == 0 && (status.st_mode & S_ISVTX) == 0) {
+    bool has_group = fchown(fd, status.st_uid, status.st_gid) == 0 || fchown(fd, (uid_t)-1, status.st_gid) == 0;
+    mode |= status.st_mode & (has_group ? S_IWGRP | S_IWOTH : S_IWOTH);
+  }
+  return fchmod(fd, mode) == 0;
+}
+
 bool sr_file_publish(const char *path, const char *text, size_t size) {
   if (may_have_seccomp_filter()) return overwrite(path, text, size);
   char draft[1100];
@@ -292,8 +307,8 @@ bool sr_file_publish(const char *path, const char *text, size_t size) {
   int fd = mkostemp(draft, O_CLOEXEC);
   if (fd < 0) return false;
   errno = ENOSPC;  // a short write does not set it
-  bool is_written =
-      write(fd, text, size) == (ssize_t)size && fchmod(fd, 0644) == 0 && fsync(fd) == 0 && rename(draft, path) == 0;
+  bool is_written = write(fd, text, size) == (ssize_t)size && open_to_folders_writers(fd, path) && fsync(fd) == 0 &&
+                    rename(draft, path) == 0;
   int cause = errno;
   close(fd);
   if (!is_written) unlink(draft);

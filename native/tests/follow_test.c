@@ -3,6 +3,7 @@
 #include <linux/seccomp.h>
 #include <stddef.h>
 #include <sys/prctl.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -164,6 +165,23 @@ static void Damaged_file_is_replaced(void) {
   }
 }
 
+static void Replaced_file_is_writable_for_the_writers_of_its_folder(void) {
+  static const mode_t modes[][2] = {{0755, 0644}, {0775, 0664}, {0777, 0666}, {01777, 0644}};  // folder, file
+  char folder[100];
+  struct stat of_folder, of_file;
+  snprintf(folder, sizeof folder, "%s/client", hsm.directory);
+  for (size_t i = 0; i < sizeof modes / sizeof *modes; i++) {
+    begin();
+    snprintf(learned, sizeof learned, "%s/learned.json", folder);
+    CHECK(mkdir(folder, 0700) == 0 && (geteuid() != 0 || chown(folder, 0, 2000) == 0));
+    CHECK(chmod(folder, modes[i][0]) == 0 && serves_at(&hsm));
+    CHECK(stat(folder, &of_folder) == 0 && stat(learned, &of_file) == 0);
+    CHECK_EQUAL(of_file.st_mode & 07777, modes[i][1]);
+    CHECK((of_file.st_mode & S_IWGRP) == 0 || of_file.st_gid == of_folder.st_gid);
+    CHECK(unlink(learned) == 0 && rmdir(folder) == 0);
+  }
+}
+
 static void Failure_to_store_is_logged(void) {
   begin();
   snprintf(learned, sizeof learned, "%s/missing/learned.json", hsm.directory);
@@ -249,6 +267,7 @@ int main(void) {
   RUN(Nothing_is_stored_without_a_proven_change);
   RUN(Addresses_outlast_the_program);
   RUN(Damaged_file_is_replaced);
+  RUN(Replaced_file_is_writable_for_the_writers_of_its_folder);
   RUN(Failure_to_store_is_logged);
   RUN(Unstored_facts_outlast_fork_and_finalize_until_a_new_bundle);
   RUN(Expired_certificate_is_refused);

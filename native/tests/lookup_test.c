@@ -2,15 +2,17 @@
 #include <dlfcn.h>
 #include <netdb.h>
 #include <pthread.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
+#include "api/preload.h"
 #include "application.h"
 #include "base/protocol.g.h"
 #include "check.h"
 #include "transport/lookup.h"
 
 static _Atomic enum { ANSWERS, FAILS, IS_SILENT, KNOWS_NO_NAME } name_server;
-static _Atomic int waiting, asked_beside;
+static _Atomic int waiting, asked_beside, answered;
 static _Atomic bool never_interrupted;
 static pthread_t main_thread;
 
@@ -22,6 +24,7 @@ int getaddrinfo(const char *host, const char *port, const struct addrinfo *hints
   for (waiting++; name_server == IS_SILENT;) usleep(1000);
   waiting--;
   if (name_server != ANSWERS) return name_server == FAILS ? EAI_AGAIN : EAI_NONAME;
+  answered++;
   return real("127.0.0.1", port, &(struct addrinfo){.ai_socktype = SOCK_STREAM}, list);
 }
 
@@ -89,6 +92,35 @@ static void No_thread_is_started_if_the_application_forbids_it(void) {
   finalize();
 }
 
+// As after a chroot, the file is gone and the name is unknown.
+static void serve_after_preload(void) {
+  char hidden[256];
+  snprintf(hidden, sizeof hidden, "%s.hidden", hsm.config);
+  sr_preload();
+  while (answered == 0) usleep(1000);
+  name_server = KNOWS_NO_NAME;
+  setenv("STRONGROOM_PKCS11_CONFIG", hidden, 1);
+  CHECK_EQUAL(C_Initialize(NULL), CKR_GENERAL_ERROR);
+  unsetenv("STRONGROOM_PKCS11_CONFIG");
+  CHECK(rename(hsm.config, hidden) == 0);
+  initialize();
+  CHECK(rename(hidden, hsm.config) == 0);
+  CK_SESSION_HANDLE h = open_and_log_in();
+  CHECK_EQUAL(sign_on_a_new_connection(h), CKR_OK);
+}
+
+// A process can preload only before its first C_Initialize.
+static void Preloaded_configuration_and_addresses_outlast_their_sources(void) {
+  int status = -1;
+  pid_t child = fork();
+  if (child == 0) {
+    serve_after_preload();
+    _exit(check_failed_here != 0);
+  }
+  waitpid(child, &status, 0);
+  CHECK_EQUAL(status, 0);
+}
+
 static void name_the_hsm(void) {
   static char text[4096];
   FILE *file = fopen(hsm.config, "r");
@@ -104,6 +136,7 @@ int main(void) {
   mock_retry_seconds = 2;
   start_hsm();
   name_the_hsm();
+  RUN(Preloaded_configuration_and_addresses_outlast_their_sources);
   RUN_IN_REAL_TIME(Last_address_is_used_only_while_the_name_servers_are_out);
   RUN(Wait_ends_at_its_limit_and_the_next_one_gets_the_late_answer);
   RUN(C_Finalize_does_not_wait_for_the_name_servers);

@@ -35,7 +35,8 @@ enum mock_local {
 enum {
   MOCK_CREATIONS = 4096,      // number of created keys that it remembers
   MOCK_FIRST_CREATED = 1000,  // the handle of the first of them; the next has the next number
-  MOCK_FOUND = 600,           // each search finds the handles 1 to 600, unless its template contains "missing"
+  MOCK_FOUND = 600,           // each search finds the handles 1 to 600, unless its template contains "missing" or "own"
+  MOCK_OWNED = 4,             // the user owns the handles 1 to 4. A search for "own" finds only these
   MOCK_UNCACHED_KEY = 7,      // a key whose permission the library must request before each operation
   MOCK_MISSING_KEY = 404,     // a handle without a key; every other handle is a key with all permissions
   MOCK_PLACES = 4,
@@ -66,6 +67,7 @@ struct mock_control {
   _Atomic uint64_t refuse_with;     // refuses all requests with this return value, except those that connect; 0: none
   _Atomic int login_has_ended;      // the last use of KEY_WITH_ENDING_LOGIN was refused
   _Atomic int wrong_pins;  // number of wrong PINs since the last right one; the fifth locks the user, as in the HSM
+  _Atomic uint64_t last_wrong_pin;  // a checksum; as in the HSM, an unattended user's repetition does not count
   _Atomic int local;       // MOCK_LOCAL_…
 
   _Atomic int

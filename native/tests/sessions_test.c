@@ -2,6 +2,7 @@
 #include <pthread.h>
 #include <unistd.h>
 
+#include "api/instance.h"
 #include "application.h"
 #include "check.h"
 
@@ -122,6 +123,24 @@ static void Empty_PIN_is_refused_because_of_its_length(void) {
   finalize();
 }
 
+static void Slot_is_removable_only_with_its_option(void) {
+  char path[128];
+  snprintf(path, sizeof path, "%s/removable.json", hsm.directory);
+  for (int is_removable = 0; is_removable < 2; is_removable++) {
+    FILE *file = fopen(path, "w");
+    fprintf(file,
+            "{\"clusters\":[{\"ca_file\":\"%s/ca.crt\",\"hsms\":[{\"address\":\"127.0.0.1\"}],\"options\":{%s}}]}",
+            hsm.directory, is_removable ? "\"enable_removable_slot\":true" : "");
+    fclose(file);
+    CK_SLOT_INFO info;
+    CHECK_EQUAL(sr_instance_start(path), CKR_OK);
+    CHECK_EQUAL(C_GetSlotInfo(slot, &info), CKR_OK);
+    CHECK_EQUAL(info.flags, CKF_TOKEN_PRESENT | (is_removable ? CKF_REMOVABLE_DEVICE : 0));
+    finalize();
+  }
+  unlink(path);
+}
+
 int main(void) {
   mock_retry_seconds = 50;  // under valgrind on a busy machine a handshake takes many seconds
   start_hsm();
@@ -133,6 +152,7 @@ int main(void) {
   RUN(Sessions_open_and_close);
   RUN(A_wrong_PIN_is_refused_and_the_log_does_not_show_it);
   RUN(Empty_PIN_is_refused_because_of_its_length);
+  RUN(Slot_is_removable_only_with_its_option);
   mock_stop(&hsm);
   return CHECK_END();
 }

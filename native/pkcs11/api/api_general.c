@@ -109,7 +109,7 @@ CK_RV C_GetSlotInfo(CK_SLOT_ID slotID, CK_SLOT_INFO_PTR pInfo) {
   if (rv != CKR_OK) return rv;
   char text[65];
   int size = snprintf(text, sizeof text, "Strongroom %s", cluster->config->cluster_id);
-  *pInfo = (CK_SLOT_INFO){.flags = CKF_TOKEN_PRESENT,
+  *pInfo = (CK_SLOT_INFO){.flags = CKF_TOKEN_PRESENT | (cluster->config->removable_slot ? CKF_REMOVABLE_DEVICE : 0),
                           .hardwareVersion = {SR_VERSION_MAJOR, SR_VERSION_MINOR},
                           .firmwareVersion = {SR_VERSION_MAJOR, SR_VERSION_MINOR}};
   put_text(pInfo->slotDescription, sizeof pInfo->slotDescription, text, (size_t)size);

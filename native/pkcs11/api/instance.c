@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "api/preload.h"
 #include "api/return_values.h"
 #include "base/fork.h"
 #include "base/log.h"
@@ -19,6 +20,7 @@ static struct {
   _Atomic(struct sr_instance *) instance;
   _Atomic long inside;            // number of threads between sr_instance_enter and sr_instance_leave
   struct sr_config *config;       // the configuration that was read last; written under the lifecycle lock
+  bool is_preloaded;              // only sr_preload has read it; under the same lock
   struct sr_instance *abandoned;  // instances of parent processes; kept here so that leak checkers do not report them
   _Atomic bool is_forked;         // the parent had an instance, and this process has not had one yet
 } process;
@@ -64,11 +66,14 @@ static CK_RV refresh_config(const char *path) {
   if (config != NULL) {
     sr_config_free(process.config);
     process.config = config;
+    process.is_preloaded = false;
     sr_log_open(config->log_file, config->log_level, config->log_interval);
     if (config->log_problem != NULL) sr_log(SR_LOG_WARN, "%s: %s", config->path, config->log_problem);
     return CKR_OK;
   }
-  if (process.config == NULL) return sr_refuse(CKR_GENERAL_ERROR, "%s", error);
+  // A program that names another file has never chosen the preloaded cluster.
+  bool has_previous = process.config != NULL && (!process.is_preloaded || strcmp(path, process.config->path) == 0);
+  if (!has_previous) return sr_refuse(CKR_GENERAL_ERROR, "%s", error);
   sr_log(SR_LOG_INFO, "continuing with the previous configuration: %s", error);
   return CKR_OK;
 }
@@ -115,6 +120,17 @@ static void after_fork_in_child(void) {
 }
 
 static const struct sr_fork_handlers fork_handlers = {sr_written_ivs_lock, sr_written_ivs_unlock, after_fork_in_child};
+
+void sr_preload(void) {
+  char error[512];
+  if (!sr_fork_prepare_process(&fork_handlers)) return;
+  sr_lifecycle_lock();
+  if (process.config == NULL && (process.config = sr_config_read(sr_config_path(NULL), error, sizeof error)) != NULL) {
+    process.is_preloaded = true;
+    sr_lookups_preload(process.config);
+  }
+  sr_lifecycle_unlock();
+}
 
 CK_RV sr_instance_start(const char *path) {
   if (!sr_fork_prepare_process(&fork_handlers))

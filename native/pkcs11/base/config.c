@@ -173,6 +173,7 @@ static bool read_cluster(const sr_json *entry, struct sr_cluster_config *out, co
     out->tries_once = retry_mode != NULL && strcmp(retry_mode, "off") == 0;
     out->only_tls = options != NULL && sr_json_flag(options, "disable_local_socket", false);
     out->zero_gcm_iv = options != NULL && sr_json_flag(options, "enable_zero_gcm_iv", false);
+    out->removable_slot = options != NULL && sr_json_flag(options, "enable_removable_slot", false);
     return read_client(cluster, out, problem) && read_key_types(cluster, out, problem) &&
            read_facts(cluster, form, &out->configured, problem);
   }

@@ -27,6 +27,7 @@
 //                                   HSM generate an IV, which the application reads back. Only for applications whose
 //                                   keys encrypt a single message.
 //   "disable_local_socket":true     Connections keep TLS even if their HSM is on this machine (transport/local.h).
+//   "enable_removable_slot":true    The slot has CKF_REMOVABLE_DEVICE, for programs that look only for smart cards.
 #ifndef STRONGROOM_CONFIG_H
 #define STRONGROOM_CONFIG_H
 
@@ -78,6 +79,7 @@ struct sr_cluster_config {
   bool default_key_uses;                 // new keys get all uses that their templates do not mention, as with SoftHSM
   bool only_tls;                         // no connection moves to a Unix socket
   bool zero_gcm_iv;                      // an IV of zeros is used as it is, and does not make the HSM generate one
+  bool removable_slot;                   // the slot has CKF_REMOVABLE_DEVICE
 };
 
 struct sr_config {

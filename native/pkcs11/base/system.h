@@ -107,7 +107,8 @@ int sr_file_open(const char *path);
 int sr_file_open_log(const char *path);
 bool sr_file_status(int fd, struct sr_file_status *status);
 bool sr_path_status(const char *path, struct sr_file_status *status);
-// Replaces a file completely or not at all. Everybody can read the new one. Not available on Windows.
+// Replaces a file completely or not at all. Everybody can read the new one, and the folder's writers can write it.
+// Not available on Windows.
 // A seccomp filter may forbid the calls for that. Under one, the file is overwritten, and padded with spaces.
 bool sr_file_publish(const char *path, const char *text, size_t size);
 // Does nothing if `to` exists.

@@ -29,6 +29,10 @@ bool sr_lookup_wait(const struct sr_lookup *lookup, uint64_t milliseconds, const
 // this host returns it. So even name servers that are always slow lead to a moved HSM.
 void sr_lookup_end(struct sr_lookup *lookup, bool is_unused);
 
+// Resolves the names in the first cluster's configuration, and waits two seconds at most. Later look-ups that fail, as
+// in a chroot, get these addresses. Call it at most once, before all other look-ups.
+void sr_lookups_preload(const struct sr_config *config);
+
 // Applications can forbid threads with CKF_LIBRARY_CANT_CREATE_OS_THREADS.
 void sr_lookups_allow_threads(bool allowed);
 void sr_lookups_after_fork(void);

@@ -143,8 +143,8 @@ static int sign_once(void) {
   return good;
 }
 
-// Simulates a changed password. Like the HSM, the mock locks the user at the fifth wrong PIN.
-static void Workers_and_other_programs_try_a_wrong_PIN_once(void) {
+// Simulates a changed password. Like the HSM, the mock locks the user at the fifth wrong PIN that counts.
+static void A_wrong_PIN_in_many_workers_and_programs_counts_once(void) {
   enum { WORKERS = 8, OTHERS = 4 };
   setenv("CLOUDHSM_PIN", "user:outdated", 1);
   for (int i = 0; i < WORKERS + OTHERS; i++) {
@@ -294,7 +294,7 @@ int main(int argc, char **argv) {
   if (getenv("UNDER_VALGRIND") != NULL) signatures = reloads = 2;
   RUN(The_engine_starts_only_with_a_configuration);
   RUN(Keys_are_used_only_with_the_right_PIN);
-  RUN(Workers_and_other_programs_try_a_wrong_PIN_once);
+  RUN(A_wrong_PIN_in_many_workers_and_programs_counts_once);
   RUN(An_EC_reference_signs_in_the_HSM);
   RUN(An_RSA_reference_signs_and_decrypts_in_the_HSM);
   RUN(Wrong_references_sign_nothing);

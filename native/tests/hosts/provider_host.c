@@ -185,6 +185,8 @@ static void No_password_of_a_URI_reaches_an_error_or_the_log(void) {
       "pkcs11:object=web?pin-value=user:a&password=b",
       "pkcs11:object=web?pin-value=user:%password",
       "pkcs11:object=web?pin-value=other:password",
+      "pkcs11:object=web?pin-source=user:password",
+      "pkcs11:object=web?pin-source=/none,pin-value=user:password",
       "pkcs11:object=web?pin-value=other:a&pin-value=user:password",
   };
   for (size_t i = 0; i < sizeof uris / sizeof *uris; i++) {
@@ -216,6 +218,153 @@ static void A_second_PIN_is_not_served_by_the_first_login(void) {
     CHECK_EQUAL(is_opened, cases[i].opens);
   }
   CHECK(!opens("pkcs11:type=private?pin-value=other:password") && has_error("another PIN"));
+}
+
+static void A_name_with_several_keys_works_only_if_the_user_owns_them_all(void) {
+  static const struct {
+    const char *uri;
+    bool opens;
+  } cases[] = {
+      {"pkcs11:object=own", true},     {"pkcs11:id=own", true},     {"pkcs11:object=own;type=public", true},
+      {"pkcs11:object=shared", false}, {"pkcs11:id=shared", false}, {"pkcs11:object=shared;type=public", false},
+      {"pkcs11:type=private", true},   {"pkcs11:object=", true},
+  };
+  for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+    ERR_clear_error();
+    CHECK_EQUAL(opens(cases[i].uri), cases[i].opens);
+    CHECK_EQUAL(has_error("ambiguous"), !cases[i].opens);
+  }
+}
+
+static void write_text(const char *path, const char *text) {
+  FILE *file = fopen(path, "w");
+  CHECK(file != NULL && fputs(text, file) >= 0 && fclose(file) == 0);
+}
+
+static void The_PIN_of_a_URI_can_be_in_a_file(void) {
+  static const struct {
+    const char *attributes, *content, *error;
+  } cases[] = {
+      {"pin-source=", "user:password", NULL},
+      {"pin-source=file:", "user:password\n", NULL},
+      {"pin-source=file://", "user:password\r\nmore", NULL},
+      {"pin-source=", "other:password", "another PIN"},
+      {"pin-source=", "\n", "no PIN"},
+      {"pin-source=/none", "user:password", "no PIN"},
+      {"pin-value=user:password&pin-source=", "user:password", "names no key"},
+  };
+  char path[] = "/tmp/sr-pin-XXXXXX", uri[128];
+  close(mkstemp(path));
+  for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+    write_text(path, cases[i].content);
+    snprintf(uri, sizeof uri, "pkcs11:object=own?%s%s", cases[i].attributes, path);
+    ERR_clear_error();
+    CHECK_EQUAL(opens(uri), cases[i].error == NULL);
+    CHECK(cases[i].error == NULL || has_error(cases[i].error));
+  }
+  unlink(path);
+}
+
+// The content of `cloudhsm-cli key generate-file --encoding legacy-reference-pem`: an ECPrivateKey (RFC 5915) on P-256.
+static long write_ec_reference(uint8_t der[128]) {
+  static const uint8_t head[] = "\x30\x77\x02\x01\x01\x04\x20strongroom-key-1";
+  static const uint8_t curve[] = "\xa0\x0a\x06\x08\x2a\x86\x48\xce\x3d\x03\x01\x07\xa1\x44";
+  enum { END_OF_NUMBER = 39, POINT = 68 };
+  memset(der, 0, 128);
+  memcpy(der, head, sizeof head - 1);
+  der[END_OF_NUMBER - 1] = EC_KEY_OF_HSM;
+  memcpy(der + END_OF_NUMBER, curve, sizeof curve - 1);
+  memcpy(der + END_OF_NUMBER + sizeof curve - 1, known_ec_info + KNOWN_EC_INFO - POINT, POINT);
+  return END_OF_NUMBER + sizeof curve - 1 + POINT;
+}
+
+// The private half of a key in the HSM can't be encoded.
+static void A_reference_in_DER_is_a_key_of_the_HSM(void) {
+  uint8_t der[128];
+  long size = write_ec_reference(der);
+  for (int knows_type = 0; knows_type < 2; knows_type++)
+    for (long length = 0; length <= (long)sizeof der; length++) {
+      const uint8_t *at = der;
+      EVP_PKEY *key =
+          knows_type ? d2i_PrivateKey(EVP_PKEY_EC, NULL, &at, length) : d2i_AutoPrivateKey(NULL, &at, length);
+      CHECK_EQUAL(key != NULL, length >= size);
+      CHECK(key == NULL || (at == der + size && sign(key) && i2d_PrivateKey(key, NULL) <= 0));
+      EVP_PKEY_free(key);
+    }
+  ERR_clear_error();
+}
+
+static void A_reference_in_PEM_is_a_key_of_the_HSM(void) {
+  uint8_t der[128];
+  BIO *file = BIO_new(BIO_s_mem());
+  CHECK(PEM_write_bio(file, "EC PRIVATE KEY", "", der, write_ec_reference(der)) > 0);
+  EVP_PKEY *key = PEM_read_bio_PrivateKey(file, NULL, NULL, NULL);
+  CHECK(key != NULL && sign(key) && i2d_PrivateKey(key, NULL) <= 0);
+  EVP_PKEY_free(key);
+  BIO_free(file);
+  ERR_clear_error();
+}
+
+static void Ordinary_keys_in_DER_still_load(void) {
+  EVP_PKEY *key = EVP_EC_gen("P-256");
+  uint8_t *der = NULL;
+  int size = i2d_PrivateKey(key, &der);
+  PKCS8_PRIV_KEY_INFO *info = EVP_PKEY2PKCS8(key);
+  EVP_PKEY *copies[] = {d2i_PrivateKey(EVP_PKEY_EC, NULL, &(const uint8_t *){der}, size),
+                        d2i_AutoPrivateKey(NULL, &(const uint8_t *){der}, size), EVP_PKCS82PKEY(info)};
+  for (size_t i = 0; i < sizeof copies / sizeof *copies; i++) {
+    CHECK(copies[i] != NULL && EVP_PKEY_eq(copies[i], key) == 1 && i2d_PrivateKey(copies[i], NULL) == size);
+    EVP_PKEY_free(copies[i]);
+  }
+  PKCS8_PRIV_KEY_INFO_free(info);
+  OPENSSL_free(der);
+  EVP_PKEY_free(key);
+}
+
+// As a daemon does, it loads OpenSSL's configuration first. Then it loses its environment and the PIN's file.
+static int run_as_daemon(const char *configuration, const char *pin_file) {
+  CHECK(OSSL_LIB_CTX_load_config(NULL, configuration) == 1);
+  clearenv();
+  unlink(pin_file);
+  EVP_PKEY *key = key_of(EC_KEY_OF_HSM);
+  bool has_signed = sign(key);
+  EVP_PKEY_free(key);
+  ERR_clear_error();
+  return has_signed ? EXIT_SUCCESS : EXIT_FAILURE;
+}
+
+static const char *program;  // under valgrind, /proc/self/exe is valgrind itself
+
+static void The_configuration_and_the_PIN_are_read_when_the_provider_is_loaded(void) {
+  static const struct {
+    const char *variable, *file;
+    bool signs;
+  } cases[] = {
+      {"user:password", "", true},  {"", "user:password\n", true}, {"user:password", "user:wrong", true},
+      {"", "user:wrong", false}, {"", "", false},
+  };
+  char configuration[] = "/tmp/sr-cnf-XXXXXX", pin_file[] = "/tmp/sr-pin-XXXXXX", text[512];
+  close(mkstemp(configuration));
+  close(mkstemp(pin_file));
+  snprintf(text, sizeof text,
+           "openssl_conf = init\n[init]\nproviders = providers\n[providers]\ndefault = usual\ncloudhsm = ours\n"
+           "[usual]\nactivate = 1\n[ours]\nactivate = 1\npin-source = %s\n",
+           pin_file);
+  write_text(configuration, text);
+  for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+    write_text(pin_file, cases[i].file);
+    int status = -1;
+    pid_t child = fork();
+    if (child == 0) {
+      setenv("CLOUDHSM_PIN", cases[i].variable, 1);
+      setenv("OPENSSL_MODULES", getenv("STRONGROOM_TEST_PROVIDERS"), 1);
+      execl(program, program, configuration, pin_file, NULL);
+      _exit(127);
+    }
+    waitpid(child, &status, 0);
+    CHECK(WIFEXITED(status) && WEXITSTATUS(status) == (cases[i].signs ? EXIT_SUCCESS : EXIT_FAILURE));
+  }
+  unlink(configuration);
 }
 
 static void Damaged_files_are_refused(void) {
@@ -313,8 +462,10 @@ static void The_provider_can_be_unloaded_and_loaded_again(void) {
   EVP_PKEY_free(key);
 }
 
-int main(void) {
+int main(int argc, char **argv) {
+  program = argv[0];
   alarm(240);
+  if (argc == 3) return run_as_daemon(argv[1], argv[2]);
   if (getenv("UNDER_VALGRIND") != NULL) signatures = reloads = 2;
   OSSL_PROVIDER_set_default_search_path(NULL, getenv("STRONGROOM_TEST_PROVIDERS"));
   OSSL_PROVIDER *usual = OSSL_PROVIDER_load(NULL, "default");
@@ -329,6 +480,12 @@ int main(void) {
   RUN(A_URI_finds_keys_of_the_HSM);
   RUN(A_second_PIN_is_not_served_by_the_first_login);
   RUN(No_password_of_a_URI_reaches_an_error_or_the_log);
+  RUN(A_name_with_several_keys_works_only_if_the_user_owns_them_all);
+  RUN(The_PIN_of_a_URI_can_be_in_a_file);
+  RUN(A_reference_in_DER_is_a_key_of_the_HSM);
+  RUN(A_reference_in_PEM_is_a_key_of_the_HSM);
+  RUN(Ordinary_keys_in_DER_still_load);
+  RUN(The_configuration_and_the_PIN_are_read_when_the_provider_is_loaded);
   RUN(Damaged_files_are_refused);
   RUN(Signing_is_repeated_when_another_thread_has_logged_in_again);
   RUN(The_encoding_of_the_public_half_can_change_but_not_its_value);

@@ -1,6 +1,7 @@
 // The mock's objects. It stores none: every handle is a key, and only the data that tests check is remembered.
 #include "known_keys.h"
 #include "mock.h"
+#include "strongroom_vendor.h"
 
 // A repeated request gets the key that the first one has created, at any HSM.
 void mock_generate_key(sr_writer *w, struct request *q) {
@@ -31,12 +32,14 @@ void mock_destroy_object(sr_writer *w, struct request *q) {
 }
 
 static void put_attribute(sr_writer *w, uint64_t type, uint64_t key) {
-  bool known = type == CKA_LABEL || type == CKA_WRAP_TEMPLATE || type == CKA_PUBLIC_KEY_INFO;
+  bool known = type == CKA_LABEL || type == CKA_WRAP_TEMPLATE || type == CKA_PUBLIC_KEY_INFO || type == CKA_SR_OWNED;
   sr_put_array(w, 4);
   sr_put_uint(w, type);
   sr_put_uint(w, type == CKA_VALUE ? CKR_ATTRIBUTE_SENSITIVE : known ? CKR_OK : CKR_ATTRIBUTE_TYPE_INVALID);
   if (type == CKA_LABEL) {
     sr_put_bytes(w, (const uint8_t *)"label", 5);
+  } else if (type == CKA_SR_OWNED) {
+    sr_put_bytes(w, &(uint8_t){key <= MOCK_OWNED}, 1);
   } else if (type == CKA_PUBLIC_KEY_INFO && key % 2 == 1) {
     uint8_t info[KNOWN_RSA_INFO];
     known_rsa_info(info);
@@ -106,11 +109,13 @@ void mock_set_attributes(sr_writer *w, struct request *q) {
 void mock_find_objects(sr_writer *w, struct request *q) {
   uint64_t after = 0, limit = 0;
   sr_get_uint(&q->fields, &q->session);
-  bool finds_nothing = memmem(q->fields.data, q->fields.size, "missing", 7) != NULL;
+  uint64_t last = MOCK_FOUND;
+  if (memmem(q->fields.data, q->fields.size, "missing", 7) != NULL) last = 0;
+  if (memmem(q->fields.data, q->fields.size, "own", 3) != NULL) last = MOCK_OWNED;
   mock_skip(&q->fields);
   sr_get_uint(&q->fields, &after);
   sr_get_uint(&q->fields, &limit);
-  uint64_t left = after < MOCK_FOUND && !finds_nothing ? MOCK_FOUND - after : 0, count = left < limit ? left : limit;
+  uint64_t left = after < last ? last - after : 0, count = left < limit ? left : limit;
   mock_begin_reply(w, q, 2, CKR_OK);
   sr_put_array(w, count);
   for (uint64_t i = 1; i <= count; i++) sr_put_uint(w, after + i);

@@ -95,7 +95,10 @@ static void login(sr_writer *w, struct request *q) {
     return;
   }
   if (given.size != strlen(pin) || memcmp(given.data, pin, given.size) != 0) {
-    atomic_fetch_add(&mock_control->wrong_pins, 1);
+    uint64_t sum = 1;
+    for (size_t i = 0; i < given.size; i++) sum = sum * 31 + given.data[i];
+    bool is_repeated = atomic_exchange(&mock_control->last_wrong_pin, sum) == sum;
+    if (!is_repeated || user_type != SR_USER_TYPE_UNATTENDED_USER) atomic_fetch_add(&mock_control->wrong_pins, 1);
     mock_refuse(w, q, CKR_PIN_INCORRECT, "wrong user or password");
     return;
   }

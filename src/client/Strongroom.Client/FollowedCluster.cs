@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.ComponentModel;
+using System.Runtime.Versioning;
 using System.Text;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging;
@@ -101,7 +102,7 @@ public sealed class FollowedCluster
             {
                 if (!OperatingSystem.IsWindows())
                 {
-                    File.SetUnixFileMode(stream.SafeFileHandle, Everyone);
+                    File.SetUnixFileMode(stream.SafeFileHandle, Everyone | WritersOf(Path.GetDirectoryName(Path.GetFullPath(file))!));
                 }
 
                 stream.Write(Encoding.UTF8.GetBytes(text));
@@ -113,6 +114,16 @@ public sealed class FollowedCluster
         {
             File.Delete(draft);
         }
+    }
+
+    // Programs under a seccomp filter can only overwrite the file, so the folder's writers may write it. Without native calls, the file has
+    // the folder's group only if the folder has the setgid bit.
+    [UnsupportedOSPlatform("windows")]
+    private static UnixFileMode WritersOf(string folder)
+    {
+        var mode = File.GetUnixFileMode(folder);
+        var passed = mode.HasFlag(UnixFileMode.SetGroup) ? UnixFileMode.GroupWrite | UnixFileMode.OtherWrite : UnixFileMode.OtherWrite;
+        return mode.HasFlag(UnixFileMode.StickyBit) ? UnixFileMode.None : mode & passed;
     }
 
     // A client that follows the cluster recognises it only by its key, so it needs one.

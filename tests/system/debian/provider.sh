@@ -183,6 +183,17 @@ key_file_forms() { # key_file_forms openssl|engine OPTION…: EC files of this r
     done
 }
 
+der_files() { # the last block of each key file, and ordinary keys
+    local key
+    for key in provider-{ec,rsa,p384}; do
+        tac "$key.key" | sed '/-----BEGIN/q' | tac | grep -v -- ----- | base64 -d >key.der && openssl dgst -sha256 -keyform DER -sign key.der -out signature message &&
+            default dgst -sha256 -verify "$key.pub" -signature signature message || return 1
+    done
+    for key in "rsa -traditional" "pkcs8 -topk8 -nocrypt" "pkcs8 -topk8 -passout pass:secret"; do
+        default $key -in software-rsa.key -outform DER -out key.der && openssl pkey -inform DER -in key.der -passin pass:secret | cmp - software-rsa.key || return 1
+    done
+}
+
 without_provider() {
     local key
     for key in "${keys[@]}" provider-p521; do
@@ -228,6 +239,7 @@ uris() {
     openssl req -new -key 'pkcs11:token=hsm1;object=provider-ec;type=private' -subj /CN=uri -out uri.csr && default req -in uri.csr -verify -noout &&
         openssl pkey -pubin -in 'pkcs11:object=provider-ec;type=public' -pubout | cmp - provider-ec.pub &&
         env -u CLOUDHSM_PIN openssl dgst -sha256 -sign "pkcs11:id=%70%72%6f%76%69%64%65%72%2d%65%63?pin-value=${CLOUDHSM_PIN//:/%3A}" -out signature message && default dgst -sha256 -verify provider-ec.pub -signature signature message &&
+        echo "$CLOUDHSM_PIN" >pin && env -u CLOUDHSM_PIN openssl pkey -in "pkcs11:object=provider-ec?pin-source=$work/pin" -pubout | cmp - provider-ec.pub &&
         refuses openssl pkey -in 'pkcs11:object=there-is-no-such-key' -noout && refuses openssl pkey -in 'pkcs11:object=provider-ec;slot=1' -noout
 }
 
@@ -258,6 +270,7 @@ for order in "default cloudhsm" "cloudhsm default"; do
     check "$order: keys work with the default property fips=yes" sign_with_fips_property
     check "$order: ECDH" agree
     check "$order: keys in files" ordinary_keys
+    check "$order: key files in DER" der_files
     check "$order: PKCS#11 URIs" uris
     check "$order: a key loads while the HSM is down" start_without_hsm
     # system.sh installs these programs in only one system.

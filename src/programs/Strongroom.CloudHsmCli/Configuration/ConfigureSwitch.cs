@@ -7,7 +7,7 @@ namespace Strongroom.CloudHsmCli.Configuration;
 /// - a key is checked at every use;
 /// - certificates are always stored;
 /// - the cluster's mode decides which hashes can be signed.
-/// The last four pairs change how a library works. CloudHSM has only the last pair.
+/// The last five pairs change how a library works. CloudHSM has only the last pair.
 /// </summary>
 /// <param name="Name">The name without "enable" and "disable".</param>
 /// <param name="Setting">The name of the setting in the file, under "options".</param>
@@ -64,6 +64,13 @@ internal sealed record ConfigureSwitch(string Name, string Setting, bool Enabled
             "enable_zero_gcm_iv",
             true,
             "use an AES-GCM IV of 12 zero bytes as it is (default: the HSM generates an IV and returns it in that buffer). Only for programs whose keys encrypt a single message",
+            OnlyFor: [Component.Pkcs11]
+        ),
+        new(
+            "removable-slot",
+            "enable_removable_slot",
+            true,
+            "report the slot as removable, for programs that look only for smart cards, such as SSSD",
             OnlyFor: [Component.Pkcs11]
         ),
         new(

@@ -92,6 +92,25 @@ public sealed class FollowingTests(TestHsm hsm) : IClassFixture<TestHsm>, IDispo
         await Assert.ThrowsAsync<HsmNotTrustedException>(() => UseAsync(running));
     }
 
+    [Theory]
+    [InlineData("755", "644")]
+    [InlineData("775", "644")]
+    [InlineData("2775", "664")]
+    [InlineData("1777", "644")]
+    public async Task Stored_file_is_writable_for_the_group_that_it_inherits(string folderMode, string fileMode)
+    {
+        var folder = Directory.CreateDirectory(_folder.File("client"));
+        folder.UnixFileMode = (UnixFileMode)Convert.ToInt32(folderMode, 8);
+        var learned = Path.Combine(folder.FullName, "learned.json");
+        Configure(hsm.KeySha256, learned);
+        await AnnounceAsync();
+
+        await UseAsync();
+        await hsm.ExchangeKeyAsync();
+
+        Assert.Equal(fileMode, Convert.ToString((int)File.GetUnixFileMode(learned), 8));
+    }
+
     [Fact]
     public async Task Program_that_cannot_write_follows_until_it_ends()
     {
