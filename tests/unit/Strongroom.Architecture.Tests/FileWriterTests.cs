@@ -27,7 +27,7 @@ public sealed partial class FileWriterTests
         "RootKeyCopies RestoredKmsFolder ServerFolders TrialHsmFolder SettingsInBackups StoresInBackups Transfers",
         // Files for people and for clients.
         "AdminApprovals ApplicationEnvironment Applications ApprovalKeyFile CeremonyRoots ClientConfiguration ClusterAdmins",
-        "CustomerAuthority EndpointEnvironment InitAnswers KmipClientFolder NewAdminFiles SentFile ShellEnvironment UnfinishedRoots",
+        "CustomerAuthority EndpointEnvironment InitAnswers KmipClientFolder MachineDefault NewAdminFiles SentFile ShellEnvironment UnfinishedRoots",
         "HostAdmission AuthorityKeyFile BundleFiles ClientFolder CustomerFolder ExampleFolder SeededKeysFile CeremonyFolder CeremonyPreparation",
         // Repairs and checks that this machine's KMS server has begun. Commands use its socket.
         "DamagedRecords KeyCheck OlderRecords SetAsideRecords",

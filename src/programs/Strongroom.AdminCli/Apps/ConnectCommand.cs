@@ -1,4 +1,5 @@
 using Strongroom.Deployment.Clients.Bundles;
+using Strongroom.Deployment.Disk.Clients;
 
 namespace Strongroom.AdminCli.Apps;
 
@@ -14,6 +15,12 @@ internal static class ConnectCommand
         HelpName = "FOLDER",
     };
 
+    private static readonly Option<bool> SetDefault = new("--set-default")
+    {
+        Description =
+            $"also use this cluster in programs that don't get the variables of DIR/env, such as daemons: write links into {MachineDefault.UsualFolder}",
+    };
+
     public static Command Create()
     {
         var command = CommandLineOptions.Command(
@@ -21,7 +28,7 @@ internal static class ConnectCommand
             "On a client: check an application's bundle, and write DIR/env for PKCS#11, cloudhsm-cli and AWS's clients. Programs in use then follow planned changes of the cluster. After a theft, or if the bundle is stale, repeat it with --update-from.",
             "strongroom connect web.bundle --dir /etc/strongroom/web",
             RunAsync,
-            [Folder, .. BundleOptions.All]
+            [Folder, SetDefault, .. BundleOptions.All]
         );
         command.Add(File);
         return command;
@@ -50,6 +57,12 @@ internal static class ConnectCommand
         else if (bundle.Endpoint is not null)
         {
             Screen.Line($"AWS's clients will use {bundle.Endpoint}.{(bundle.AccessKeyId is null ? "" : " It accepts the access key.")}");
+        }
+
+        if (parsed.GetValue(SetDefault))
+        {
+            new MachineDefault().Set(layout);
+            Screen.Line($"It is now this machine's default. A daemon's user must be able to read {layout.Client}.");
         }
 
         Screen.Command($". {ShellWord.Quote(layout.EnvironmentFile)}");

@@ -1,0 +1,53 @@
+namespace Strongroom.Deployment.Disk.Clients;
+
+/// <summary>The files that clients read if no variable names their configuration. They are links, so a repeated `connect` updates them too.</summary>
+/// <param name="folder">Only tests choose another folder.</param>
+public sealed class MachineDefault(string folder = MachineDefault.UsualFolder)
+{
+    public const string UsualFolder = "/opt/cloudhsm/etc";
+
+    private const UnixFileMode Searchable =
+        PrivateFile.OwnerOnlyDirectory | UnixFileMode.GroupRead | UnixFileMode.GroupExecute | UnixFileMode.OtherRead | UnixFileMode.OtherExecute;
+
+    private static readonly string[] Clients = ["pkcs11", "openssl-provider", "dyn", "jce", "cli"];
+
+    private IEnumerable<string> Files => Clients.Select(client => Path.Combine(folder, $"cloudhsm-{client}.cfg"));
+
+    /// <summary>Makes the configuration in DIR/client the default of all clients. It replaces links, but no files.</summary>
+    public void Set(Layout layout)
+    {
+        if (Files.Where(file => new FileInfo(file) is { Exists: true, LinkTarget: null }).ToArray() is [_, ..] written)
+        {
+            throw new RefusalException(
+                $"This machine already has a default configuration: {string.Join(", ", written)}.",
+                "Move these files away, and repeat the command."
+            );
+        }
+
+        try
+        {
+            CreateFolder(folder);
+            foreach (var file in Files)
+            {
+                var draft = $"{file}.new";
+                File.Delete(draft);
+                File.CreateSymbolicLink(draft, ClientConfiguration.PathIn(layout));
+                DurableFile.Rename(draft, file);
+            }
+        }
+        catch (UnauthorizedAccessException denied)
+        {
+            throw new RefusalException($"Can't write the default configuration into {folder}: permission denied.", "Repeat the command as root.", denied);
+        }
+    }
+
+    // Daemons run as other users, so root's umask must not close the new folders.
+    private static void CreateFolder(string path)
+    {
+        if (!Directory.Exists(path))
+        {
+            CreateFolder(Path.GetDirectoryName(path)!);
+            Directory.CreateDirectory(path).UnixFileMode = Searchable;
+        }
+    }
+}
