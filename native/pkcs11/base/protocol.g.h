@@ -1007,7 +1007,7 @@ typedef struct sr_set_attributes_reply {
 bool sr_write_set_attributes(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_set_attributes_request *r);
 bool sr_read_set_attributes(sr_reader *r, sr_arena *a, sr_set_attributes_reply *out);
 
-/* Returns one page of the objects that match, ordered by handle. */
+/* Returns one page of the objects that match, ordered by handle. In a search by label or id, the user's own objects come first, and hide unshared ones. */
 typedef struct sr_find_objects_request {
     uint64_t session; /* session id */
     struct { const struct sr_attribute *items; size_t count; bool present; } template;

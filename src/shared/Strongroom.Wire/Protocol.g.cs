@@ -2509,7 +2509,7 @@ public readonly record struct SetAttributesReply() : IWireFields<SetAttributesRe
     }
 }
 
-/// <summary>Returns one page of the objects that match, ordered by handle.</summary>
+/// <summary>Returns one page of the objects that match, ordered by handle. In a search by label or id, the user's own objects come first, and hide unshared ones.</summary>
 /// <param name="Session">session id</param>
 /// <param name="After">0, or the last handle of the previous page</param>
 /// <param name="Limit">at most 4096</param>

@@ -1,12 +1,16 @@
 using Strongroom.Files;
+using Strongroom.Hsm.Authorization;
 using Strongroom.Hsm.Sessions;
 
 namespace Strongroom.Hsm.Lookup;
 
-/// <summary>C_FindObjects. Returns pages of the objects that match a query and that the caller may see, ordered by handle.</summary>
+/// <summary>
+/// Finds the objects that match a query and that the caller may see. Programs take the first match of a label or id, and any user can
+/// choose any label. So in a search by name, the caller's own objects come first, and hide other users' public objects.
+/// </summary>
 internal sealed class Finder(TokenObjects objects, Logins logins)
 {
-    /// <summary>Returns one page.</summary>
+    /// <summary>Returns one page of C_FindObjects. Own objects and the others are each ordered by handle.</summary>
     /// <param name="query">Attributes with the values that the objects must have. Empty: all objects.</param>
     /// <param name="after">None, or the last handle of the previous page.</param>
     /// <param name="limit">1 to 4096.</param>
@@ -14,7 +18,9 @@ internal sealed class Finder(TokenObjects objects, Logins logins)
     public FindPage Find(CallingInstance caller, Template query, ObjectHandle after, int limit, KeyType[]? keyTypes = null)
     {
         limit = Math.Clamp(limit, 1, ClusterLimits.MaxSearchPage);
-        List<ObjectHandle> found = Find(caller, query, item => IsShown(item, keyTypes) && OpenAttributes.Match(item, query), after, limit + 1);
+        Login? login = logins.Current(caller);
+        var search = new Search(caller, login, query, item => IsShown(item, keyTypes) && OpenAttributes.Match(item, query));
+        List<ObjectHandle> found = HasOwnNamesake(search) ? FindOwnFirst(search, after, limit + 1) : Find(search, after, limit + 1);
         bool more = found.Count > limit;
         return new FindPage(more ? found.GetRange(0, limit) : found, more);
     }
@@ -25,15 +31,41 @@ internal sealed class Finder(TokenObjects objects, Logins logins)
     /// <param name="limit">Number of objects to return, if there are enough. The result can have more.</param>
     public List<ObjectHandle> Find(CallingInstance caller, Template narrow, Predicate<HsmObject> matches, ObjectHandle after, int limit)
     {
+        var search = new Search(caller, logins.Current(caller), narrow, matches);
+        return Find(HasOwnNamesake(search) ? search.Where(item => search.IsOwn(item) || search.IsShared(item)) : search, after, limit);
+    }
+
+    private static bool Names(Template query, AttributeType type) => query.TryGet(type, out ReadOnlyMemory<byte> value) && !value.IsEmpty;
+
+    private bool HasOwnNamesake(Search search) =>
+        search.Login is { Role: Role.CryptoUser }
+        && (Names(search.Narrow, AttributeType.Label) || Names(search.Narrow, AttributeType.Id))
+        && Find(search.Where(search.IsOwn), ObjectHandle.None, limit: 1).Count > 0;
+
+    // If the last object of the previous page is gone, it counts as an own one. So a shared object may be repeated, but none is skipped.
+    private List<ObjectHandle> FindOwnFirst(Search search, ObjectHandle after, int limit)
+    {
+        Search shared = search.Where(item => !search.IsOwn(item) && search.IsShared(item));
+        if (objects.TryGet(after, out HsmObject? last) && !search.IsOwn(last) && search.IsShared(last))
+        {
+            return Find(shared, after, limit);
+        }
+
+        List<ObjectHandle> own = Find(search.Where(search.IsOwn), after, limit);
+        return own.Count >= limit ? own : [.. own, .. Find(shared, ObjectHandle.None, limit)];
+    }
+
+    private List<ObjectHandle> Find(Search search, ObjectHandle after, int limit)
+    {
         var found = new List<ObjectHandle>();
-        Login? login = logins.Current(caller);
+        (CallingInstance caller, Login? login, Template narrow, Predicate<HsmObject> matches) = search;
         foreach (ObjectIndex index in IndexesFor(login))
         {
             Collect(index, narrow, matches, after, limit, found, (ObjectHandle handle, out HsmObject? item) => objects.TryGet(handle, out item));
         }
 
         Collect(caller.Objects.Index, narrow, matches, after, limit, found, (ObjectHandle handle, out HsmObject? item) =>
-            caller.Objects.TryGet(handle, out item) && Authorization.Standings.Of(login, item) != Authorization.Standing.None
+            caller.Objects.TryGet(handle, out item) && Standings.Of(login, item) != Standing.None
         );
 
         found.Sort();
@@ -82,7 +114,7 @@ internal sealed class Finder(TokenObjects objects, Logins logins)
     private IEnumerable<ObjectIndex> IndexesFor(Login? login) =>
         login?.Role switch
         {
-            Role.Admin or Role.Auditor when Authorization.Permissions.Check(login, Authorization.Permission.ListAllObjects).IsOk => objects.All(),
+            Role.Admin or Role.Auditor when Permissions.Check(login, Permission.ListAllObjects).IsOk => objects.All(),
             Role.CryptoUser => Present(
                 new Viewer(Viewer.Kind.Everyone),
                 new Viewer(Viewer.Kind.CryptoUsers),
@@ -101,5 +133,15 @@ internal sealed class Finder(TokenObjects objects, Logins logins)
                 yield return index;
             }
         }
+    }
+
+    private sealed record Search(CallingInstance Caller, Login? Login, Template Narrow, Predicate<HsmObject> Matches)
+    {
+        public Search Where(Predicate<HsmObject> condition) => this with { Matches = item => condition(item) && Matches(item) };
+
+        public bool IsOwn(HsmObject item) => Standings.Of(Login, item) == Standing.Owner;
+
+        // The standing of a public key does not show whether it is shared too.
+        public bool IsShared(HsmObject item) => Login is not null && item.SharedWith.Contains(Login.User);
     }
 }

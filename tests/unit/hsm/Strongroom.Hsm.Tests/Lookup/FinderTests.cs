@@ -77,10 +77,9 @@ public sealed class FinderTests
             var clock = new Clock(TimeProvider.System, BootClock.System);
             var state = new ClusterView(clock);
             state.Users.Put(new UserRecord(new UserId(1), "user", Role.CryptoUser, default, 1));
-            var objects = new TokenObjects();
             for (int key = 0; key < keys; key++)
             {
-                objects.Put(
+                Objects.Put(
                     new HsmObject
                     {
                         Handle = new ObjectHandle((ulong)key * 2654435761 % 4294967296 + 1),
@@ -96,11 +95,13 @@ public sealed class FinderTests
             }
 
             var logins = new Logins(state, clock, _ => { }, _ => { });
-            Finder = new Finder(objects, logins);
+            Finder = new Finder(Objects, logins);
             Logins.Begin(Caller, new Login(new UserId(1), "user", Role.CryptoUser, 1, default));
         }
 
         public Finder Finder { get; }
+
+        public TokenObjects Objects { get; } = new();
 
         public CallingInstance Caller { get; } = new(default, new Budget());
 
