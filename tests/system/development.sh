@@ -50,6 +50,16 @@ published_port() {
     return $code
 }
 
+# MongoDB's drivers always use TLS. socat passes the last client's ClientHello on in parts.
+serves_https() {
+    local key
+    manual "Connect with HTTPS" && key=$(unsigned CreateKey | jq -r .KeyMetadata.Arn) &&
+        AWS_ACCESS_KEY_ID=test AWS_SECRET_ACCESS_KEY=test MONGOCRYPT_CA=ca.crt \
+            /usr/bin/python3 "$root/tests/support/clients/mongocrypt.py" 127.0.0.1:4566 us-east-1 "$key" || return
+    socat -b 100 TCP-LISTEN:4567,bind=127.0.0.1 TCP:127.0.0.1:4566,nodelay &
+    curl -fsS --retry 60 --retry-delay 1 --retry-connrefused --cacert ca.crt https://localhost:4567/_strongroom/health && wait $!
+}
+
 roles() {
     local id secret token
     echo '{"Statement":{"Effect":"Allow","Principal":{"AWS":"000000000000"},"Action":"sts:AssumeRole"}}' >trust.json
@@ -139,11 +149,13 @@ check "it can't be a key partner" eval 'echo password >password && refused "deve
 check "the lines for SoftHSM's users work" manual "From SoftHSM"
 check "the lines for LocalStack's users work" manual "From LocalStack"
 check "the HSM works through a published port" published_port
+check "the same port serves HTTPS" serves_https
 check "the session of a role is checked" roles
 check "the CloudHSM API creates clusters" new_cluster
 check "wrong requests are refused" wrong_requests
 check "a killed HSM is started again" eval 'pkill -KILL -P "$pid" && eventually "strongroom status --dir $dir | grep -w active && curl -fs $url/_strongroom/health"'
 check "the paths for tests work, and a reset keeps other files" eval 'touch "$dir/mine" && manual "Control it" && unsigned ListKeys | grep -F "[]" && ls "$dir/mine"'
+check "HTTPS has the certificate of the new cluster" manual "Connect with HTTPS"
 check "Ctrl-C removes everything" eval 'cp "$dir/development.json" marker && stop && [ ! -e "$dir" ]'
 check "SIGTERM reaches the command" eval 'strongroom dev -- sh -c "kill \$PPID; exec sleep 600"; [ $? = 143 ]'
 check "a project for local-kms works" local_kms

@@ -32,6 +32,9 @@ internal static partial class Log
     [LoggerMessage(1031, LogLevel.Warning, "a setting is not the same on all machines: {Cause}")]
     public static partial void SettingNotShared(this ILogger log, string cause);
 
+    [LoggerMessage(1032, LogLevel.Warning, "the TLS handshake with {Client} failed: {Cause}")]
+    public static partial void HandshakeFailed(this ILogger log, System.Net.EndPoint? client, string cause);
+
     [LoggerMessage(4, LogLevel.Error, "the console's call {Api}:{Operation} failed")]
     public static partial void CallFailed(this ILogger log, Exception failure, string api, string operation);
 }

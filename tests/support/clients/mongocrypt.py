@@ -1,6 +1,6 @@
 """MongoDB's client-side field level encryption, without MongoDB: libmongocrypt hands out requests for the key server, and this sends them.
 
-    mongocrypt.py HOST:PORT REGION KEY-ARN       the access key is in AWS's variables
+    mongocrypt.py HOST:PORT REGION KEY-ARN       the access key is in AWS's variables. With $MONGOCRYPT_CA, it uses TLS
     mongocrypt.py HOST:PORT kmip FOLDER          the folder of `strongroom kmip create-client`
 """
 import ctypes
@@ -56,7 +56,8 @@ def connect():
     host, port = ENDPOINT.decode().split(":")
     connection = socket.create_connection((host, int(port)))
     if not USES_KMIP:
-        return connection
+        ca = os.environ.get("MONGOCRYPT_CA")
+        return ssl.create_default_context(cafile=ca).wrap_socket(connection, server_hostname=host) if ca else connection
     tls = ssl.create_default_context(cafile=KEY + b"/ca.crt")
     tls.load_cert_chain(KEY + b"/client.pem")
     return tls.wrap_socket(connection, server_hostname=host)

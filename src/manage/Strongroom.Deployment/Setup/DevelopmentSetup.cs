@@ -51,7 +51,7 @@ public sealed class DevelopmentSetup(Layout layout, IPEndPoint endpoint, TimePro
 
         var (files, clusters) = (new EndpointFiles(Layout), new ClusterControl(Layout));
         files.Write((files.Read() ?? throw EndpointFiles.Missing(Layout)) with { Address = endpoint.Address.ToString(), Port = endpoint.Port });
-        EndpointEnvironment.Write(Layout);
+        new EndpointSetup(Layout, time).AddNames(["localhost", IPAddress.Loopback.ToString(), endpoint.Address.ToString()]);
         var cluster = clusters.Find(new KmsFiles(Layout).Require().Cluster);
         await Task.WhenAll(clusters.Hsms(cluster).Select(hsm => StartAsync(_provisioner, hsm, cancel)));
         return cluster;

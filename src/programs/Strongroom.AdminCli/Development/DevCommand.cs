@@ -64,7 +64,7 @@ internal static class DevCommand
     {
         var command = CommandLineOptions.Command(
             "dev",
-            "Run a KMS and an HSM for tests, until Ctrl-C. It uses plain HTTP, and every unknown access key is the admin. Each option with a value has a variable, such as STRONGROOM_DEV_PORT.",
+            "Run a KMS and an HSM for tests, until Ctrl-C. Its port serves HTTP and HTTPS, and every unknown access key is the admin. Each option with a value has a variable, such as STRONGROOM_DEV_PORT.",
             "strongroom dev -- pytest",
             RunAsync,
             Port,

@@ -45,7 +45,7 @@ public sealed class TlsServer
 
     /// <summary>Does the handshake and serves the connection.</summary>
     /// <param name="failed">Gets the cause of a failed handshake. It is not called for a client that only disconnects.</param>
-    internal async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next, Action<ConnectionContext, string> failed)
+    public async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next, Action<ConnectionContext, string> failed)
     {
         var socket = connection.Features.GetRequiredFeature<IConnectionSocketFeature>().Socket;
         var network = connection.Transport = new Pipes(connection.Transport.Input, new DirectSender(socket, connection.Transport.Output));

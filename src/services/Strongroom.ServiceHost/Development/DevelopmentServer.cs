@@ -29,8 +29,8 @@ public sealed class DevelopmentServer(DevelopmentFolder folder, Seed? seed)
         var bound = (IPEndPoint)socket.LocalEndPoint!;
         var local = address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any) ? new IPEndPoint(IPAddress.Loopback, bound.Port) : bound;
         var unknown = new UnknownCallers(EndpointFiles.Administrator, DevelopmentRecord.Read(folder.Layout).Region);
-        var relay = new HsmRelay(folder.Layout, () => _period.Started.Task);
-        await using var web = WebServer.Create(bound, null, AnswerAsync, loggers, socket, relay.AcceptAsync);
+        var port = new SharedPort(folder.Layout, () => _period.Started.Task, loggers.CreateLogger("api"));
+        await using var web = WebServer.Create(bound, null, AnswerAsync, loggers, socket, port.AcceptAsync);
         await web.StartAsync(stop);
         try
         {
