@@ -116,8 +116,8 @@ public sealed class FollowedCluster
         }
     }
 
-    // Programs under a seccomp filter can only overwrite the file, so the folder's writers may write it. Without native calls, the file has
-    // the folder's group only if the folder has the setgid bit.
+    // Programs under a seccomp filter can only overwrite the file, so the folder's writers may write it. Without native
+    // calls, the file has the folder's group only if the folder has the setgid bit.
     [UnsupportedOSPlatform("windows")]
     private static UnixFileMode WritersOf(string folder)
     {

@@ -15,9 +15,13 @@ internal sealed class LoginThrottle(BootClock boot, TimeProvider clock)
     private readonly Dictionary<string, Source> _sources = [];
     private readonly Dictionary<(string Address, string User), Turn> _turns = [];
 
-    /// <summary>Runs an attempt after the delays of earlier attempts for the same user. Delays the answer if the password was wrong.</summary>
+    /// <summary>
+    /// Runs an attempt after the delays of earlier attempts for the same user. Delays the answer if the password was
+    /// wrong.
+    /// </summary>
     /// <param name="address">The address of the client. Empty if there is none; then the attempt is not delayed.</param>
-    /// <param name="tag">The tag of the attempt (<see cref="LoginAttempts"/>); 0 if it has none. A repeated attempt causes no delay.</param>
+    /// <param name="tag">The tag of the attempt (<see cref="LoginAttempts"/>); 0 if it has none. A repeated attempt
+    /// causes no delay.</param>
     /// <param name="attempt">Checks the password.</param>
     public async ValueTask<Outcome<UserRecord>> TryAsync(
         string address,
@@ -162,7 +166,8 @@ internal sealed class LoginThrottle(BootClock boot, TimeProvider clock)
 
     private sealed class Turn
     {
-        // A server's workers can use all of the HSM's capacity for passwords, but other users don't wait behind all of them.
+        // A server's workers can use all of the HSM's capacity for passwords, but other users don't wait behind all of
+        // them.
         public SemaphoreSlim Gate { get; } = new(PasswordHash.AtATime);
 
         // The delay of the last wrong password. Attempts inside the gate write and read it.

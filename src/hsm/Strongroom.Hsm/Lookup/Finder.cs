@@ -5,8 +5,9 @@ using Strongroom.Hsm.Sessions;
 namespace Strongroom.Hsm.Lookup;
 
 /// <summary>
-/// Finds the objects that match a query and that the caller may see. Programs take the first match of a label or id, and any user can
-/// choose any label. So in a search by name, the caller's own objects come first, and hide other users' public objects.
+/// Finds the objects that match a query and that the caller may see. Programs take the first match of a label or id,
+/// and any user can choose any label. So in a search by name, the caller's own objects come first, and hide other
+/// users' public objects.
 /// </summary>
 internal sealed class Finder(TokenObjects objects, Logins logins)
 {
@@ -42,7 +43,8 @@ internal sealed class Finder(TokenObjects objects, Logins logins)
         && (Names(search.Narrow, AttributeType.Label) || Names(search.Narrow, AttributeType.Id))
         && Find(search.Where(search.IsOwn), ObjectHandle.None, limit: 1).Count > 0;
 
-    // If the last object of the previous page is gone, it counts as an own one. So a shared object may be repeated, but none is skipped.
+    // If the last object of the previous page is gone, it counts as an own one. So a shared object may be repeated, but
+    // none is skipped.
     private List<ObjectHandle> FindOwnFirst(Search search, ObjectHandle after, int limit)
     {
         Search shared = search.Where(item => !search.IsOwn(item) && search.IsShared(item));

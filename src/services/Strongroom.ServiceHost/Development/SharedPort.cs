@@ -11,7 +11,10 @@ using Strongroom.Wire;
 
 namespace Strongroom.ServiceHost.Development;
 
-/// <summary>Serves HTTP, HTTPS and the HSM's protocol on one port. So one published port of a container is enough for all clients.</summary>
+/// <summary>
+/// Serves HTTP, HTTPS and the HSM's protocol on one port. So one published port of a container is enough for all
+/// clients.
+/// </summary>
 /// <param name="started">Waits until the deployment serves.</param>
 internal sealed class SharedPort(Layout layout, Func<Task> started, ILogger log)
 {

@@ -1,6 +1,9 @@
 namespace Strongroom.Deployment.Disk.Clients;
 
-/// <summary>The files that clients read if no variable names their configuration. They are links, so a repeated `connect` updates them too.</summary>
+/// <summary>
+/// The files that clients read if no variable names their configuration. They are links, so a repeated `connect`
+/// updates them too.
+/// </summary>
 /// <param name="folder">Only tests choose another folder.</param>
 public sealed class MachineDefault(string folder = MachineDefault.UsualFolder)
 {
@@ -13,7 +16,9 @@ public sealed class MachineDefault(string folder = MachineDefault.UsualFolder)
 
     private IEnumerable<string> Files => Clients.Select(client => Path.Combine(folder, $"cloudhsm-{client}.cfg"));
 
-    /// <summary>Makes the configuration in DIR/client the default of all clients. It replaces links, but no files.</summary>
+    /// <summary>
+    /// Makes the configuration in DIR/client the default of all clients. It replaces links, but no files.
+    /// </summary>
     public void Set(Layout layout)
     {
         if (Files.Where(file => new FileInfo(file) is { Exists: true, LinkTarget: null }).ToArray() is [_, ..] written)

@@ -4,7 +4,9 @@ using Strongroom.Hsm.Tests.Cluster;
 
 namespace Strongroom.Hsm.Tests.Lookup;
 
-/// <summary>Searches among objects of two users with the same labels and ids. The other user's objects have the lowest handles.</summary>
+/// <summary>
+/// Searches among objects of two users with the same labels and ids. The other user's objects have the lowest handles.
+/// </summary>
 public sealed class NamesakeTests
 {
     private static readonly UserId Caller = new(1);
