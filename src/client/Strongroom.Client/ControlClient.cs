@@ -262,6 +262,10 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
     public Task<ListDeparturesReply> ListDeparturesAsync(CancellationToken cancel = default) =>
         CallAsync<ListDeparturesRequest, ListDeparturesReply>(new(), cancel);
 
+    /// <summary>Checks the result of <see cref="HsmClient.SignReading"/>.</summary>
+    public Task<PermitReadingReply> PermitReadingAsync(PermitReadingRequest request, CancellationToken cancel = default) =>
+        CallAsync<PermitReadingRequest, PermitReadingReply>(request, cancel);
+
     /// <summary>Enrols a KMS server. With an empty key, withdraws it and orders a new metadata key.</summary>
     /// <returns>The oldest epoch whose metadata key no withdrawn server knows.</returns>
     public async Task<ulong> ChangeKmsServerAsync(string name, ReadOnlyMemory<byte> publicKey, WireAdminWord[] words, CancellationToken cancel = default) =>

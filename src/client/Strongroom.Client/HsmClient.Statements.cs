@@ -1,3 +1,6 @@
+using System.Text;
+using Strongroom.Wire;
+
 namespace Strongroom.Client;
 
 public sealed partial class HsmClient
@@ -11,4 +14,12 @@ public sealed partial class HsmClient
     /// answer a challenge of an HSM.
     /// </summary>
     public byte[] SignStatement(ReadOnlySpan<byte> document) => _pool.Connector.InstanceKey.Sign([.. "strongroom instance statement v1\n"u8, .. document]);
+
+    /// <summary>Signs a question about the logs, so that a machine's HSM can tell its servers which login has asked.</summary>
+    /// <exception cref="InvalidOperationException">The instance is not logged in.</exception>
+    public PermitReadingRequest SignReading(string question)
+    {
+        var ticket = _pool.Connector.Login.Ticket ?? throw new InvalidOperationException("The instance is not logged in.");
+        return new(InstancePublicKey, ticket.Bytes, question, _pool.Connector.InstanceKey.Sign(Encoding.UTF8.GetBytes($"strongroom reading v1\n{question}")));
+    }
 }

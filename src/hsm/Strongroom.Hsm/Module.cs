@@ -85,7 +85,7 @@ public sealed partial class Module : IAsyncDisposable
         );
         Mtls = new MtlsRequests(parts.State, parts.Journal, parts.Logins, parts.Gate, parts.Mtls);
         Renewals = new RenewalRequests(parts.Options.Cluster, parts.AdminCredentials, parts.Mtls, parts.Journal);
-        Audit = new AuditRequests(parts.Options.Cluster, parts.Mode, parts.State, parts.Log, parts.Journal, parts.Logins);
+        Audit = new AuditRequests(parts.Options.Cluster, parts.Mode, parts.State, parts.Log, parts.Journal, parts.Logins, parts.Tickets);
         Probe = new KeyProbe(Audit, parts.Options.Clock);
         Membership = new MembershipRequests(parts.Options, parts.State, parts.Committer, parts.AdminCredentials, parts.Journal);
         Zeroization = new ZeroizationRequests(parts.Options, parts.Committer, parts.Journal, parts.Gate, Membership);

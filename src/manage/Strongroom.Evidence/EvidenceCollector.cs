@@ -1,11 +1,13 @@
 using Strongroom.Audit.Reading;
 using Strongroom.Aws.Clients;
 using Strongroom.Client;
+using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Rules;
 using Strongroom.Deployment.Servers.Trail.Reading;
+using Strongroom.Deployment.Servers.Trail.Remote;
 using Strongroom.Evidence.Output;
 using Strongroom.Evidence.Sections;
 using Strongroom.Trail;
@@ -13,11 +15,10 @@ using Strongroom.Trail;
 namespace Strongroom.Evidence;
 
 /// <summary>Collects the evidence of one cluster, and writes it to a signed folder.</summary>
-/// <param name="layout">Null on a computer without the deployment. The evidence then has only what the HSMs and the KMS answer.</param>
+/// <param name="layout">Null on a computer without the deployment. A machine behind <see cref="Endpoint"/> then sends its part.</param>
 public sealed class EvidenceCollector(Layout? layout, string cluster, TimeProvider time)
 {
-    private const string WithoutDeployment =
-        "The command did not run on a machine of the cluster. So it has not read the trails, the machines' health, or the deployment's own rules for keys.";
+    private const string WithoutMachine = "The trails, the machines' health and the deployment's own rules for keys were not read.";
 
     /// <summary>The start of the <see cref="Period"/>, as the user wrote it. Null: the beginning of the logs.</summary>
     public string? Since { get; init; }
@@ -25,7 +26,11 @@ public sealed class EvidenceCollector(Layout? layout, string cluster, TimeProvid
     /// <summary>The end of the <see cref="Period"/>, as the user wrote it. Null: now.</summary>
     public string? Until { get; init; }
 
-    public required KeyRuleFile Rules { get; init; }
+    /// <summary>Null: the rules that the machine behind <see cref="Endpoint"/> sends.</summary>
+    public required KeyRuleFile? Rules { get; init; }
+
+    /// <summary>The deployment's endpoint and its CAs in PEM. It is used only on a computer without the deployment.</summary>
+    public (Uri Url, string? Authorities)? Endpoint { get; init; }
 
     public required HealthReader? Health { get; init; }
 
@@ -49,18 +54,23 @@ public sealed class EvidenceCollector(Layout? layout, string cluster, TimeProvid
             .. layout is null ? [] : StoredLog.OfRemovedHsms(layout, cluster).Concat(StoredLog.OfBackupTests(layout, cluster)),
         ];
         using var folder = new EvidenceFolder(path);
-        var findings = Health is null ? null : (await Health.ReadAsync(cancel)).Diagnose();
         await using var admin = await logIn();
+        using var remote = layout is null && Endpoint is var (url, authorities) ? new RemoteControlPlane(url, authorities, admin) : null;
 
         // The logs are copied last, so that they contain the creation of every key and user that was seen.
-        List<string> gaps = layout is null ? [WithoutDeployment] : [];
+        List<string> gaps = [];
         var state = await PresentState.ReadAsync(admin, cluster, Kms, gaps, time, cancel);
         var period = Period.Parse(Since, Until, state.Time);
-        var calls =
-            layout is not null && new KmsFiles(layout).Read()?.Cluster == cluster ? await FetchCallsAsync(layout, state.Time - period.Until, cancel) : null;
-        var archive = layout is null ? AuditArchive.OfClient() : await ArchivedAuditLogs.ListAsync(layout, cluster, cancel);
+        var (machine, archive, rules) = layout is null
+            ? await AskMachineAsync(remote, period, folder.Draft, gaps, cancel)
+            : (
+                await MachineEvidence.CollectAsync(layout, cluster, period, Health, folder.Draft, time, cancel),
+                await ArchivedAuditLogs.ListAsync(layout, cluster, cancel),
+                null
+            );
+        var sentTests = StoredLog.KeptIn(Path.Combine(folder.Draft, SentEvidence.RestoreTests), cluster, isRestoreTest: true);
         var backfill = new LogBackfill(archive, period.Since);
-        var logs = await LogCopies.GatherAsync(admin, state.Hsms, stored, backfill, folder.Draft, gaps, cancel);
+        var logs = await LogCopies.GatherAsync(admin, state.Hsms, [.. stored, .. sentTests], backfill, folder.Draft, gaps, cancel);
         var seal = EvidenceSeal.Find(admin, logs);
         if (seal is null)
         {
@@ -68,25 +78,35 @@ public sealed class EvidenceCollector(Layout? layout, string cluster, TimeProvid
         }
 
         var history = new LogHistory(logs, period) { UnreadCopies = backfill.Failures.FirstOrDefault(), ExpiredBefore = archive.ExpiredBefore };
-        var report = ReportBuilder.Build(layout, state, history, calls, Rules, findings, gaps);
-        foreach (var (number, trail) in history.Trails.Index())
-        {
-            TrailExcerpt.Write(trail, Path.Combine(folder.Draft, "trails", $"{number + 1}"), period.Since, period.Until);
-        }
-
+        var report = ReportBuilder.Build(state, history, machine, Rules ?? rules ?? KeyRuleFile.None, gaps);
         Write(folder, report, admin, seal);
         return (report, folder.Path);
     }
 
-    // Waits until the other machines have signed the period's last calls. The cluster's anchors then show whether the copies have them.
-    private static async Task<DeploymentLogs> FetchCallsAsync(Layout layout, TimeSpan sinceEnd, CancellationToken cancel)
+    private async Task<(MachineEvidence?, AuditArchive, KeyRuleFile?)> AskMachineAsync(
+        RemoteControlPlane? remote,
+        Period period,
+        string folder,
+        List<string> gaps,
+        CancellationToken cancel
+    )
     {
-        if (new KmsFiles(layout).Read()!.IsShared && sinceEnd < DeploymentLogs.AnchoredWithin && DeploymentLogs.HasOtherMachinesIn(layout))
+        if (remote is null)
         {
-            await Task.Delay(DeploymentLogs.AnchoredWithin - sinceEnd, cancel);
+            gaps.Add($"{WithoutMachine} Give a bundle that names an endpoint, without --address. Or run the command on a machine of the cluster.");
+            return (null, AuditArchive.OfClient(), null);
         }
 
-        return await DeploymentLogs.FetchAsync(layout, TimeSpan.FromSeconds(45), cancel);
+        try
+        {
+            var sent = await SentEvidence.FetchAsync(remote, new(cluster, period.Since, period.Until, WithRules: Rules is null), folder, cancel);
+            return (sent.Machine, await sent.ListArchiveAsync(remote, cluster, cancel), sent.Rules);
+        }
+        catch (RefusalException failed)
+        {
+            gaps.Add($"{WithoutMachine} {failed.Message} Repeat the command, or run it on a machine of the cluster.");
+            return (null, AuditArchive.OfClient(), null);
+        }
     }
 
     private void Write(EvidenceFolder folder, EvidenceReport report, HsmClient admin, EvidenceSeal? seal)

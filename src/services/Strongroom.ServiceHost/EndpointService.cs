@@ -6,6 +6,7 @@ using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Servers.ControlPlane;
 using Strongroom.Deployment.Servers.Endpoint;
+using Strongroom.Deployment.Servers.Trail.Remote;
 using Strongroom.ServiceHost.Development;
 
 namespace Strongroom.ServiceHost;
@@ -45,10 +46,10 @@ internal sealed class EndpointService(
     /// <summary>Null: only the KMS logs its calls.</summary>
     public Aws.Logging.CallLog? Calls { get; init; }
 
-    /// <summary>Development mode asks an issuer only after its first token, because offline tests often register real issuers.</summary>
     /// <summary>Null until the endpoint has served.</summary>
     public Aws.Identities.AccessKeyUses? Uses { get; private set; }
 
+    /// <summary>Development mode asks an issuer only after its first token, because offline tests often register real issuers.</summary>
     public Aws.WebIdentity.IssuerKeys Issuers { get; } = new(new EndpointFiles(layout).Identities, time);
 
     /// <summary>Returns a fault of the machine that makes calls fail, such as an expired certificate.</summary>
@@ -108,6 +109,7 @@ internal sealed class EndpointService(
         var certificate = endpoint.PlainHttp ? null : new ServedCertificate(_files.Certificate, _files.Key, _log);
         await control.AskAsync(ControlRequests.OpenClusterApi, stop);
         var clusters = new ForwardedClusterApi(control, FindOutage);
+        var readers = new ReaderRelay(control);
         using var handler = Development?.Serve(unknown => new ApiHandler(
             identities,
             [clusters, .. apis],
@@ -117,11 +119,12 @@ internal sealed class EndpointService(
             ReadOrigins,
             unknown,
             Calls,
-            Issuers
+            Issuers,
+            readers
         ));
         await using var server = handler is not null
             ? null
-            : ApiServer.Start(endpoint.Listens, certificate, identities, [clusters, .. apis], loggers, time, calls, ReadOrigins, Calls, Issuers);
+            : ApiServer.Start(endpoint.Listens, certificate, identities, [clusters, .. apis], loggers, time, calls, ReadOrigins, Calls, Issuers, readers);
         Uses = handler?.Uses ?? server!.Uses;
         _report = new ChildReport(ChildReport.EndpointName, ChildState.Running, 0, starts, "");
         _log.EndpointServes(endpoint.Url);

@@ -39,7 +39,7 @@ public sealed class ReferenceTests
         (
             "services",
             "ServiceHost",
-            "Audit Crypto Tls Trail Metrics Store Store.Etcd Wire Client Aws Kmip Kms Vault Xks Deployment Migration CloudHsmApi WebConsole"
+            "Audit Crypto Tls Trail Metrics Store Store.Etcd Wire Client Aws Kmip Kms Vault Xks Deployment Migration Evidence CloudHsmApi WebConsole"
         ),
         ("programs", "CloudHsmCli", "Audit KeyFiles Wire Client AuditClient"),
         (

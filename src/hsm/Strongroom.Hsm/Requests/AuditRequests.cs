@@ -1,3 +1,4 @@
+using System.Text;
 using Strongroom.Audit;
 using Strongroom.Audit.Following;
 using Strongroom.Hsm.Audit;
@@ -18,8 +19,9 @@ public sealed class AuditRequests
     private readonly AuditLog? _log;
     private readonly Journal _journal;
     private readonly Logins _logins;
+    private readonly Tickets _tickets;
 
-    internal AuditRequests(string cluster, ClusterMode mode, ClusterView state, AuditLog? log, Journal journal, Logins logins)
+    internal AuditRequests(string cluster, ClusterMode mode, ClusterView state, AuditLog? log, Journal journal, Logins logins, Tickets tickets)
     {
         _mode = mode;
         (_cluster, _state) = (cluster, state);
@@ -27,6 +29,7 @@ public sealed class AuditRequests
         _log = log;
         _journal = journal;
         _logins = logins;
+        _tickets = tickets;
     }
 
     /// <summary>
@@ -102,6 +105,41 @@ public sealed class AuditRequests
         return !permitted.IsOk ? permitted.Cause
             : _log!.Read(segment, compressed, offset) is { } part ? part
             : Refusals.AuditSegmentGone;
+    }
+
+    /// <summary>Decides whether the servers may answer a question about the logs that this HSM does not have. For admins and auditors.</summary>
+    /// <param name="ticket">The ticket of the instance's login, at any HSM.</param>
+    /// <param name="signature">The instance's signature of the question. Tickets are not secret, so only this shows who asks.</param>
+    public async ValueTask<Outcome> PermitReadingAsync(InstanceKey instance, ReadOnlyMemory<byte> ticket, string question, ReadOnlyMemory<byte> signature)
+    {
+        if (!Ed25519.Verify(instance.ToArray(), Encoding.UTF8.GetBytes($"strongroom reading v1\n{question}"), signature.Span))
+        {
+            return Refusals.BadInstanceProof;
+        }
+
+        Outcome<Login> shown = _tickets.Accept(instance, ticket.Span);
+        if (!shown.IsOk)
+        {
+            return shown.Cause;
+        }
+
+        Login login = shown.Value;
+        if (_logins.WhyNotResumed(login) is { } ended)
+        {
+            return ended;
+        }
+
+        Outcome permitted = Permissions.Check(login, Permission.ReadAudit);
+        await _journal.RecordAsync(
+            new AuditEvent
+            {
+                Operation = AuditOperation.AuditRead,
+                Subject = new AuditSubject(login.Name, login.Role, instance, ""),
+                Detail = "from the machine's servers",
+                Result = permitted.Rv,
+            }
+        );
+        return permitted;
     }
 
     /// <summary>Reads the plain form of a segment, for the HSM itself, which forwards its log.</summary>

@@ -51,12 +51,14 @@ internal sealed class Logins(ClusterView state, Clock clock, Action<ObjectHandle
         : state.Settings.LoginAge is { } age && clock.Now.Since(login.PasswordGiven) >= age ? Refusals.LoginTooOld
         : null;
 
-    /// <summary>Logs an instance in with the login of a ticket, if it is still valid. A locked user can't log in with a ticket.</summary>
+    /// <summary>Returns why the ticket of a login is refused, or null. A locked user can't use a ticket.</summary>
+    public Cause? WhyNotResumed(Login login) => EndOf(login) ?? (state.Users.Find(login.User) is { Locked: true } ? Refusals.LoginOfLockedUser : null);
+
+    /// <summary>Logs an instance in with the login of a ticket, if it is still valid.</summary>
     public Outcome Resume(CallingInstance caller, Login login)
     {
         login = AfterOwnPinChange(caller, login) ?? login;
-        Cause? cause = EndOf(login) ?? (state.Users.Find(login.User) is { Locked: true } ? Refusals.LoginOfLockedUser : null);
-        if (cause is not null)
+        if (WhyNotResumed(login) is { } cause)
         {
             Note(caller, login, cause);
             return cause;

@@ -155,6 +155,7 @@ internal static class ControlFunctions
         ),
         Of<AnchorTrailRequest, AnchorTrailReply>(async (hsm, request, cancel) => await hsm.Trails.AnchorAsync(request, cancel)),
         Of<ListTrailsRequest, ListTrailsReply>(async (hsm, _, cancel) => await hsm.Trails.ListAsync(cancel)),
+        Of<PermitReadingRequest, PermitReadingReply>(async (hsm, request, cancel) => await hsm.Trails.PermitReadingAsync(request, cancel)),
         Of<ListDeparturesRequest, ListDeparturesReply>(async (hsm, _, cancel) => await hsm.Trails.ListDeparturesAsync(cancel)),
         Of<ChangeKmsServerRequest, ChangeKmsServerReply>(
             (hsm, request, cancel) => hsm.SharedRecords.ChangeKmsServerAsync(request, Words(request.Words), cancel)

@@ -1,9 +1,11 @@
 using Strongroom.Audit;
+using Strongroom.Hsm.Identifiers;
 using Strongroom.HsmHost.Lifecycle;
+using Strongroom.HsmHost.Membership;
 
 namespace Strongroom.HsmHost.Control;
 
-/// <summary>Signs and lists the anchors of the servers' logs of calls. These are not steps of the life cycle, so they don't wait for a backup.</summary>
+/// <summary>Signs and lists the anchors of the trails, and permits their readers. These are not steps of the life cycle, so they don't wait for a backup.</summary>
 internal sealed class TrailFunctions(RunningHsm running)
 {
     private const int MaxDepartures = 1000;
@@ -54,6 +56,29 @@ internal sealed class TrailFunctions(RunningHsm running)
 
         var newest = module.Audit.ListDepartures().OrderBy(one => one.Left).TakeLast(MaxDepartures);
         return new([.. newest.Select(one => new WireFormerHsm(one.Hsm, (ulong)Math.Max(0, AuditTime.ToMicroseconds(one.Left))))]);
+    }
+
+    public async Task<PermitReadingReply> PermitReadingAsync(PermitReadingRequest request, CancellationToken cancel)
+    {
+        if (running is not { State: HsmState.Active, Cluster.Module: var module })
+        {
+            return new(NotServing());
+        }
+
+        // An HSM that is cut off does not know which logins have ended.
+        if (await module.FindStoreTroubleAsync(cancel) is not null)
+        {
+            return new("the HSM can't read the cluster's store");
+        }
+
+        if (request.Instance.Length != InstanceKey.Size)
+        {
+            return new($"an instance key has {InstanceKey.Size} bytes");
+        }
+
+        var ticket = RecoveryNotice.SealedPartOf(request.Ticket);
+        var permitted = await module.Audit.PermitReadingAsync(new(request.Instance.Span), ticket, request.Question, request.Signature);
+        return new(permitted.IsOk ? "" : permitted.Cause.Text);
     }
 
     private string NotServing() => $"the HSM is {running.State.ToString().ToLowerInvariant()}";

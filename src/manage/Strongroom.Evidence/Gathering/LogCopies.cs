@@ -73,7 +73,7 @@ internal static class LogCopies
         return logs;
 
         string FolderOf(HsmId hsm, bool isRestoreTest) =>
-            Directory.CreateDirectory(Path.Combine(evidence, isRestoreTest ? "restore-tests" : "logs", hsm.Value)).FullName;
+            Directory.CreateDirectory(Path.Combine(evidence, isRestoreTest ? SentEvidence.RestoreTests : "logs", hsm.Value)).FullName;
     }
 
     private static async Task<AuditHead> DownloadAsync(AuditSource log, string folder, CancellationToken cancel)

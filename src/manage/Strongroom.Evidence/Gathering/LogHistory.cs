@@ -48,9 +48,6 @@ internal sealed class LogHistory
     /// <summary>The sections add the periods that the audit logs or the trails do not cover.</summary>
     public List<LogGap> Uncovered { get; } = [];
 
-    /// <summary>The intact trails that statements are made from.</summary>
-    public List<TrailSource> Trails { get; } = [];
-
     /// <summary>The names of the KMS servers that have used the cluster in the period.</summary>
     public HashSet<string> KmsServers { get; } = [];
 

@@ -35,7 +35,12 @@ internal sealed record StoredLog(HsmId Hsm, string Folder, AuditHead? End, bool 
     /// <summary>Returns the logs that <c>strongroom backup test</c> has kept.</summary>
     public static IReadOnlyList<StoredLog> OfBackupTests(Layout layout, string cluster) => KeptIn(layout.TestedBackups, cluster, isRestoreTest: true);
 
-    private static StoredLog[] KeptIn(string kept, string cluster, bool isRestoreTest) =>
+    /// <summary>Returns the paths of its segments, certificates and end.</summary>
+    public IEnumerable<string> ListFiles() =>
+        LogFiles.Segments(Folder).Select(file => file.Path).Concat([Path.Combine(Folder, LogFiles.Certificates), Path.Combine(Folder, LogFiles.End)]).Where(File.Exists);
+
+    /// <summary>Returns the logs of this cluster in the subfolders of a folder that need not exist.</summary>
+    public static StoredLog[] KeptIn(string kept, string cluster, bool isRestoreTest) =>
         In(Directory.Exists(kept) ? Directory.GetDirectories(kept) : [], cluster, isRestoreTest);
 
     /// <summary>Returns the logs of this cluster among these folders.</summary>

@@ -8,24 +8,12 @@ namespace Strongroom.Evidence.Sections;
 internal static class ReportBuilder
 {
     /// <summary>Builds the report. The sections add their own gaps to <paramref name="gaps"/>.</summary>
-    /// <param name="layout">Null on a computer without the deployment, like the findings.</param>
-    public static EvidenceReport Build(
-        Layout? layout,
-        PresentState state,
-        LogHistory history,
-        Deployment.Servers.Trail.Reading.DeploymentLogs? logs,
-        KeyRuleFile rules,
-        FindingList? findings,
-        List<string> gaps
-    )
+    /// <param name="machine">Null if no machine of the cluster could be asked.</param>
+    public static EvidenceReport Build(PresentState state, LogHistory history, MachineEvidence? machine, KeyRuleFile rules, List<string> gaps)
     {
         var keys = new PresentKeyStatements(state, history, rules);
         var roots = state.Hsms.Where(hsm => hsm.Info is not null).ToDictionary(hsm => hsm.Place.Hsm, hsm => hsm.Info!.Value.RootOfTrust);
-        var exports = new KmipExports();
-        EvidenceStatement[] calls =
-        [
-            .. KmsStatements.Calls(logs is null ? null : new Deployment.Disk.Servers.KmsFiles(layout!).Read(), logs, history, gaps, exports, state.Time),
-        ];
+        EvidenceStatement[] calls = [.. KmsStatements.Calls(machine?.Trail, history, gaps)];
         EvidenceSection[] sections =
         [
             new("violations", "Rules for keys and their violations", [.. keys.Violations(gaps)]),
@@ -33,14 +21,14 @@ internal static class ReportBuilder
             new(
                 "roots_of_trust",
                 "Roots of trust",
-                [.. RootOfTrustStatements.OfPeriod(history, roots), .. layout is null ? [] : RootOfTrustStatements.Holders(layout, state)]
+                [.. RootOfTrustStatements.OfPeriod(history, roots), .. MachineStatement.Open(machine?.Holders)]
             ),
             new("roles", "Users and their roles", [.. UserStatements.Roles(state.Users, history)]),
             new("user_changes", "Changes of users", Events(Topic.Users)),
             new("failed_logins", "Failed logins", [.. UserStatements.FailedLogins(history)]),
             new("quorum", "Quorum and settings", [.. ClusterStatements.Rules(state, history), .. Events(Topic.Rules)]),
             new("key_creations", "Creation and import of keys", [.. Events(Topic.KeyCreation), .. PresentKeyStatements.SessionKeys(history)]),
-            new("key_exports", "Export of keys", [.. Events(Topic.KeyExport), .. exports.Statements()]),
+            new("key_exports", "Export of keys", [.. Events(Topic.KeyExport), .. MachineStatement.Open(machine?.Trail?.KmipExports)]),
             new("key_destructions", "Destruction of keys", Events(Topic.KeyDestruction)),
             new("key_changes", "Sharing and attributes of keys", Events(Topic.KeyChange)),
             new("key_ages", "Present keys and their ages", [.. keys.Ages()]),
@@ -50,11 +38,11 @@ internal static class ReportBuilder
             new(
                 "backups",
                 "Backups and restores",
-                [.. BackupStatements.All(history), .. layout is null ? [] : BackupStatements.FailedTests(layout, state.Cluster, history.Period)]
+                [.. BackupStatements.All(history), .. MachineStatement.Open(machine?.FailedTests)]
             ),
             new("logs", "Verification of the logs", [.. LogStatements.Verification(history, gaps)]),
             new("time", "Clocks", [.. LogStatements.Clocks(state, history, KernelClock.IsSynchronised())]),
-            new("health", "Present faults and warnings", findings is null ? [] : HealthStatements.Of(findings)),
+            new("health", "Present faults and warnings", [.. MachineStatement.Open(machine?.Health)]),
         ];
         return new EvidenceReport(state.Cluster, history.Period, state.Time, gaps, sections) { Uncovered = history.Uncovered };
 

@@ -41,9 +41,9 @@ internal static partial class RootOfTrustStatements
     }
 
     /// <summary>Returns the external key and the share holders of each HSM on this machine. The logs name only the holders who gave a share.</summary>
-    public static IEnumerable<EvidenceStatement> Holders(Layout layout, PresentState state)
+    public static IEnumerable<EvidenceStatement> Holders(Layout layout, string cluster)
     {
-        foreach (var hsm in state.Hsms.Select(hsm => hsm.Place.Hsm))
+        foreach (var hsm in DeploymentFile.Read(layout).Hsms.Where(hsm => hsm.Cluster == cluster && layout.HasJoined(hsm.Id)).Select(hsm => hsm.Hsm))
         {
             var folder = layout.Hsm(HsmId.Parse(hsm));
             if (RootOfTrustFiles.ExternalKeyOf(folder) is { } key)

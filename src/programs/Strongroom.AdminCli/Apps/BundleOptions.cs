@@ -57,6 +57,9 @@ internal static class BundleOptions
 
     public static bool AreGiven(ParseResult parsed) => All.Any(option => parsed.GetResult(option) is { Implicit: false });
 
+    /// <summary>Whether the cluster is reached at an address that the bundle's endpoint may not belong to.</summary>
+    public static bool HasOtherAddress(ParseResult parsed) => parsed.GetValue(Address) is not null;
+
     public static Bundle? ReadNewer(ParseResult parsed) => parsed.GetValue(UpdateFrom) is { Length: > 0 } file ? Bundle.Read(file) : null;
 
     public static BundleConnection ReadConnection(ParseResult parsed)

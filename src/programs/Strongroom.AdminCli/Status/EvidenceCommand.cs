@@ -2,6 +2,7 @@ using Strongroom.AdminCli.Apps;
 using Strongroom.AdminCli.Clusters;
 using Strongroom.Aws.Clients;
 using Strongroom.Client;
+using Strongroom.Deployment.Clients.Bundles;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Evidence;
 using Strongroom.ServiceHost.Monitoring;
@@ -44,7 +45,7 @@ internal static class EvidenceCommand
 
     private static readonly Option<string?> BundleFile = new("--bundle")
     {
-        Description = "on a computer without the deployment: names the cluster. The evidence then lacks the trail",
+        Description = "on a computer without the deployment: names the cluster and its endpoint",
         HelpName = "FILE",
     };
 
@@ -86,12 +87,14 @@ internal static class EvidenceCommand
     private static async Task<int> WriteAsync(ParseResult parsed, Layout? layout, string cluster, Func<Task<HsmClient>> logIn, CancellationToken cancel)
     {
         var own = layout is null || parsed.GetValue(Rules) is not null ? null : KeyRuleFile.Read(layout);
+        var bundle = parsed.GetValue(BundleFile) is { } named && !BundleOptions.HasOtherAddress(parsed) ? Bundle.Read(named) : null;
         var collector = new EvidenceCollector(layout, cluster, TimeProvider.System)
         {
             Health = layout is null ? null : DeploymentHealth.ReaderOf(layout),
             Since = parsed.GetValue(Since),
             Until = parsed.GetValue(Until),
-            Rules = parsed.GetValue(Rules) is { } file ? KeyRuleFile.Read(file) : own ?? KeyRuleFile.None,
+            Rules = parsed.GetValue(Rules) is { } file ? KeyRuleFile.Read(file) : own,
+            Endpoint = bundle?.Endpoint is { } url ? (new Uri(url), bundle.EndpointCa) : null,
             Kms = parsed.GetValue(Kms) ? KmsAccess.Read(Environment.GetEnvironmentVariable) : null,
             Exports = parsed.GetValue(Logs) ?? [],
             RestoreTests = parsed.GetValue(RestoreTests) ?? [],

@@ -27,7 +27,8 @@ public sealed class ApiHandler : IDisposable
         Func<IReadOnlyList<string>>? origins,
         UnknownCallers? unknown,
         CallLog? logged = null,
-        IssuerKeys? issuers = null
+        IssuerKeys? issuers = null,
+        IOwnPath? own = null
     )
     {
         _uses = new AccessKeyUses(identities.Records.Folder, time);
@@ -44,7 +45,7 @@ public sealed class ApiHandler : IDisposable
             ServedCall.Unknown,
             calls ?? new CallCounters(),
             WatchedServer.Check(cancel => FindTroubleAsync(identities, apis, cancel), time),
-            (http, call) => AnswerAsync(http, call, json, cbor, sts, iam, log)
+            (http, call) => own is not null && http.Request.Path == own.Path ? own.AnswerAsync(http, call) : AnswerAsync(http, call, json, cbor, sts, iam, log)
         )
         {
             Log = logged,

@@ -43,7 +43,8 @@ public sealed class ApiServer : IAsyncDisposable
         CallCounters? calls = null,
         Func<IReadOnlyList<string>>? origins = null,
         Logging.CallLog? logged = null,
-        IssuerKeys? issuers = null
+        IssuerKeys? issuers = null,
+        IOwnPath? own = null
     )
     {
         if (certificate is null && !IPAddress.IsLoopback(endPoint.Address))
@@ -52,7 +53,7 @@ public sealed class ApiServer : IAsyncDisposable
         }
 
         var tls = certificate is null ? null : new TlsServer(() => certificate.Current);
-        var handler = new ApiHandler(identities, apis, loggers, time, calls, origins, unknown: null, logged, issuers);
+        var handler = new ApiHandler(identities, apis, loggers, time, calls, origins, unknown: null, logged, issuers, own);
         var proxies = new ListedProxies(identities.Records, loggers.CreateLogger("api"));
         var server = LazyWebServer.Start(endPoint, tls, handler.AnswerAsync, loggers, proxies, calls?.Watch(new("endpoint")));
         return new ApiServer(server, handler, certificate is null ? "http" : "https");

@@ -19,6 +19,7 @@ using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Processes.UserSeparation;
 using Strongroom.Deployment.Servers.ControlPlane;
 using Strongroom.Deployment.Servers.Trail.Delivering;
+using Strongroom.Evidence;
 using Strongroom.Files;
 using Strongroom.ServiceHost.ConsoleApis;
 using Strongroom.ServiceHost.Monitoring;
@@ -143,6 +144,7 @@ internal sealed class ControlService(Layout layout, ControlAnswers answers, ILog
         answers.Add(ControlRequests.LookUpEvents, (call, cancel) =>
             activity.LookUpAsync(call.ToCall("cloudtrail", endpoint.Identities.Read(), time.GetUtcNow()), cancel)
         );
+        answers.Add(ControlRequests.CollectEvidence, new EvidenceSender(layout, DeploymentHealth.ReaderOf(layout, time), time).CollectAsync);
         answers.Add(ControlRequests.VerifyTrail, (_, cancel) => activity.VerifyAsync(cancel));
         answers.Add(ControlRequests.ReadFindingMetrics, async (_, cancel) => DeploymentHealth.ToMetrics(await _health.ReadRecentAsync(cancel), _trail.Machine));
         answers.Add(ControlRequests.ReadBackupMetrics, _ => [.. MetricsServer.Backups(BackupCheck.Run(layout, time.GetUtcNow()))]);

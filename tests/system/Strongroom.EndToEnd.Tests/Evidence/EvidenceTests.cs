@@ -90,10 +90,17 @@ public sealed class EvidenceTests(AuditedDeployment deployment) : IClassFixture<
                 fails strongroom trail list --since 2027-01-02 --until 2026-12-01
                 fails as_audrey strongroom setting set auto-join on
                 as_audrey strongroom audit list --key gone --operation DestroyObject | grep DestroyObject
-                STRONGROOM_DIR=$PWD/missing as_audrey strongroom evidence --out remote --bundle cluster.bundle || [ $? = 2 ]
+                STRONGROOM_DIR=$PWD/missing as_audrey strongroom evidence --out remote --bundle cluster.bundle --kms
                 bash remote/verify.sh owner-root.crt | grep 'the auditor audrey'
                 python3 remote/verify-logs.py owner-root.crt
-                jq -e '.sections.key_exports[0] and (.gaps | any(test("trail")))' remote/evidence.json
+                as_audrey strongroom evidence --out local --kms
+                for section in kms_calls violations backups; do
+                    for kind in local remote; do jq -r ".sections.$section[] | select(.facts.intact == null) | .text" $kind/evidence.json >$kind.txt; done
+                    test -s remote.txt && diff local.txt remote.txt
+                done
+                jq '.endpoint = "https://127.0.0.1:1"' cluster.bundle >stale.bundle
+                as_audrey strongroom evidence --out partial --bundle stale.bundle || [ $? = 2 ]
+                jq -e '.sections.key_exports[0] and (.gaps | any(test("trails.*gave no answer")))' partial/evidence.json
                 """
             )
             .MustSucceed();

@@ -4,18 +4,14 @@ namespace Strongroom.Deployment.Servers.ControlPlane;
 
 /// <summary>How the servers and the console learn about HSMs and the rest of DIR, which their user can't read. Thread-safe.</summary>
 /// <param name="answers">The control plane in this process. Null if it is in another one.</param>
-public sealed class ControlPlaneClient(Layout layout, ControlAnswers? answers = null)
+public sealed class ControlPlaneClient(Layout layout, ControlAnswers? answers = null) : IControlPlane
 {
     internal string? OtherSocket { get; init; }
 
     private string SocketPath => OtherSocket ?? layout.ControlPlaneSocket;
 
-    /// <exception cref="RefusalException">The request has failed, or the control plane does not answer.</exception>
-    public async Task<TOutput> AskAsync<TInput, TOutput>(ControlRequest<TInput, TOutput> request, TInput input, CancellationToken cancel)
-    {
-        var json = JsonSerializer.SerializeToUtf8Bytes(input, request.Input);
-        return Read(request, await (answers?.RunAsync(request.Name, json, cancel) ?? ControlPlaneSocket.AskAsync(SocketPath, request.Name, json, cancel)));
-    }
+    public async Task<TOutput> AskAsync<TInput, TOutput>(ControlRequest<TInput, TOutput> request, TInput input, CancellationToken cancel) =>
+        Read(request, await SendAsync(request.Name, JsonSerializer.SerializeToUtf8Bytes(input, request.Input), cancel));
 
     public Task<TOutput> AskAsync<TOutput>(ControlRequest<string, TOutput> request, CancellationToken cancel) => AskAsync(request, "", cancel);
 
@@ -30,6 +26,10 @@ public sealed class ControlPlaneClient(Layout layout, ControlAnswers? answers = 
     }
 
     public TOutput Ask<TOutput>(ControlRequest<string, TOutput> request) => Ask(request, "");
+
+    /// <summary>Takes and returns JSON.</summary>
+    internal Task<byte[]> SendAsync(string name, byte[] input, CancellationToken cancel) =>
+        answers?.RunAsync(name, input, cancel) ?? ControlPlaneSocket.AskAsync(SocketPath, name, input, cancel);
 
     private static TOutput Read<TInput, TOutput>(ControlRequest<TInput, TOutput> request, byte[] json)
     {

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using Strongroom.Aws.Delegation;
@@ -76,6 +77,12 @@ public static class ControlRequests
     /// <summary>Returns bytes of a listed segment. They are fewer than requested only at its end.</summary>
     public static ControlRequest<AuditCopyRange, byte[]> ReadAuditCopy { get; } = new(nameof(ReadAuditCopy));
 
+    /// <summary>Asks this machine's HSMs whether an admin or auditor of the cluster has signed a question. Returns why not, or an empty text.</summary>
+    public static ControlRequest<SignedQuestion, string> PermitReading { get; } = new(nameof(PermitReading));
+
+    /// <summary>Returns the part of the evidence that only a machine of the cluster can collect.</summary>
+    public static ControlRequest<EvidenceQuery, JsonElement> CollectEvidence { get; } = new(nameof(CollectEvidence));
+
     public static ControlRequest<ForwardedCall, JsonObject> LookUpEvents { get; } = new(nameof(LookUpEvents));
 
     public static ControlRequest<string, JsonObject> VerifyTrail { get; } = new(nameof(VerifyTrail));
@@ -134,6 +141,14 @@ public sealed record AuditCopies(AuditCopy[] Copies, string? Failure, DateTimeOf
 
 public sealed record AuditCopyRange(string Cluster, AuditCopy Copy, int Offset, int Length);
 
+/// <param name="Since">Null for the beginning of the logs.</param>
+/// <param name="WithRules">Whether the deployment's own rules for keys are needed.</param>
+public sealed record EvidenceQuery(string Cluster, DateTimeOffset? Since, DateTimeOffset Until, bool WithRules);
+
+/// <summary>One of the <see cref="ControlRequests"/> from a login on another computer.</summary>
+/// <param name="Input">The request's input as JSON.</param>
+public sealed record SignedQuestion(string Name, string Input, byte[] Instance, byte[] Ticket, byte[] Signature);
+
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata, RespectRequiredConstructorParameters = true)]
 [JsonSerializable(typeof(bool))]
 [JsonSerializable(typeof(long))]
@@ -142,6 +157,7 @@ public sealed record AuditCopyRange(string Cluster, AuditCopy Copy, int Offset, 
 [JsonSerializable(typeof(DateTimeOffset))]
 [JsonSerializable(typeof(Dictionary<string, string[]>))]
 [JsonSerializable(typeof(Dictionary<string, string>))]
+[JsonSerializable(typeof(JsonElement))]
 [JsonSerializable(typeof(JsonObject))]
 [JsonSerializable(typeof(byte[]))]
 [JsonSerializable(typeof(AuditCopies))]
@@ -150,6 +166,7 @@ public sealed record AuditCopyRange(string Cluster, AuditCopy Copy, int Offset, 
 [JsonSerializable(typeof(ClusterZones))]
 [JsonSerializable(typeof(ControlState))]
 [JsonSerializable(typeof(Counter[]))]
+[JsonSerializable(typeof(EvidenceQuery))]
 [JsonSerializable(typeof(ForwardedCall))]
 [JsonSerializable(typeof(HsmLoad[]))]
 [JsonSerializable(typeof(KeyRuleFile))]
@@ -158,6 +175,7 @@ public sealed record AuditCopyRange(string Cluster, AuditCopy Copy, int Offset, 
 [JsonSerializable(typeof(MachineFacts))]
 [JsonSerializable(typeof(PortCall))]
 [JsonSerializable(typeof(PortReply))]
+[JsonSerializable(typeof(SignedQuestion))]
 [JsonSerializable(typeof(TrailMark))]
 [JsonSerializable(typeof(Trouble))]
 internal sealed partial class ControlJson : JsonSerializerContext;

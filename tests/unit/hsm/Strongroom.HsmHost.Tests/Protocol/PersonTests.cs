@@ -32,6 +32,7 @@ public sealed class PersonTests
         Function.AnchorTrail,
         Function.ListTrails,
         Function.ListDepartures,
+        Function.PermitReading, // It answers why it does not permit. ReadingTests has the conditions.
         Function.Restart, // It answers why it does not restart. HandOverTests has the conditions.
         Function.SkipEpochs, // It does nothing in an HSM that serves.
     ];

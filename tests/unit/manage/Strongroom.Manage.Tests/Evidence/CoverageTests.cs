@@ -90,7 +90,7 @@ public sealed class CoverageTests : IDisposable
         WriteCalls(isCut, days.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(day => (Number(day), "Encrypt")));
         var gaps = new List<string>();
 
-        KmsStatements.Calls(server is null ? null : new KmsRecord(1, "cluster", server) { IsShared = true }, Logs(), History(present), gaps);
+        KmsStatements.Calls(server is null ? null : Trail(new KmsRecord(1, "cluster", server) { IsShared = true }), History(present), gaps);
         gaps.AddRange(new TrailSource(_calls.Path).FindGaps(Day(10), Day(20), Day(0)).Select(one => one.Text));
 
         AssertGap(gap, gaps);
@@ -104,7 +104,7 @@ public sealed class CoverageTests : IDisposable
     {
         WriteCalls(isCut: false, [(12, name)]);
 
-        var statements = KmsStatements.Calls(new KmsRecord(1, "cluster", "kms-a"), Logs(), History("1 Start"), []);
+        var statements = KmsStatements.Calls(Trail(new KmsRecord(1, "cluster", "kms-a")), History("1 Start"), []);
 
         Assert.EndsWith($"The KMS itself performed {name}.", statements.Last().Text, StringComparison.Ordinal);
     }
@@ -187,9 +187,9 @@ public sealed class CoverageTests : IDisposable
             new Period(Day(10), Day(20))
         );
 
-    // A log whose earlier files were deleted continues from a value that is not zero.
-    private (TrailSource, TrailVerdict)[] Logs() => [(new(_calls.Path), TrailVerifier.Run(_calls.Path, new([])))];
+    private CollectedTrail Trail(KmsRecord kms) => CollectedTrail.Read(kms, [(new(_calls.Path), TrailVerifier.Run(_calls.Path, new([])))], new(Day(10), Day(20)));
 
+    // A log whose earlier files were deleted continues from a value that is not zero.
     private void WriteCalls(bool isCut, IEnumerable<(double Day, string Name)> calls)
     {
         var chain = Enumerable.Repeat((byte)(isCut ? 1 : 0), 32).ToArray();

@@ -4,7 +4,7 @@ using Strongroom.Deployment.Servers.ControlPlane;
 
 namespace Strongroom.Deployment.Servers.Trail.Reading;
 
-/// <summary>Gives the console the copies of audit logs through the control plane, because the servers' user must not have the region key.</summary>
+/// <summary>Gives the console and auditors the copies of audit logs through the control plane, because they must not have the region key.</summary>
 public static class AuditArchiveRelay
 {
     // A segment of the default size needs one request.
@@ -14,7 +14,7 @@ public static class AuditArchiveRelay
     private static readonly SemaphoreSlim Turn = new(1);
 
     /// <summary>If the control plane does not answer, the archive says so.</summary>
-    public static async Task<AuditArchive> AskAsync(ControlPlaneClient control, string cluster, CancellationToken cancel)
+    public static async Task<AuditArchive> AskAsync(IControlPlane control, string cluster, CancellationToken cancel)
     {
         AuditCopies listed;
         try
@@ -43,9 +43,18 @@ public static class AuditArchiveRelay
     {
         var listings = new ConcurrentDictionary<string, Dictionary<AuditCopy, SegmentCopy>>();
         answers.Add(ControlRequests.ListAuditCopies, ListAsync);
-        answers.Add(ControlRequests.ReadAuditCopy, (range, cancel) =>
-            ReadAsync(listings.GetValueOrDefault(range.Cluster)?.GetValueOrDefault(range.Copy), range, cancel)
-        );
+        answers.Add(ControlRequests.ReadAuditCopy, async (range, cancel) =>
+        {
+            // A load balancer may have sent the request for the list to another machine.
+            if (Find(range) is null)
+            {
+                await ListAsync(range.Cluster, cancel);
+            }
+
+            return await ReadAsync(Find(range), range, cancel);
+        });
+
+        SegmentCopy? Find(AuditCopyRange range) => listings.GetValueOrDefault(range.Cluster)?.GetValueOrDefault(range.Copy);
 
         async Task<AuditCopies> ListAsync(string cluster, CancellationToken cancel)
         {
@@ -84,7 +93,7 @@ public static class AuditArchiveRelay
         }
     }
 
-    private static async Task CopyAsync(ControlPlaneClient control, string cluster, AuditCopy copy, Stream to, long neededBytes, CancellationToken cancel)
+    private static async Task CopyAsync(IControlPlane control, string cluster, AuditCopy copy, Stream to, long neededBytes, CancellationToken cancel)
     {
         try
         {

@@ -1,0 +1,121 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Strongroom.Deployment.Servers.Kms;
+using Strongroom.Evidence.Sections;
+using Strongroom.Trail;
+
+namespace Strongroom.Evidence.Gathering;
+
+/// <summary>What the trails of all machines say about a period.</summary>
+/// <param name="Server">The KMS server of the machine that has read them.</param>
+/// <param name="Verdicts">One statement for each of the <paramref name="Logs"/>.</param>
+/// <param name="Changes">The calls and commands that have changed something, or have tried to. Oldest first.</param>
+/// <param name="Breaks">A gap for each trail that is not intact.</param>
+internal sealed record CollectedTrail(
+    string Server,
+    bool IsShared,
+    CollectedTrail.Log[] Logs,
+    MachineStatement[] Verdicts,
+    JsonObject[] Changes,
+    MachineStatement[] KmipExports,
+    string[] Breaks
+)
+{
+    public LogGap[] Uncovered { get; init; } = [];
+
+    /// <param name="logs">This machine's log is first.</param>
+    public static CollectedTrail Read(
+        KmsRecord kms,
+        (TrailSource Source, TrailVerdict Verdict)[] logs,
+        Period period,
+        Func<TrailSearch, TrailSearch>? noteCounted = null
+    )
+    {
+        var search = new TrailSearch(_ => true)
+        {
+            Terms =
+            [
+                [TrailTerms.Change, TrailTerms.Of(Sections.KmipExports.EventName)],
+            ],
+            Since = period.Since ?? DateTimeOffset.MinValue,
+        };
+        var calls = logs.Where(log => log.Verdict.Break is null)
+            .SelectMany(log => (noteCounted?.Invoke(search) ?? search).Read(log.Source))
+            .Distinct() // The branches of a log begin with the same lines.
+            .Select(Parse)
+            .OfType<JsonObject>()
+            .Where(call => TimeOf(call) is { } at && period.Contains(at))
+            .OrderBy(TimeOf);
+        var (changes, exports) = (new List<JsonObject>(), new KmipExports());
+        foreach (var call in calls)
+        {
+            if ((string?)call["eventName"] == Sections.KmipExports.EventName)
+            {
+                exports.Add(call, TimeOf(call)!.Value);
+            }
+            else if (call["readOnly"]?.GetValueKind() == JsonValueKind.False)
+            {
+                changes.Add(call);
+            }
+        }
+
+        var spans = Array.ConvertAll(logs, log => Measure(log.Source, log.Verdict));
+        var verdicts = logs.Select((log, at) => Describe(log.Verdict, spans[at], at == 0 ? kms.Server : null));
+        var breaks = logs.Where(log => log.Verdict.Break is not null)
+            .Select(log => $"The trail is not intact: {log.Verdict.Break}. Its calls are left out. Choose a later --since.");
+        return new(kms.Server, kms.IsShared, spans, MachineStatement.Of(verdicts), [.. changes], MachineStatement.Of(exports.Statements()), [.. breaks]);
+    }
+
+    public static DateTimeOffset? TimeOf(JsonObject? call) =>
+        call?["eventTime"] is JsonValue value && value.TryGetValue(out DateTimeOffset time) ? time : null;
+
+    private static Log Measure(TrailSource log, TrailVerdict verdict)
+    {
+        if (verdict.Break is not null)
+        {
+            return new([.. verdict.Servers], null, null);
+        }
+
+        var newest = TrailSearch.All.ReadNewest(log, 1, CancellationToken.None).FirstOrDefault();
+        return new([.. verdict.Servers], TimeOf(Parse(TrailSearch.ReadOldest(log) ?? "")), TimeOf(Parse(newest ?? "")));
+    }
+
+    private static EvidenceStatement Describe(TrailVerdict verdict, Log log, string? ownServer)
+    {
+        var server = ownServer ?? verdict.Newest?.Mark.Server;
+        return new(
+            $"The trail of {(server is null ? "the console" : $"the KMS server {server}")} is {(verdict.Break is null ? "intact" : "broken")}. It confirms {verdict.Calls} calls"
+                + (log.Oldest is { } time ? $" since {Period.Text(time)}" : "")
+                + $", of which HSMs have signed {verdict.Calls - verdict.Unsigned}."
+                + (verdict.UsesDeletedUntil is { } until ? $" Uses of keys and KMIP objects until {Period.Text(until)} were deleted to make room." : ""),
+            EvidenceStatement.KmsLogged,
+            new JsonObject
+            {
+                ["server"] = server,
+                ["intact"] = verdict.Break is null,
+                ["calls"] = verdict.Calls,
+                ["first"] = Period.Iso(log.Oldest),
+                ["head"] = verdict.Newest is { Signature.Head: var head } ? JsonNode.Parse(head.ToJson()) : null,
+            }
+        )
+        {
+            NeedsAttention = verdict.Break is not null,
+        };
+    }
+
+    private static JsonObject? Parse(string line)
+    {
+        try
+        {
+            return JsonNode.Parse(line) as JsonObject;
+        }
+        catch (JsonException)
+        {
+            return null; // The verification has reported this line.
+        }
+    }
+
+    /// <param name="Servers">The KMS servers that have written it.</param>
+    /// <param name="Oldest">The time of its first call. Null if it is empty or broken.</param>
+    public sealed record Log(string[] Servers, DateTimeOffset? Oldest, DateTimeOffset? Newest);
+}
