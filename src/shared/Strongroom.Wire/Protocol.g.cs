@@ -329,6 +329,7 @@ public enum Function : ulong
     ListDepartures = 248,
     Restart = 249,
     RunJob = 250,
+    PermitReading = 251,
     AcceptStoreAndWaive = 242,
     ProveBackup = 243,
     CompareBackups = 244,
@@ -10172,6 +10173,57 @@ public readonly record struct RunJobReply() : IWireFields<RunJobReply>
 
     public void Write(CborWriter writer)
     {
+    }
+}
+
+/// <summary>Checks that an admin or auditor who is logged in has sent a request for the logs to this machine's servers, and logs that. Since 0.11.0.</summary>
+/// <param name="Instance">the public key of the reader's instance</param>
+/// <param name="Ticket">from that instance's login</param>
+/// <param name="Question">the request to the servers</param>
+/// <param name="Signature">Ed25519 by the instance, over the text 'strongroom reading v1', a line feed and the question</param>
+public readonly record struct PermitReadingRequest(ReadOnlyMemory<byte> Instance, ReadOnlyMemory<byte> Ticket, string Question, ReadOnlyMemory<byte> Signature) : IWireRequest<PermitReadingRequest, PermitReadingReply>
+{
+    public const int FieldCount = 4;
+
+    static int IWireFields<PermitReadingRequest>.Count => FieldCount;
+
+    static Function IWireRequest<PermitReadingRequest, PermitReadingReply>.Function => Function.PermitReading;
+
+    public static PermitReadingRequest Read(CborReader reader)
+    {
+        var @instance = Fields.Bytes(reader, 32, "PermitReadingRequest.Instance");
+        var @ticket = Fields.Bytes(reader, 512, "PermitReadingRequest.Ticket");
+        var @question = Fields.Text(reader, 1024, "PermitReadingRequest.Question");
+        var @signature = Fields.Bytes(reader, 64, "PermitReadingRequest.Signature");
+        return new PermitReadingRequest(@instance, @ticket, @question, @signature);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Instance);
+        Fields.Write(writer, Ticket);
+        Fields.Write(writer, Question);
+        Fields.Write(writer, Signature);
+    }
+}
+
+/// <summary>Answers PermitReading.</summary>
+/// <param name="Cause">why it is not permitted; or empty</param>
+public readonly record struct PermitReadingReply(string Cause) : IWireFields<PermitReadingReply>
+{
+    public const int FieldCount = 1;
+
+    static int IWireFields<PermitReadingReply>.Count => FieldCount;
+
+    public static PermitReadingReply Read(CborReader reader)
+    {
+        var @cause = Fields.Text(reader, 1024, "PermitReadingReply.Cause");
+        return new PermitReadingReply(@cause);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Cause);
     }
 }
 

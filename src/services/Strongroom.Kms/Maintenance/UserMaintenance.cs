@@ -1,7 +1,5 @@
-using Strongroom.Aws;
 using Strongroom.Kms.Access;
 using Strongroom.Kms.Kmip;
-using Strongroom.Kms.Records;
 
 namespace Strongroom.Kms.Maintenance;
 

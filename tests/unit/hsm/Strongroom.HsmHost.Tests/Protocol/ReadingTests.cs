@@ -4,7 +4,7 @@ using Strongroom.Wire;
 namespace Strongroom.HsmHost.Protocol;
 
 /// <summary>PermitReading, by which a machine's servers learn whether they may send the logs to another computer.</summary>
-[Trait("Needs", "processes")]
+[SystemTest(Needs.Processes)]
 public sealed class ReadingTests
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
