@@ -16,6 +16,7 @@
 #include <sys/syscall.h>
 #include <sys/sysinfo.h>
 #include <sys/un.h>
+#include <sys/xattr.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -293,8 +294,13 @@ static bool open_to_folders_writers(int fd, const char *path) {
   struct stat status;
   mode_t mode = 0644;
   snprintf(folder, sizeof folder, "%s", path);
-  if (stat(dirname(folder), &status) == 0 && (status.st_mode & S_ISVTX) == 0) {
+  const char *name = dirname(folder);
+  if (stat(name, &status) == 0 && (status.st_mode & S_ISVTX) == 0) {
     bool has_group = fchown(fd, status.st_uid, status.st_gid) == 0 || fchown(fd, (uid_t)-1, status.st_gid) == 0;
+    // If the folder has an ACL, its group bits are the ACL's mask.
+    char acl[4096];
+    ssize_t acl_size = getxattr(name, "system.posix_acl_access", acl, sizeof acl);
+    if (acl_size > 0) has_group = has_group && fsetxattr(fd, "system.posix_acl_access", acl, (size_t)acl_size, 0) == 0;
     mode |= status.st_mode & (has_group ? S_IWGRP | S_IWOTH : S_IWOTH);
   }
   return fchmod(fd, mode) == 0;

@@ -1,5 +1,4 @@
 using System.Text;
-using Strongroom.Wire;
 
 namespace Strongroom.Client;
 
@@ -20,6 +19,12 @@ public sealed partial class HsmClient
     public PermitReadingRequest SignReading(string question)
     {
         var ticket = _pool.Connector.Login.Ticket ?? throw new InvalidOperationException("The instance is not logged in.");
-        return new(InstancePublicKey, ticket.Bytes, question, _pool.Connector.InstanceKey.Sign(Encoding.UTF8.GetBytes($"strongroom reading v1\n{question}")));
+        return new(
+            InstancePublicKey,
+            ticket.Bytes,
+            question,
+            _pool.Connector.InstanceKey.Sign(Encoding.UTF8.GetBytes($"strongroom reading v1\n{question}")),
+            default
+        );
     }
 }

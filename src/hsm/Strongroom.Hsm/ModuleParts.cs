@@ -175,7 +175,7 @@ internal sealed class ModuleParts : IDisposable
 
     private HandleSource Handles { get; }
 
-    private Tickets Tickets { get; }
+    public Tickets Tickets { get; }
 
     public void Dispose()
     {

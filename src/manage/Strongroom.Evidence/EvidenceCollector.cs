@@ -4,13 +4,11 @@ using Strongroom.Client;
 using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Clusters;
-using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Rules;
 using Strongroom.Deployment.Servers.Trail.Reading;
 using Strongroom.Deployment.Servers.Trail.Remote;
 using Strongroom.Evidence.Output;
 using Strongroom.Evidence.Sections;
-using Strongroom.Trail;
 
 namespace Strongroom.Evidence;
 
@@ -64,10 +62,11 @@ public sealed class EvidenceCollector(Layout? layout, string cluster, TimeProvid
         var (machine, archive, rules) = layout is null
             ? await AskMachineAsync(remote, period, folder.Draft, gaps, cancel)
             : (
-                await MachineEvidence.CollectAsync(layout, cluster, period, Health, folder.Draft, time, cancel),
+                await new MachineCollector(layout, cluster, Health, time).CollectAsync(period, folder.Draft, cancel),
                 await ArchivedAuditLogs.ListAsync(layout, cluster, cancel),
                 null
             );
+        string[] receipts = [.. remote?.Receipts ?? []];
         var sentTests = StoredLog.KeptIn(Path.Combine(folder.Draft, SentEvidence.RestoreTests), cluster, isRestoreTest: true);
         var backfill = new LogBackfill(archive, period.Since);
         var logs = await LogCopies.GatherAsync(admin, state.Hsms, [.. stored, .. sentTests], backfill, folder.Draft, gaps, cancel);
@@ -78,6 +77,13 @@ public sealed class EvidenceCollector(Layout? layout, string cluster, TimeProvid
         }
 
         var history = new LogHistory(logs, period) { UnreadCopies = backfill.Failures.FirstOrDefault(), ExpiredBefore = archive.ExpiredBefore };
+        if (!history.Receipts.IsSupersetOf(receipts))
+        {
+            gaps.Add(
+                "No audit log confirms the answer from the endpoint, so the trails' statements may be forged. Run the command on a machine of the cluster."
+            );
+        }
+
         var report = ReportBuilder.Build(state, history, machine, Rules ?? rules ?? KeyRuleFile.None, gaps);
         Write(folder, report, admin, seal);
         return (report, folder.Path);
@@ -100,6 +106,7 @@ public sealed class EvidenceCollector(Layout? layout, string cluster, TimeProvid
         try
         {
             var sent = await SentEvidence.FetchAsync(remote, new(cluster, period.Since, period.Until, WithRules: Rules is null), folder, cancel);
+            gaps.AddRange(sent.Gaps);
             return (sent.Machine, await sent.ListArchiveAsync(remote, cluster, cancel), sent.Rules);
         }
         catch (RefusalException failed)

@@ -1,6 +1,4 @@
-using System.Runtime.InteropServices;
 using System.Text.Json;
-using Strongroom.Deployment;
 using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Servers;
@@ -11,9 +9,15 @@ using Strongroom.Deployment.Servers.Trail.Remote;
 
 namespace Strongroom.Evidence;
 
-/// <summary>Answers <see cref="ControlRequests.CollectEvidence"/> for an auditor who has no access to DIR.</summary>
+/// <summary>Answers <see cref="ReaderQuestions.CollectEvidence"/> for an auditor who has no access to DIR.</summary>
 public sealed class EvidenceSender(Layout layout, HealthReader health, TimeProvider time)
 {
+    private const string Withheld =
+        "The machines' health and the rules for accounts were not read, because the deployment has other clusters too. Run the command on a machine of the cluster.";
+
+    // The answer also has the signed lines of these changes.
+    private const int MaxChanges = ReaderQuestions.MaxAnswer / 2;
+
     // An answer is built in memory, so only one is built at a time.
     private static readonly SemaphoreSlim Turn = new(1);
 
@@ -24,13 +28,7 @@ public sealed class EvidenceSender(Layout layout, HealthReader health, TimeProvi
         try
         {
             Delete(folder);
-            var answer = JsonSerializer.SerializeToElement(await CollectAsync(query, folder, cancel), SentJson.Default.SentEvidence);
-            if (JsonMarshal.GetRawUtf8Value(answer).Length > RemoteControlPlane.MaxAnswer)
-            {
-                throw new RefusalException($"The period's changes have more than {RemoteControlPlane.MaxAnswer >> 20} MiB. Divide the period.");
-            }
-
-            return answer;
+            return JsonSerializer.SerializeToElement(await CollectAsync(query, folder, cancel), SentJson.Default.SentEvidence);
         }
         finally
         {
@@ -58,8 +56,11 @@ public sealed class EvidenceSender(Layout layout, HealthReader health, TimeProvi
         Directory.CreateDirectory(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
 
         // Other clusters can belong to other accounts, which must not learn about the whole deployment.
-        var isMain = query.Cluster == (new KmsFiles(layout).Read()?.Cluster ?? DeploymentFile.Read(layout).Clusters.FirstOrDefault()?.Cluster);
-        var machine = await MachineEvidence.CollectAsync(layout, query.Cluster, new(query.Since, query.Until), isMain ? health : null, folder, time, cancel);
+        var clusters = DeploymentFile.Read(layout).Clusters;
+        var isMain = clusters.Length == 1 || query.Cluster == new KmsFiles(layout).Read()?.Cluster;
+        List<string> gaps = isMain ? [] : [Withheld];
+        var collector = new MachineCollector(layout, query.Cluster, isMain ? health : null, time) { MaxChanges = MaxChanges };
+        var machine = await collector.CollectAsync(new(query.Since, query.Until), folder, cancel);
         var files = Directory.GetFiles(folder, "*", SearchOption.AllDirectories).ToDictionary(path => Path.GetRelativePath(folder, path), File.ReadAllBytes);
         foreach (var test in StoredLog.OfBackupTests(layout, query.Cluster))
         {
@@ -69,7 +70,8 @@ public sealed class EvidenceSender(Layout layout, HealthReader health, TimeProvi
             }
         }
 
-        return new(machine, query.WithRules ? ReadRules(query.Cluster, isMain) : null, files, await ReadCertificatesAsync(query.Cluster, cancel));
+        var certificates = await ReadCertificatesAsync(query.Cluster, gaps, cancel);
+        return new(machine, query.WithRules ? ReadRules(query.Cluster, isMain) : null, files, certificates, [.. gaps]);
     }
 
     private KeyRuleFile ReadRules(string cluster, bool isMain)
@@ -79,14 +81,21 @@ public sealed class EvidenceSender(Layout layout, HealthReader health, TimeProvi
         return new(own, isMain ? all.Accounts : KeyRuleFile.None.Accounts);
     }
 
-    private async Task<Dictionary<string, byte[]>> ReadCertificatesAsync(string cluster, CancellationToken cancel)
+    private async Task<Dictionary<string, byte[]>> ReadCertificatesAsync(string cluster, List<string> gaps, CancellationToken cancel)
     {
         Dictionary<string, byte[]> certificates = [];
         foreach (var (hsm, download) in (await ArchivedAuditLogs.ListAsync(layout, cluster, cancel)).Certificates)
         {
             using var pem = new MemoryStream();
-            await download(pem, cancel);
-            certificates[hsm] = pem.ToArray();
+            try
+            {
+                await download(pem, cancel);
+                certificates[hsm] = pem.ToArray();
+            }
+            catch (IOException failed)
+            {
+                gaps.Add($"The certificates of {hsm} in the backup repository can't be read: {failed.Message}");
+            }
         }
 
         foreach (var kept in StoredLog.OfRemovedHsms(layout, cluster))

@@ -109,7 +109,7 @@ internal sealed class EndpointService(
         var certificate = endpoint.PlainHttp ? null : new ServedCertificate(_files.Certificate, _files.Key, _log);
         await control.AskAsync(ControlRequests.OpenClusterApi, stop);
         var clusters = new ForwardedClusterApi(control, FindOutage);
-        var readers = new ReaderRelay(control);
+        var readers = new ReaderRelay(control, time);
         using var handler = Development?.Serve(unknown => new ApiHandler(
             identities,
             [clusters, .. apis],

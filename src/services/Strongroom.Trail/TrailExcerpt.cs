@@ -1,4 +1,5 @@
 using System.IO.Compression;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 
 namespace Strongroom.Trail;
@@ -20,9 +21,17 @@ public static class TrailExcerpt
             if (copies.Read(part => WriteChanges(part, copy.File), needsOnlyChanges: true) && signed?.Signature is { } signature)
             {
                 File.WriteAllText(copy.Marks, $"{signed.Mark.Text}\n{signature.Text}\n", new UTF8Encoding(false));
-                File.Copy(Path.Combine(log.Folder, $"{signature.Hsm}.crt"), Path.Combine(folder, $"{signature.Hsm}.crt"), overwrite: true);
+                CopyCertificates(Path.Combine(log.Folder, $"{signature.Hsm}.crt"), Path.Combine(folder, $"{signature.Hsm}.crt"));
             }
         }
+    }
+
+    // The servers can write the source, so it could be a link to any file.
+    private static void CopyCertificates(string source, string target)
+    {
+        var certificates = new X509Certificate2Collection();
+        certificates.ImportFromPemFile(source);
+        File.WriteAllText(target, certificates.ExportCertificatePems() + "\n");
     }
 
     // Returns false if the part's lines were deleted.

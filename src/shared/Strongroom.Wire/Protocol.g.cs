@@ -10176,14 +10176,15 @@ public readonly record struct RunJobReply() : IWireFields<RunJobReply>
     }
 }
 
-/// <summary>Checks that an admin or auditor who is logged in has sent a request for the logs to this machine's servers, and logs that. Since 0.11.0.</summary>
+/// <summary>Checks that an admin or auditor who is logged in has sent a request for the logs to this machine's servers. It logs answers, and refusals of valid tickets. Since 0.11.0.</summary>
 /// <param name="Instance">the public key of the reader's instance</param>
 /// <param name="Ticket">from that instance's login</param>
 /// <param name="Question">the request to the servers</param>
 /// <param name="Signature">Ed25519 by the instance, over the text 'strongroom reading v1', a line feed and the question</param>
-public readonly record struct PermitReadingRequest(ReadOnlyMemory<byte> Instance, ReadOnlyMemory<byte> Ticket, string Question, ReadOnlyMemory<byte> Signature) : IWireRequest<PermitReadingRequest, PermitReadingReply>
+/// <param name="Answer">empty before the machine answers. Then the SHA-256 of the instance, the question and the answer, which the reader looks for in the log</param>
+public readonly record struct PermitReadingRequest(ReadOnlyMemory<byte> Instance, ReadOnlyMemory<byte> Ticket, string Question, ReadOnlyMemory<byte> Signature, ReadOnlyMemory<byte> Answer) : IWireRequest<PermitReadingRequest, PermitReadingReply>
 {
-    public const int FieldCount = 4;
+    public const int FieldCount = 5;
 
     static int IWireFields<PermitReadingRequest>.Count => FieldCount;
 
@@ -10195,7 +10196,8 @@ public readonly record struct PermitReadingRequest(ReadOnlyMemory<byte> Instance
         var @ticket = Fields.Bytes(reader, 512, "PermitReadingRequest.Ticket");
         var @question = Fields.Text(reader, 1024, "PermitReadingRequest.Question");
         var @signature = Fields.Bytes(reader, 64, "PermitReadingRequest.Signature");
-        return new PermitReadingRequest(@instance, @ticket, @question, @signature);
+        var @answer = Fields.Bytes(reader, 32, "PermitReadingRequest.Answer");
+        return new PermitReadingRequest(@instance, @ticket, @question, @signature, @answer);
     }
 
     public void Write(CborWriter writer)
@@ -10204,6 +10206,7 @@ public readonly record struct PermitReadingRequest(ReadOnlyMemory<byte> Instance
         Fields.Write(writer, Ticket);
         Fields.Write(writer, Question);
         Fields.Write(writer, Signature);
+        Fields.Write(writer, Answer);
     }
 }
 

@@ -16,7 +16,6 @@ INPUTS = {
     "DateTimeOffset": "2020-01-01T00:00:00Z",
     "ForwardedCall": {"Operation": "DescribeClusters", "Input": {}, "Caller": caller, "Origin": origin, "RequestId": ""},
     "AuditCopyRange": {},
-    "EvidenceQuery": {"Cluster": cluster, "Since": None, "Until": "2999-01-01T00:00:00Z", "WithRules": True},
     "SignedQuestion": {},
     "LimitUse": {},
     "TrailMark": {},

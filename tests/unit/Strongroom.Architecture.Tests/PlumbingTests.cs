@@ -64,7 +64,7 @@ public sealed class PlumbingTests
             "KmsConnection", // Adds jitter to a RetryPause.
             "SupervisedProcess", // Waits exactly as long as it has logged.
             "WatchedLoops", // Waits exactly as long as it has logged.
-            "MachineEvidence", // Waits once, until other machines have signed their logs.
+            "MachineCollector", // Waits once, until other machines have signed their logs.
             "IamApi", // Waits once, until all servers use a change.
             "RevocationDelay", // Waits once, until all servers use a change.
             "KeyStoreConnections", // Waits once, for running calls.

@@ -12,6 +12,10 @@ public sealed class AuditRequests
 {
     private static readonly TimeSpan MaxSearch = TimeSpan.FromSeconds(2);
 
+    // Others can repeat a signed question that they have seen, but only for this long.
+    private static readonly TimeSpan MaxReaderAge = TimeSpan.FromHours(6);
+    private static readonly Cause ReaderTooOld = new(Rv.UserNotLoggedIn, "the login is more than 6 hours old");
+
     private readonly string _cluster;
     private readonly ClusterMode _mode;
     private readonly ClusterView _state;
@@ -110,35 +114,46 @@ public sealed class AuditRequests
     /// <summary>Decides whether the servers may answer a question about the logs that this HSM does not have. For admins and auditors.</summary>
     /// <param name="ticket">The ticket of the instance's login, at any HSM.</param>
     /// <param name="signature">The instance's signature of the question. Tickets are not secret, so only this shows who asks.</param>
-    public async ValueTask<Outcome> PermitReadingAsync(InstanceKey instance, ReadOnlyMemory<byte> ticket, string question, ReadOnlyMemory<byte> signature)
+    /// <param name="answer">The digest to log. Empty if there is no answer yet.</param>
+    public async ValueTask<Outcome> PermitReadingAsync(
+        InstanceKey instance,
+        ReadOnlyMemory<byte> ticket,
+        string question,
+        ReadOnlyMemory<byte> signature,
+        ReadOnlyMemory<byte> answer
+    )
     {
-        if (!Ed25519.Verify(instance.ToArray(), Encoding.UTF8.GetBytes($"strongroom reading v1\n{question}"), signature.Span))
-        {
-            return Refusals.BadInstanceProof;
-        }
-
         Outcome<Login> shown = _tickets.Accept(instance, ticket.Span);
         if (!shown.IsOk)
         {
             return shown.Cause;
         }
 
-        Login login = shown.Value;
-        if (_logins.WhyNotResumed(login) is { } ended)
+        if (!Ed25519.Verify(instance.ToArray(), Encoding.UTF8.GetBytes($"strongroom reading v1\n{question}"), signature.Span))
         {
-            return ended;
+            return Refusals.BadInstanceProof;
         }
 
-        Outcome permitted = Permissions.Check(login, Permission.ReadAudit);
-        await _journal.RecordAsync(
-            new AuditEvent
-            {
-                Operation = AuditOperation.AuditRead,
-                Subject = new AuditSubject(login.Name, login.Role, instance, ""),
-                Detail = "from the machine's servers",
-                Result = permitted.Rv,
-            }
-        );
+        Login login = shown.Value;
+        if (_logins.AgeOf(login) > MaxReaderAge)
+        {
+            return ReaderTooOld;
+        }
+
+        Outcome permitted = _logins.WhyNotResumed(login) is { } ended ? ended : Permissions.Check(login, Permission.ReadAudit);
+        if (!permitted.IsOk || !answer.IsEmpty)
+        {
+            await _journal.RecordAsync(
+                new AuditEvent
+                {
+                    Operation = AuditOperation.AuditRead,
+                    Subject = new AuditSubject(login.Name, login.Role, instance, ""),
+                    Detail = permitted.IsOk ? ReaderReceipt.TextOf(answer.Span) : ReaderReceipt.Source,
+                    Result = permitted.Rv,
+                }
+            );
+        }
+
         return permitted;
     }
 

@@ -48,8 +48,11 @@ internal sealed class Logins(ClusterView state, Clock clock, Action<ObjectHandle
         state.Users.Find(login.User) is not { } user ? Refusals.LoginOfDeletedUser
         : !login.IsOf(user) && FormerPassword.Of(user, state, clock.Wall)?.Generation != login.Generation ? Refusals.LoginOfOldPassword
         : login.Epoch < LoginCutoff.Of(state) ? Refusals.LoginEndedByAdmins
-        : state.Settings.LoginAge is { } age && clock.Now.Since(login.PasswordGiven) >= age ? Refusals.LoginTooOld
+        : state.Settings.LoginAge is { } age && AgeOf(login) >= age ? Refusals.LoginTooOld
         : null;
+
+    /// <summary>Returns the time since the user gave the password.</summary>
+    public TimeSpan AgeOf(Login login) => clock.Now.Since(login.PasswordGiven);
 
     /// <summary>Returns why the ticket of a login is refused, or null. A locked user can't use a ticket.</summary>
     public Cause? WhyNotResumed(Login login) => EndOf(login) ?? (state.Users.Find(login.User) is { Locked: true } ? Refusals.LoginOfLockedUser : null);

@@ -74,7 +74,8 @@ internal sealed class ControlListener : IAsyncDisposable
                 or Function.PermitReading;
 
     // Routine functions have no event, unless they open a request or permit a reader. A full log must not prevent the destruction of keys in an emergency.
-    private static bool NeedsRoom(Function function) => function is Function.OpenRequest or Function.PermitReading || !(IsRoutine(function) || function == Function.Zeroize);
+    private static bool NeedsRoom(Function function) =>
+        function is Function.OpenRequest or Function.PermitReading || !(IsRoutine(function) || function == Function.Zeroize);
 
     // While the store is away, callers give up and ask again. Their old requests would take all connections, and the HSM would seem to hang.
     private static async Task WhileConnectedAsync(Socket connection, Func<CancellationToken, Task> answer, CancellationToken stopping)

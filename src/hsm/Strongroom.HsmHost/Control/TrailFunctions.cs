@@ -65,8 +65,8 @@ internal sealed class TrailFunctions(RunningHsm running)
             return new(NotServing());
         }
 
-        // An HSM that is cut off does not know which logins have ended.
-        if (await module.FindStoreTroubleAsync(cancel) is not null)
+        // An HSM that is cut off does not know which logins have ended. The first check skips this, because anybody can cause it.
+        if (!request.Answer.IsEmpty && await module.FindStoreTroubleAsync(cancel) is not null)
         {
             return new("the HSM can't read the cluster's store");
         }
@@ -77,7 +77,7 @@ internal sealed class TrailFunctions(RunningHsm running)
         }
 
         var ticket = RecoveryNotice.SealedPartOf(request.Ticket);
-        var permitted = await module.Audit.PermitReadingAsync(new(request.Instance.Span), ticket, request.Question, request.Signature);
+        var permitted = await module.Audit.PermitReadingAsync(new(request.Instance.Span), ticket, request.Question, request.Signature, request.Answer);
         return new(permitted.IsOk ? "" : permitted.Cause.Text);
     }
 

@@ -1,7 +1,6 @@
 using System.Net;
 using Strongroom.Deployment.Clients;
 using Strongroom.Deployment.Clusters;
-using Strongroom.Deployment.Disk.Clients;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Disk.Setup;

@@ -1,5 +1,8 @@
+using System.Runtime.InteropServices;
+using System.Security.Cryptography;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Strongroom.Deployment;
 using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Evidence.Sections;
 using Strongroom.Trail;
@@ -24,11 +27,13 @@ internal sealed record CollectedTrail(
     public LogGap[] Uncovered { get; init; } = [];
 
     /// <param name="logs">This machine's log is first.</param>
+    /// <exception cref="RefusalException">The changes have more than <paramref name="maxChanges"/> characters.</exception>
     public static CollectedTrail Read(
         KmsRecord kms,
         (TrailSource Source, TrailVerdict Verdict)[] logs,
         Period period,
-        Func<TrailSearch, TrailSearch>? noteCounted = null
+        Func<TrailSearch, TrailSearch>? noteCounted = null,
+        long maxChanges = long.MaxValue
     )
     {
         var search = new TrailSearch(_ => true)
@@ -39,23 +44,30 @@ internal sealed record CollectedTrail(
             ],
             Since = period.Since ?? DateTimeOffset.MinValue,
         };
-        var calls = logs.Where(log => log.Verdict.Break is null)
-            .SelectMany(log => (noteCounted?.Invoke(search) ?? search).Read(log.Source))
-            .Distinct() // The branches of a log begin with the same lines.
-            .Select(Parse)
-            .OfType<JsonObject>()
-            .Where(call => TimeOf(call) is { } at && period.Contains(at))
-            .OrderBy(TimeOf);
-        var (changes, exports) = (new List<JsonObject>(), new KmipExports());
-        foreach (var call in calls)
+        var lines = logs.Where(log => log.Verdict.Break is null).SelectMany(log => (noteCounted?.Invoke(search) ?? search).Read(log.Source));
+        var (changes, exports, size) = (new List<JsonObject>(), new KmipExports(), 0L);
+        HashSet<UInt128> seen = [];
+        foreach (var line in lines)
         {
+            // The branches of a log begin with the same lines.
+            if (Parse(line) is not { } call || TimeOf(call) is not { } time || !period.Contains(time) || !seen.Add(HashOf(line)))
+            {
+                continue;
+            }
+
             if ((string?)call["eventName"] == Sections.KmipExports.EventName)
             {
-                exports.Add(call, TimeOf(call)!.Value);
+                exports.Add(call, time);
             }
             else if (call["readOnly"]?.GetValueKind() == JsonValueKind.False)
             {
                 changes.Add(call);
+                size += line.Length;
+            }
+
+            if (size > maxChanges)
+            {
+                throw new RefusalException($"The period's changes have more than {maxChanges >> 20} MiB. Divide the period.");
             }
         }
 
@@ -63,11 +75,20 @@ internal sealed record CollectedTrail(
         var verdicts = logs.Select((log, at) => Describe(log.Verdict, spans[at], at == 0 ? kms.Server : null));
         var breaks = logs.Where(log => log.Verdict.Break is not null)
             .Select(log => $"The trail is not intact: {log.Verdict.Break}. Its calls are left out. Choose a later --since.");
-        return new(kms.Server, kms.IsShared, spans, MachineStatement.Of(verdicts), [.. changes], MachineStatement.Of(exports.Statements()), [.. breaks]);
+        return new(
+            kms.Server,
+            kms.IsShared,
+            spans,
+            MachineStatement.Of(verdicts),
+            [.. changes.OrderBy(TimeOf)],
+            MachineStatement.Of(exports.Statements()),
+            [.. breaks]
+        );
     }
 
-    public static DateTimeOffset? TimeOf(JsonObject? call) =>
-        call?["eventTime"] is JsonValue value && value.TryGetValue(out DateTimeOffset time) ? time : null;
+    public static DateTimeOffset? TimeOf(JsonObject? call) => call?["eventTime"] is JsonValue value && value.TryGetValue(out DateTimeOffset time) ? time : null;
+
+    private static UInt128 HashOf(string line) => BitConverter.ToUInt128(SHA256.HashData(MemoryMarshal.AsBytes(line.AsSpan())));
 
     private static Log Measure(TrailSource log, TrailVerdict verdict)
     {

@@ -1,6 +1,5 @@
 using Strongroom.Audit.Reading;
 using Strongroom.Audit.Records;
-using Strongroom.Trail;
 
 namespace Strongroom.Evidence.Gathering;
 
@@ -50,6 +49,9 @@ internal sealed class LogHistory
 
     /// <summary>The names of the KMS servers that have used the cluster in the period.</summary>
     public HashSet<string> KmsServers { get; } = [];
+
+    /// <summary>The <see cref="ReaderReceipt"/> of each answer that a machine has sent through the endpoint.</summary>
+    public HashSet<string> Receipts { get; } = [];
 
     /// <summary>The restores in the logs of restore tests, in the period.</summary>
     public List<AuditEntry> RestoreTests { get; } = [];
@@ -120,6 +122,11 @@ internal sealed class LogHistory
             if (!log.IsRestoreTest && isInPeriod && entry.Subject.Role == KmsServerRole)
             {
                 KmsServers.Add(entry.Subject.User);
+            }
+
+            if (!log.IsRestoreTest && entry.Event is { Operation: AuditOperation.AuditRead, Result: 0, Detail: not "" })
+            {
+                Receipts.Add(entry.Event.Detail);
             }
 
             previous = entry;

@@ -6,6 +6,7 @@ using Strongroom.Deployment;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Servers.ControlPlane;
 using Strongroom.Deployment.Servers.Trail.Reading;
+using Strongroom.Deployment.Servers.Trail.Remote;
 
 namespace Strongroom.Evidence.Gathering;
 
@@ -13,11 +14,13 @@ namespace Strongroom.Evidence.Gathering;
 /// <param name="Rules">The deployment's own rules for keys, if the auditor has none.</param>
 /// <param name="Files">The content of files, by their path in the evidence folder.</param>
 /// <param name="Certificates">The certificates of the HSMs whose logs the machine can send.</param>
+/// <param name="Gaps">What the machine has left out.</param>
 internal sealed partial record SentEvidence(
     MachineEvidence Machine,
     KeyRuleFile? Rules,
     Dictionary<string, byte[]> Files,
-    Dictionary<string, byte[]> Certificates
+    Dictionary<string, byte[]> Certificates,
+    string[] Gaps
 )
 {
     public const string RestoreTests = "restore-tests";
@@ -29,7 +32,8 @@ internal sealed partial record SentEvidence(
         SentEvidence sent;
         try
         {
-            sent = (await machine.AskAsync(ControlRequests.CollectEvidence, query, cancel)).Deserialize(SentJson.Default.SentEvidence) ?? throw new JsonException("it is null");
+            sent = (await machine.AskAsync(ReaderQuestions.CollectEvidence, query, cancel)).Deserialize(SentJson.Default.SentEvidence)
+                ?? throw new JsonException("it is null");
         }
         catch (JsonException other)
         {
@@ -39,7 +43,7 @@ internal sealed partial record SentEvidence(
         // The auditor's computer must be safe from the machines that the auditor checks.
         if (!sent.Files.Keys.All(SentPath().IsMatch) || !sent.Certificates.Keys.All(HsmName().IsMatch))
         {
-            throw new RefusalException("The machine has sent a file that does not belong into the evidence.");
+            throw new RefusalException("The machine has sent a file that does not belong in the evidence.");
         }
 
         foreach (var (path, content) in sent.Files)
@@ -70,6 +74,10 @@ internal sealed partial record SentEvidence(
     private static partial Regex HsmName();
 }
 
-[JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
+[JsonSourceGenerationOptions(
+    GenerationMode = JsonSourceGenerationMode.Metadata,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true
+)]
 [JsonSerializable(typeof(SentEvidence))]
 internal sealed partial class SentJson : JsonSerializerContext;

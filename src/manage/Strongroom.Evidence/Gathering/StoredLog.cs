@@ -37,7 +37,11 @@ internal sealed record StoredLog(HsmId Hsm, string Folder, AuditHead? End, bool 
 
     /// <summary>Returns the paths of its segments, certificates and end.</summary>
     public IEnumerable<string> ListFiles() =>
-        LogFiles.Segments(Folder).Select(file => file.Path).Concat([Path.Combine(Folder, LogFiles.Certificates), Path.Combine(Folder, LogFiles.End)]).Where(File.Exists);
+        LogFiles
+            .Segments(Folder)
+            .Select(file => file.Path)
+            .Concat([Path.Combine(Folder, LogFiles.Certificates), Path.Combine(Folder, LogFiles.End)])
+            .Where(File.Exists);
 
     /// <summary>Returns the logs of this cluster in the subfolders of a folder that need not exist.</summary>
     public static StoredLog[] KeptIn(string kept, string cluster, bool isRestoreTest) =>

@@ -13,16 +13,16 @@ internal sealed class KmipExports
         (long Count, DateTimeOffset First, DateTimeOffset Last)
     > _gets = [];
 
-    /// <summary>Counts a call. The calls must be added in the order of the log.</summary>
     public void Add(JsonObject call, DateTimeOffset time)
     {
         var key = ($"{call["requestParameters"]?["clientName"]}", TrueCaller.Of(call), KmsStatements.ResourceOf(call), (string?)call["errorCode"]);
-        _gets[key] = _gets.TryGetValue(key, out var old) ? (old.Count + 1, old.First, time) : (1, time, time);
+        var (count, first, last) = _gets.GetValueOrDefault(key, (0, time, time));
+        _gets[key] = (count + 1, time < first ? time : first, time > last ? time : last);
     }
 
     public IEnumerable<EvidenceStatement> Statements()
     {
-        foreach (var ((client, user, arn, error), (count, first, last)) in _gets)
+        foreach (var ((client, user, arn, error), (count, first, last)) in _gets.OrderBy(one => one.Value.First))
         {
             var when = count == 1 ? $"at {Period.Text(first)}" : $"{count} times from {Period.Text(first)} to {Period.Text(last)}";
             var result = error is null ? "The client received it, so this key exists outside the HSMs." : $"The KMS refused it with {error}.";

@@ -1,8 +1,5 @@
-using System.Text.Json;
 using System.Text.Json.Nodes;
-using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Deployment.Servers.Trail.Reading;
-using Strongroom.Trail;
 
 namespace Strongroom.Evidence.Sections;
 

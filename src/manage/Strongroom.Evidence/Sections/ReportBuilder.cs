@@ -1,6 +1,4 @@
-using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Clusters;
-using Strongroom.Deployment.Health.Findings;
 
 namespace Strongroom.Evidence.Sections;
 
@@ -18,11 +16,7 @@ internal static class ReportBuilder
         [
             new("violations", "Rules for keys and their violations", [.. keys.Violations(gaps)]),
             new("hsms", "HSMs, versions and cryptographic module", [.. ClusterStatements.Hsms(state, history)]),
-            new(
-                "roots_of_trust",
-                "Roots of trust",
-                [.. RootOfTrustStatements.OfPeriod(history, roots), .. MachineStatement.Open(machine?.Holders)]
-            ),
+            new("roots_of_trust", "Roots of trust", [.. RootOfTrustStatements.OfPeriod(history, roots), .. MachineStatement.Open(machine?.Holders)]),
             new("roles", "Users and their roles", [.. UserStatements.Roles(state.Users, history)]),
             new("user_changes", "Changes of users", Events(Topic.Users)),
             new("failed_logins", "Failed logins", [.. UserStatements.FailedLogins(history)]),
@@ -35,11 +29,7 @@ internal static class ReportBuilder
             new("key_access", "Who can use each KMS key", [.. KeyAccessStatements.Of(state)]),
             new("kms_calls", "Calls and commands that change something", calls),
             new("other_changes", "Other changes in the HSMs", Events(Topic.Other)),
-            new(
-                "backups",
-                "Backups and restores",
-                [.. BackupStatements.All(history), .. MachineStatement.Open(machine?.FailedTests)]
-            ),
+            new("backups", "Backups and restores", [.. BackupStatements.All(history), .. MachineStatement.Open(machine?.BackupTests)]),
             new("logs", "Verification of the logs", [.. LogStatements.Verification(history, gaps)]),
             new("time", "Clocks", [.. LogStatements.Clocks(state, history, KernelClock.IsSynchronised())]),
             new("health", "Present faults and warnings", [.. MachineStatement.Open(machine?.Health)]),

@@ -78,7 +78,11 @@ internal static class ConnectCommand
 
         if (parsed.GetValue(SetDefault))
         {
-            new MachineDefault().Set(layout);
+            if (new MachineDefault().Set(layout) is { } former)
+            {
+                Screen.Warning($"The default was {former}. Daemons that used it change to this configuration when they restart.");
+            }
+
             Screen.Line($"It is now this machine's default. A daemon's user must be able to read {layout.Client}.");
         }
 

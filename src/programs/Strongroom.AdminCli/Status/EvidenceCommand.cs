@@ -115,7 +115,8 @@ internal static class EvidenceCommand
         );
         foreach (var gap in report.Gaps)
         {
-            Screen.Warning($"Incomplete: {gap}");
+            // A machine has written some of these texts.
+            Screen.Warning($"Incomplete: {string.Concat(gap.Select(letter => char.IsControl(letter) ? ' ' : letter))}");
         }
 
         Screen.Done($"wrote the evidence of {report.Cluster} from {report.Period} to {folder}");

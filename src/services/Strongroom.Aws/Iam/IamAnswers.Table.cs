@@ -99,6 +99,12 @@ internal sealed class IamAnswers(AwsCall call, IdentityCall found, DeploymentRec
     private JsonObject LastUse(string keyId)
     {
         var owner = _all.FindOwner(found.Account, keyId) ?? throw IdentityException.Missing($"The Access Key with id {keyId} cannot be found.");
+        if (records.Keeper is { LacksKeyUses: true })
+        {
+            // A script would delete a key that is in use at that machine.
+            throw new AwsException("InvalidAction", "A machine runs a release that does not share the uses of access keys. Finish the upgrade.");
+        }
+
         var use = new SharedKeyUses(records).Read().GetValueOrDefault(keyId);
         return new()
         {

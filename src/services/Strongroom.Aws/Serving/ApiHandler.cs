@@ -45,7 +45,7 @@ public sealed class ApiHandler : IDisposable
             ServedCall.Unknown,
             calls ?? new CallCounters(),
             WatchedServer.Check(cancel => FindTroubleAsync(identities, apis, cancel), time),
-            (http, call) => own is not null && http.Request.Path == own.Path ? own.AnswerAsync(http, call) : AnswerAsync(http, call, json, cbor, sts, iam, log)
+            (http, call) => AnswerAsync(http, call, json, cbor, sts, iam, own, log)
         )
         {
             Log = logged,
@@ -88,6 +88,7 @@ public sealed class ApiHandler : IDisposable
         CborProtocol cbor,
         StsProtocol sts,
         IamProtocol iam,
+        IOwnPath? own,
         ILogger log
     )
     {
@@ -96,12 +97,22 @@ public sealed class ApiHandler : IDisposable
         var isCbor = CborProtocol.IsMeant(http.Request);
         try
         {
-            await (
-                isCbor ? cbor.AnswerAsync(http, call, requestId)
-                : http.Request.Headers.ContainsKey(JsonProtocol.TargetHeader) ? json.AnswerAsync(http, call, requestId)
-                : IamProtocol.IsMeant(http.Request) ? iam.AnswerAsync(http, call, requestId)
-                : sts.AnswerAsync(http, call, requestId)
-            );
+            if (own is not null && http.Request.Path == own.Path)
+            {
+                await own.AnswerAsync(http, call);
+            }
+            else if (isCbor)
+            {
+                await cbor.AnswerAsync(http, call, requestId);
+            }
+            else if (http.Request.Headers.ContainsKey(JsonProtocol.TargetHeader))
+            {
+                await json.AnswerAsync(http, call, requestId);
+            }
+            else
+            {
+                await (IamProtocol.IsMeant(http.Request) ? iam.AnswerAsync(http, call, requestId) : sts.AnswerAsync(http, call, requestId));
+            }
         }
         catch (Exception) when (http.RequestAborted.IsCancellationRequested)
         {

@@ -6,7 +6,7 @@ using Strongroom.Aws.Serving;
 namespace Strongroom.Aws.WebIdentity;
 
 /// <summary>Limits the size and the rate of requests whose body must be read before their caller is known. Thread-safe.</summary>
-internal sealed class UnsignedRequests(TimeProvider time)
+public sealed class UnsignedRequests(TimeProvider time)
 {
     public const int MaxBody = 64 << 10,
         MaxPerSecond = 50,

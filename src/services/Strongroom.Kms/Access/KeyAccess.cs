@@ -134,6 +134,9 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
         )
             is null;
 
+    /// <summary>Whether a list of a principal's keys may show this key to the caller.</summary>
+    public bool AllowsReport(AwsCall call, KnownKey key) => Allows(call, "GetKeyPolicy", key) && Allows(call, "ListGrants", key);
+
     /// <summary>Returns why every such call would be refused, whatever its unknown values are, or else null. This does not authorise a call.</summary>
     public string? Forecast(AwsCall call, string operation, KnownKey key, Known known) => Forecast(call, operation, KeyView.Of(state, key), null, new(known));
 

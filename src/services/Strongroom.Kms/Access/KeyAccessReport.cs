@@ -34,7 +34,7 @@ internal sealed class KeyAccessReport(KmsState state, KeyAccess access)
         return await RunInTurnAsync(() => Describe(call, now, next, hidden, cancel), cancel);
     }
 
-    public static async Task<JsonObject> RunInTurnAsync(Func<JsonObject> report, CancellationToken cancel)
+    public static async Task<T> RunInTurnAsync<T>(Func<T> report, CancellationToken cancel)
     {
         await Turn.WaitAsync(cancel);
         try

@@ -34,7 +34,7 @@ internal sealed class PrincipalAccessReport(KmsState state, KeyAccess access)
         var hasClients = state.Kmip.Clients.Any(client => client.UserId == caller.UserId);
         var seesClients = call.Rights.Decide("kms:ListKmipClients", "*") == Decision.Allowed;
         var all = state.IndexOf(call.Region, account).Keys.Copy().Select(state.Now).ToArray();
-        var visible = Array.FindAll(all, key => access.Allows(call, "GetKeyPolicy", key) && access.Allows(call, "ListGrants", key));
+        var visible = Array.FindAll(all, key => access.AllowsReport(call, key));
         var ordered =
             from key in visible
             let view = KeyView.Of(state, key)

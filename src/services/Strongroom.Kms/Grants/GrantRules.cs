@@ -11,8 +11,11 @@ internal static class GrantRules
     /// <param name="context">The encryption context of the data. Null if the operation has none; then constraints have no effect.</param>
     /// <param name="own">The decision of the caller's own policies. A grant to a whole account takes effect only if they allow the operation too.</param>
     public static bool Allow(KeyGrants grants, AwsCall call, string operation, EncryptionContext? context, Decision own) =>
-        !grants.ById.IsEmpty && (ArnsOf(call.Caller).SelectMany(arn => Of(grants, arn, context)).Any(grant => IsFor(grant, call.Caller) && Covers(grant, operation, context))
-        || (own == Decision.Allowed && Of(grants, $"arn:aws:iam::{call.Caller.AccountId}:root", context).Any(grant => Covers(grant, operation, context))));
+        !grants.ById.IsEmpty
+        && (
+            ArnsOf(call.Caller).SelectMany(arn => Of(grants, arn, context)).Any(grant => IsFor(grant, call.Caller) && Covers(grant, operation, context))
+            || (own == Decision.Allowed && Of(grants, $"arn:aws:iam::{call.Caller.AccountId}:root", context).Any(grant => Covers(grant, operation, context)))
+        );
 
     /// <summary>
     /// A caller whose right to create grants comes only from a grant can pass on only what that grant lets it do itself, under

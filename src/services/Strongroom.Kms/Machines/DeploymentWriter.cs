@@ -21,7 +21,11 @@ internal sealed class DeploymentWriter(RecordStore store)
         var (expected, portions) = (basis.Head, Portions(writes));
         foreach (var portion in portions)
         {
-            var head = portion == portions[^1] ? LastHead(expected, writes, meanwhile, copied) : DeploymentHead.New(expected?.Revision ?? 0, meanwhile);
+            var isLast = portion == portions[^1];
+            var head =
+                isLast || IsUnasked(expected, writes, meanwhile)
+                    ? LastHead(expected, writes, meanwhile, copied)
+                    : DeploymentHead.New(expected?.Revision ?? 0, meanwhile);
             try
             {
                 if (!await store.ChangeAsync(set => Put(set, basis, expected, head, portion), cancel))
@@ -48,18 +52,15 @@ internal sealed class DeploymentWriter(RecordStore store)
             return DeploymentHead.New(Math.Max(revision, copied), DeploymentStage.Recovered);
         }
 
-        // Nobody has asked for such a write. It must not make restored records look as new as a returning machine's copy.
-        if (
-            before is { Stage: DeploymentStage.Complete or DeploymentStage.Recovered }
-            && writes is not []
-            && writes.All(write => ObservedRecords.Contains(write.Path))
-        )
-        {
-            return DeploymentHead.New(revision, before.Stage);
-        }
-
-        return DeploymentHead.New(revision + 1, DeploymentStage.Complete);
+        return IsUnasked(before, writes, meanwhile) ? DeploymentHead.New(revision, before!.Stage) : DeploymentHead.New(revision + 1, DeploymentStage.Complete);
     }
+
+    // Nobody has asked for such a write. It must not make restored records look as new as a returning machine's copy.
+    private static bool IsUnasked(DeploymentHead? before, RecordWrite[] writes, DeploymentStage meanwhile) =>
+        meanwhile != DeploymentStage.WentBack
+        && before is { Stage: DeploymentStage.Complete or DeploymentStage.Recovered }
+        && writes is not []
+        && writes.All(write => ObservedRecords.Contains(write.Path));
 
     private static bool Put(ChangeSet set, StoredDeployment basis, DeploymentHead? expected, DeploymentHead head, List<RecordWrite> writes)
     {

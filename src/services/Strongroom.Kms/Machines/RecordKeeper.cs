@@ -13,6 +13,8 @@ internal sealed class RecordKeeper(KmsServer kms, DeploymentRecords records) : I
     // In case the file can't be written. Cleared when the KMS serves again.
     private volatile bool _isWithdrawn;
 
+    public bool LacksKeyUses => kms.Sync?.HasServerBefore(new(0, 11, 0)) == true;
+
     public async Task<CommitAnswer> CommitAsync(long version, RecordWrite[] writes, CancellationToken cancel)
     {
         try

@@ -55,12 +55,14 @@ internal sealed class RecordSync(
     private bool IsSynced =>
         _synced is { } last && ReferenceEquals(last.Stored, store.State.Deployment) && last.Home == _home && ReferenceEquals(last.Local, ReadCopy());
 
+    public bool HasServerBefore(Version release) =>
+        ServerVersion.AnyIsBefore(release, store.State.Deployment.Records, _servers.Where(server => server != machine?.Server));
+
     /// <summary>The first update, before the KMS answers a call.</summary>
     public async Task StartAsync(CancellationToken cancel)
     {
         store.RequireUpgradedServers = () => ServerVersion.RequireUpgraded(store.State.Deployment.Records, _servers.Where(server => server != machine?.Server));
-        store.NeedsShortStatements = () =>
-            ServerVersion.AnyNeedsShortStatements(store.State.Deployment.Records, _servers.Where(server => server != machine?.Server));
+        store.NeedsShortStatements = () => HasServerBefore(new(0, 10, 0));
         await LookAtMachinesAsync(cancel);
         await PrepareImportAsync(cancel);
         await RunStepAsync(SyncAsync, cancel);

@@ -31,9 +31,9 @@ public sealed record ServerVersion(string Server, string Version)
 
     internal static void RequireUpgraded(RecordSet records, IEnumerable<string> others) => RequireVersion(records, others, new(0, 8, 0));
 
-    /// <summary>Whether one of these servers last ran a release before 0.10. A server that has never started does not count.</summary>
-    internal static bool AnyNeedsShortStatements(RecordSet records, IEnumerable<string> others) =>
-        others.Any(server => System.Version.TryParse(records.Find(Kind, server)?.Version, out var version) && version < new Version(0, 10, 0));
+    /// <summary>Whether one of these servers last ran an earlier release. A server that has never started does not count.</summary>
+    internal static bool AnyIsBefore(Version release, RecordSet records, IEnumerable<string> others) =>
+        others.Any(server => System.Version.TryParse(records.Find(Kind, server)?.Version, out var version) && version < release);
 
     private static bool HasLongPolicy(RecordSet records) =>
         records.Identities() is { } all

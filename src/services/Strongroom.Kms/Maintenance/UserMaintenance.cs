@@ -1,3 +1,4 @@
+using Strongroom.Aws.Policies;
 using Strongroom.Kms.Access;
 using Strongroom.Kms.Kmip;
 
@@ -21,14 +22,19 @@ internal sealed class UserMaintenance(RecordStore records, KeyAccess access)
             await records.ChangeInTurnAsync(ClientManagement.Turn, set => Revoke(set, left.Take(ClientsAtOnce), request.UserId), cancel);
         }
 
+        clients = IsAllowed(ViewerIn(request.Viewer?.Origin.Region, request, users), "kms:ListKmipClients") ? clients : [];
         if (!request.ListsKeys || users.FindCaller(request.UserId) is not { } caller)
         {
             return new(clients, []);
         }
 
-        var keys = await Task.Factory.StartNew(() => ListKeys(request, caller, users, cancel), cancel, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-        return new(clients, keys);
+        return await KeyAccessReport.RunInTurnAsync(() => ListKeys(request, caller, clients, users, cancel), cancel);
     }
+
+    private static AwsCall? ViewerIn(string? region, UserRequest request, UserCalls users) =>
+        request.Viewer is var (caller, origin) ? users.Begin(caller, "", [], origin with { Region = region! }) : null;
+
+    private static bool IsAllowed(AwsCall? viewer, string action) => viewer is null || viewer.Rights.ForOtherResource().Decide(action, "*") == Decision.Allowed;
 
     private static bool Revoke(ChangeSet set, IEnumerable<KmipClient> clients, string userId)
     {
@@ -43,14 +49,16 @@ internal sealed class UserMaintenance(RecordStore records, KeyAccess access)
     private KmipClient[] ClientsOf(string userId) =>
         [.. records.State.Kmip.Clients.Where(client => client.UserId == userId).OrderBy(client => client.Name, StringComparer.Ordinal)];
 
-    private UsableKey[] ListKeys(UserRequest request, Caller caller, UserCalls users, CancellationToken cancel)
+    private UserReport ListKeys(UserRequest request, Caller caller, KmipClient[] clients, UserCalls users, CancellationToken cancel)
     {
         var state = records.State;
-        var ofClients = ClientsOf(request.UserId).SelectMany(client => state.Kmip.KeysOf(client.Place).Append(client.Key)).ToHashSet();
-        List<UsableKey> usable = [];
+        var ofClients = clients.SelectMany(client => state.Kmip.KeysOf(client.Place).Append(client.Key)).ToHashSet();
+        var (usable, hidden) = (new List<UsableKey>(), 0);
         foreach (var region in state.Keys.GroupBy(key => key.Record.Region))
         {
             var call = users.Begin(caller, "", [], new CallOrigin("", IsSecure: true, region.Key));
+            var viewer = ViewerIn(region.Key, request, users);
+            var seesAliases = IsAllowed(viewer, "kms:ListAliases");
             foreach (var view in region.Select(key => KeyView.Of(state, state.Now(key))))
             {
                 cancel.ThrowIfCancellationRequested();
@@ -63,13 +71,27 @@ internal sealed class UserMaintenance(RecordStore records, KeyAccess access)
                     continue;
                 }
 
+                if (viewer is not null && !Sees(viewer, view.Key))
+                {
+                    hidden++;
+                    continue;
+                }
+
                 var searches = request.FindsOtherUsers && usable.Count < MaxSearchedKeys;
-                usable.Add(Show(view, found) with { HasOtherUsers = searches ? HasOtherUsers(call, view, permissions) : null });
+                usable.Add(
+                    Show(seesAliases ? view : view with { Aliases = [] }, found) with
+                    {
+                        HasOtherUsers = searches ? HasOtherUsers(call, view, permissions) : null,
+                    }
+                );
             }
         }
 
-        return [.. usable.OrderBy(key => key.Aliases.FirstOrDefault() ?? key.Arn, StringComparer.Ordinal)];
+        return new(clients, [.. usable.OrderBy(key => key.Aliases.FirstOrDefault() ?? key.Arn, StringComparer.Ordinal)]) { HiddenKeys = hidden };
     }
+
+    private bool Sees(AwsCall viewer, KnownKey key) =>
+        key.Record.Account == viewer.Caller.AccountId && IsAllowed(viewer, "kms:ListKeys") && access.AllowsReport(viewer, key);
 
     private UsableKey Show(KeyView view, KeyPermission[] permissions) =>
         new(

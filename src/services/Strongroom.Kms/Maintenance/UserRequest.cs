@@ -10,6 +10,9 @@ public sealed record UserRequest(string UserId)
     /// <summary>Whether to fill <see cref="UserReport.Keys"/>.</summary>
     public bool ListsKeys { get; init; }
 
+    /// <summary>The person in the console who asks. The report then has only what ListKeyAccess would show that person. Null for DIR's owner.</summary>
+    public ReportViewer? Viewer { get; init; }
+
     /// <summary>Whether to fill <see cref="UsableKey.HasOtherUsers"/>.</summary>
     public bool FindsOtherUsers { get; init; }
 }

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Strongroom.Aws;
+using Strongroom.Aws.Delegation;
 using Strongroom.Aws.Identities;
 using Strongroom.Client;
 using Strongroom.Deployment.Clients.Credentials;
@@ -49,10 +50,11 @@ internal sealed class ApplicationOperations(Layout layout, ControlPlaneClient co
         answer["Cluster"] = cluster;
         if (application.IamUser is { } user)
         {
-            var report = await AskKmsAsync(new(user.Id) { ListsKeys = withKeys }, cancel);
+            var report = await AskKmsAsync(new(user.Id) { ListsKeys = withKeys, Viewer = new(call.Caller, ForwardedCall.Of(call).Origin) }, cancel);
             var credentials = _description.OfIamUser(user, identities.Records.Read()).Concat(AppDescription.OfClients(report.Clients));
             answer["Credentials"] = Members.Array(credentials.Select(Write));
             answer["Keys"] = Members.Array(report.Keys.Select(Write));
+            answer["HiddenKeys"] = report.HiddenKeys;
         }
 
         return answer;

@@ -19,6 +19,7 @@ using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Processes.UserSeparation;
 using Strongroom.Deployment.Servers.ControlPlane;
 using Strongroom.Deployment.Servers.Trail.Delivering;
+using Strongroom.Deployment.Servers.Trail.Remote;
 using Strongroom.Evidence;
 using Strongroom.Files;
 using Strongroom.ServiceHost.ConsoleApis;
@@ -144,7 +145,8 @@ internal sealed class ControlService(Layout layout, ControlAnswers answers, ILog
         answers.Add(ControlRequests.LookUpEvents, (call, cancel) =>
             activity.LookUpAsync(call.ToCall("cloudtrail", endpoint.Identities.Read(), time.GetUtcNow()), cancel)
         );
-        answers.Add(ControlRequests.CollectEvidence, new EvidenceSender(layout, DeploymentHealth.ReaderOf(layout, time), time).CollectAsync);
+        var evidence = new EvidenceSender(layout, DeploymentHealth.ReaderOf(layout, time), time);
+        answers.Add(ControlRequests.AnswerReader, new ReaderAnswers(layout, evidence.CollectAsync).AnswerAsync);
         answers.Add(ControlRequests.VerifyTrail, (_, cancel) => activity.VerifyAsync(cancel));
         answers.Add(ControlRequests.ReadFindingMetrics, async (_, cancel) => DeploymentHealth.ToMetrics(await _health.ReadRecentAsync(cancel), _trail.Machine));
         answers.Add(ControlRequests.ReadBackupMetrics, _ => [.. MetricsServer.Backups(BackupCheck.Run(layout, time.GetUtcNow()))]);

@@ -120,6 +120,11 @@ for (const search of document.querySelectorAll("[data-finds]")) {
   });
 }
 
+// A radio button can't be cleared, so a typed grantee clears the chosen one.
+for (const typed of document.querySelectorAll("input[name=grantee]")) {
+  typed.addEventListener("input", () => typed.form.querySelectorAll("input[name=principal]").forEach((choice) => (choice.checked = false)));
+}
+
 // The policy editor's line numbers
 for (const area of document.querySelectorAll(".editor textarea")) {
   const numbers = area.previousElementSibling;

@@ -11,9 +11,13 @@ internal static class AccessPreview
     {
         var change = ChangeOf(operation, input.DeepClone().AsObject());
         var report = change is null ? null : await DescribeAsync(visit, change);
+        if (report is null)
+        {
+            return KeyUsers.AskAboutOutsiders(visit, new ShownKey(visit.Id, new JsonObject()).Change(operation), "Nothing is saved yet.");
+        }
 
         // The KMS refuses a policy that locks its author out.
-        if (report is null || report.Flag("LocksOut") || (report.Items("Gains"), report.Items("Losses")) is ([], []) || visit[Seen] == MarkOf(report))
+        if (report.Flag("LocksOut") || (report.Items("Gains"), report.Items("Losses")) is ([], []) || visit[Seen] == MarkOf(report))
         {
             return null;
         }

@@ -43,6 +43,27 @@ internal static class KeyUsers
     /// <summary>Returns all principals of the <see cref="Fields"/>.</summary>
     public static string[] Chosen(Visit visit) => [.. visit.All("user").Union(Typed(visit))];
 
+    /// <summary>Returns a question if the <see cref="Fields"/> name other accounts, until the person has confirmed them.</summary>
+    /// <param name="address">The address of the form.</param>
+    public static Fragment? AskAboutOutsiders(Visit visit, string address, string state)
+    {
+        var account = visit.Session.Person.Account;
+        var outsiders = Typed(visit).Where(name => name != account && name.Split(':').ElementAtOrDefault(4) != account).ToArray();
+        if (outsiders is [] || visit["seen"] == string.Join(' ', outsiders))
+        {
+            return null;
+        }
+
+        var values = visit.Form.Where(field => field.Key != "seen").SelectMany(field => field.Value, (field, value) => Field.Hidden(field.Key, value ?? ""));
+        var who = outsiders.Contains("*") ? "every account" : string.Join(", ", outsiders);
+        return new Fragment(
+            Join(
+                Notice(outsiders.Contains("*") ? "bad" : "warn", $"{state} This key's policy gives access to {who}."),
+                Form.Of(address, Form.Submit("Confirm"), Join(values), Field.Hidden("seen", string.Join(' ', outsiders)))
+            )
+        );
+    }
+
     /// <summary>Returns a policy with more key users. A statement that somebody has edited may give other rights, so it stays as it is.</summary>
     public static string Add(string policy, string[] users, string[] actions)
     {

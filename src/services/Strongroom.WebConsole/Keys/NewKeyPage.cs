@@ -72,7 +72,7 @@ internal static class NewKeyPage
             throw new RefusedException($"No key was created. {hopeless.Message}");
         }
 
-        if (AskAboutOutsiders(visit) is { } question)
+        if (KeyUsers.AskAboutOutsiders(visit, "keys/new", "No key is created yet.") is { } question)
         {
             return question;
         }
@@ -117,25 +117,6 @@ internal static class NewKeyPage
     }
 
     // The KMS previews only keys that exist. A new key has no data yet, so only access from outside needs a question.
-    private static Fragment? AskAboutOutsiders(Visit visit)
-    {
-        var account = visit.Session.Person.Account;
-        var outsiders = KeyUsers.Typed(visit).Where(name => name != account && name.Split(':').ElementAtOrDefault(4) != account).ToArray();
-        if (outsiders is [] || visit["seen"] == string.Join(' ', outsiders))
-        {
-            return null;
-        }
-
-        var values = visit.Form.Where(field => field.Key != "seen").SelectMany(field => field.Value, (field, value) => Field.Hidden(field.Key, value ?? ""));
-        var who = outsiders.Contains("*") ? "every account" : string.Join(", ", outsiders);
-        return new Fragment(
-            Join(
-                Notice(outsiders.Contains("*") ? "bad" : "warn", $"No key is created yet. This key's policy gives access to {who}."),
-                Form.Of("keys/new", Form.Submit("Confirm"), Join(values), Field.Hidden("seen", string.Join(' ', outsiders)))
-            )
-        );
-    }
-
     private static (string Spec, string Usage) KindOf(Visit visit) =>
         visit["kind"].Split(' ') is [var spec, var usage] && KeyUsers.IsUsage(usage) ? (spec, usage) : throw new RefusedException("Choose a purpose and type.");
 

@@ -70,9 +70,17 @@ internal static class ApplicationPage
 
     private static async Task<Html> KmsKeysAsync(Visit visit, JsonObject application)
     {
-        var keys = (await DescribeAsync(visit, withKeys: true)).Items("Keys");
+        var described = await DescribeAsync(visit, withKeys: true);
+        var (keys, hidden) = (described.Items("Keys"), (int?)described["HiddenKeys"] ?? 0);
         return Join(
-            Paged(visit, keys, ["Key", "State", "Through", "Permissions"], Row, "The application can use no KMS key."),
+            Paged(
+                visit,
+                keys,
+                ["Key", "State", "Through", "Permissions"],
+                Row,
+                hidden > 0 ? "You may not see any of its keys." : "The application can use no KMS key."
+            ),
+            When(hidden > 0, Hint($"Hidden keys: {Count(hidden)}. You need kms:GetKeyPolicy and kms:ListGrants for each key, and it must be in your account.")),
             Hint("The list lacks the keys of the roles that the application can assume.")
         );
 

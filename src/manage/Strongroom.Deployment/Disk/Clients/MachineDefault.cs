@@ -19,8 +19,12 @@ public sealed class MachineDefault(string folder = MachineDefault.UsualFolder)
     /// <summary>
     /// Makes the configuration in DIR/client the default of all clients. It replaces links, but no files.
     /// </summary>
-    public void Set(Layout layout)
+    /// <returns>The other configuration that was the default until now, or null.</returns>
+    public string? Set(Layout layout)
     {
+        var former = Files
+            .Select(file => new FileInfo(file).LinkTarget)
+            .FirstOrDefault(target => target is not null && target != ClientConfiguration.PathIn(layout));
         if (Files.Where(file => new FileInfo(file) is { Exists: true, LinkTarget: null }).ToArray() is [_, ..] written)
         {
             throw new RefusalException(
@@ -39,6 +43,8 @@ public sealed class MachineDefault(string folder = MachineDefault.UsualFolder)
                 File.CreateSymbolicLink(draft, ClientConfiguration.PathIn(layout));
                 DurableFile.Rename(draft, file);
             }
+
+            return former;
         }
         catch (UnauthorizedAccessException denied)
         {

@@ -24,6 +24,11 @@ public static class UpgradeCheck
         ("0.11.0", facts =>
             If(facts.NeedsPerson, "The running HSMs can't hand their keys over. Run the upgrade on each machine, and have the passphrase or shares ready.")
         ),
+        ("0.11.0", facts =>
+            For(facts.TagTesters, names =>
+                $"The tags of a new KMS key will no longer count as aws:ResourceTag. Check whether the policies of {names} rely on that: {Steps}"
+            )
+        ),
         ("0.10.0", facts =>
             For(facts.WithoutRoom, hsms =>
                 $"The disk of {hsms} has no room for the whole audit log, and a full disk will stop the use of keys. Free some space, or lower capacityMiB."

@@ -1,4 +1,5 @@
 using Strongroom.AuditReceivers;
+using Strongroom.Aws.Identities;
 using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Disk.Hsms;
@@ -33,6 +34,9 @@ internal sealed record UpgradeFacts(Version Oldest)
     /// <summary>The cluster's public settings that are on.</summary>
     public string[] Settings { get; init; } = [];
 
+    /// <summary>The users, groups, roles and managed policies whose policy tests the tags of keys.</summary>
+    public string[] TagTesters { get; init; } = [];
+
     public string[] CopiedUnits { get; init; } = [];
 
     /// <summary>A stored passphrase that no drop-in names.</summary>
@@ -65,10 +69,19 @@ internal sealed record UpgradeFacts(Version Oldest)
             [
                 .. own.SelectMany(hsm => ForwardingFiles.ReadAll(layout, hsm)).Where(one => one.Kind == ForwardKind.Syslog).Select(one => one.Name).Distinct(),
             ],
+            TagTesters = new EndpointFiles(layout) is { Exist: true } endpoint ? FindTagTesters(endpoint.Identities.Read().Record) : [],
             WithoutRoom = [.. own.Where(hsm => !HsmSettings.HasRoomForLog(layout, hsm.Id)).Select(hsm => hsm.Hsm)],
             Settings = [.. (await client.ListSettingsAsync(cancel)).Where(setting => setting.Value == "on").Select(setting => setting.Name)],
         };
         return ServiceUnit.Installed(layout) is { } service ? facts.With(new UnitOverrides(service)) : facts;
+    }
+
+    internal static string[] FindTagTesters(IdentityRecord all)
+    {
+        var holders = all.Users.Concat<IPolicyHolder>(all.AllGroups()).Concat(all.AllRoles());
+        var inline = holders.SelectMany(holder => holder.Policies, (holder, policy) => (holder.Name, policy.Document));
+        var policies = inline.Concat((all.ManagedPolicies ?? []).Select(policy => (policy.Name, policy.Document)));
+        return [.. policies.Where(one => one.Document.Contains("aws:ResourceTag", StringComparison.OrdinalIgnoreCase)).Select(one => one.Name).Distinct()];
     }
 
     public UpgradeFacts With(UnitOverrides units)

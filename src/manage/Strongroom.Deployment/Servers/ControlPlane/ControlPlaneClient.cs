@@ -27,8 +27,7 @@ public sealed class ControlPlaneClient(Layout layout, ControlAnswers? answers = 
 
     public TOutput Ask<TOutput>(ControlRequest<string, TOutput> request) => Ask(request, "");
 
-    /// <summary>Takes and returns JSON.</summary>
-    internal Task<byte[]> SendAsync(string name, byte[] input, CancellationToken cancel) =>
+    private Task<byte[]> SendAsync(string name, byte[] input, CancellationToken cancel) =>
         answers?.RunAsync(name, input, cancel) ?? ControlPlaneSocket.AskAsync(SocketPath, name, input, cancel);
 
     private static TOutput Read<TInput, TOutput>(ControlRequest<TInput, TOutput> request, byte[] json)

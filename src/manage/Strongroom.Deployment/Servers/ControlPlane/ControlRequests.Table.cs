@@ -77,11 +77,8 @@ public static class ControlRequests
     /// <summary>Returns bytes of a listed segment. They are fewer than requested only at its end.</summary>
     public static ControlRequest<AuditCopyRange, byte[]> ReadAuditCopy { get; } = new(nameof(ReadAuditCopy));
 
-    /// <summary>Asks this machine's HSMs whether an admin or auditor of the cluster has signed a question. Returns why not, or an empty text.</summary>
-    public static ControlRequest<SignedQuestion, string> PermitReading { get; } = new(nameof(PermitReading));
-
-    /// <summary>Returns the part of the evidence that only a machine of the cluster can collect.</summary>
-    public static ControlRequest<EvidenceQuery, JsonElement> CollectEvidence { get; } = new(nameof(CollectEvidence));
+    /// <summary>Answers a question about the logs if an admin or auditor of the cluster has signed it. Returns JSON.</summary>
+    public static ControlRequest<SignedQuestion, byte[]> AnswerReader { get; } = new(nameof(AnswerReader));
 
     public static ControlRequest<ForwardedCall, JsonObject> LookUpEvents { get; } = new(nameof(LookUpEvents));
 
@@ -145,7 +142,7 @@ public sealed record AuditCopyRange(string Cluster, AuditCopy Copy, int Offset, 
 /// <param name="WithRules">Whether the deployment's own rules for keys are needed.</param>
 public sealed record EvidenceQuery(string Cluster, DateTimeOffset? Since, DateTimeOffset Until, bool WithRules);
 
-/// <summary>One of the <see cref="ControlRequests"/> from a login on another computer.</summary>
+/// <summary>A request from a login on another computer.</summary>
 /// <param name="Input">The request's input as JSON.</param>
 public sealed record SignedQuestion(string Name, string Input, byte[] Instance, byte[] Ticket, byte[] Signature);
 

@@ -26,12 +26,30 @@ public sealed class ReadingTests
         PermitReadingRequest[] refused =
         [
             ofUser,
-            ofUser with { Ticket = ofAuditor.Ticket },
-            ofAuditor with { Question = "another question" },
-            ofAuditor with { Signature = auditor.SignStatement("question"u8) },
-            ofAuditor with { Signature = default },
-            ofAuditor with { Instance = default },
-            ofAuditor with { Ticket = default },
+            ofUser with
+            {
+                Ticket = ofAuditor.Ticket,
+            },
+            ofAuditor with
+            {
+                Question = "another question",
+            },
+            ofAuditor with
+            {
+                Signature = auditor.SignStatement("question"u8),
+            },
+            ofAuditor with
+            {
+                Signature = default,
+            },
+            ofAuditor with
+            {
+                Instance = default,
+            },
+            ofAuditor with
+            {
+                Ticket = default,
+            },
         ];
         foreach (var request in refused)
         {
@@ -39,9 +57,8 @@ public sealed class ReadingTests
         }
 
         await admin.DeleteUserAsync("audrey", Role.Auditor, Cancel);
-        await using var same = cluster.Nodes[0].Control();
-        Assert.Contains("deleted", (await same.PermitReadingAsync(ofAuditor, Cancel)).Cause, StringComparison.Ordinal);
+        Assert.Contains("deleted", await CauseAsync(ofAuditor), StringComparison.Ordinal);
 
-        async Task<string> CauseAsync(PermitReadingRequest request) => (await control.PermitReadingAsync(request, Cancel)).Cause;
+        async Task<string> CauseAsync(PermitReadingRequest request) => (await control.PermitReadingAsync(request with { Answer = new byte[32] }, Cancel)).Cause;
     }
 }

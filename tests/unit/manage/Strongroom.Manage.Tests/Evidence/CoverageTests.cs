@@ -187,7 +187,8 @@ public sealed class CoverageTests : IDisposable
             new Period(Day(10), Day(20))
         );
 
-    private CollectedTrail Trail(KmsRecord kms) => CollectedTrail.Read(kms, [(new(_calls.Path), TrailVerifier.Run(_calls.Path, new([])))], new(Day(10), Day(20)));
+    private CollectedTrail Trail(KmsRecord kms) =>
+        CollectedTrail.Read(kms, [(new(_calls.Path), TrailVerifier.Run(_calls.Path, new([])))], new(Day(10), Day(20)));
 
     // A log whose earlier files were deleted continues from a value that is not zero.
     private void WriteCalls(bool isCut, IEnumerable<(double Day, string Name)> calls)

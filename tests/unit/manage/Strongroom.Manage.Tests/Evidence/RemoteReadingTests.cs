@@ -48,8 +48,8 @@ public sealed class RemoteReadingTests : IDisposable
     public async Task A_machine_can_write_only_into_its_own_part_of_the_evidence(string path, bool isAccepted)
     {
         var answers = new ControlAnswers();
-        var sent = new SentEvidence(new(null, [], [], []), null, new() { [path] = [1] }, []);
-        answers.Add(ControlRequests.CollectEvidence, _ => JsonSerializer.SerializeToElement(sent, SentJson.Default.SentEvidence));
+        var sent = new SentEvidence(new(null, [], [], []), null, new() { [path] = [1] }, [], []);
+        answers.Add(ReaderQuestions.CollectEvidence, _ => JsonSerializer.SerializeToElement(sent, SentJson.Default.SentEvidence));
         var machine = new ControlPlaneClient(new(_folder.Path), answers);
 
         var failure = await Record.ExceptionAsync(() =>

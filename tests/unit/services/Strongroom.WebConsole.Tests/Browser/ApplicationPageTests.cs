@@ -44,6 +44,11 @@ public sealed class ApplicationPageTests(ServedConsole console)
         using var stranger = await HttpPerson.LogInAsync(console, "app-stranger");
         Assert.Contains("perform: iam:SimulatePrincipalPolicy", await reader.GetAsync("application?id=billing&tab=kms"), StringComparison.Ordinal);
         Assert.Contains("There is no application admin", await reader.GetAsync("application?id=admin"), StringComparison.Ordinal);
+        console.AddUser("app-lister", "strongroom:*", "iam:SimulatePrincipalPolicy", "kms:ListKeys");
+        using var lister = await HttpPerson.LogInAsync(console, "app-lister");
+        var limited = await lister.GetAsync("application?id=billing&tab=kms");
+        Assert.Contains("Hidden keys: 1.", limited, StringComparison.Ordinal);
+        Assert.DoesNotContain(key, limited, StringComparison.Ordinal);
         foreach (var page in (string[])["applications", "application?id=billing"])
         {
             Assert.Contains("the applications belong to another account", await stranger.GetAsync(page), StringComparison.Ordinal);

@@ -4,7 +4,6 @@ using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Servers.ControlPlane;
 using Strongroom.Deployment.Servers.Trail.Archiving;
 using Strongroom.Deployment.Servers.Trail.Reading;
-using Strongroom.Deployment.Servers.Trail.Remote;
 using Strongroom.Trail;
 
 namespace Strongroom.Deployment.Servers.Trail.Delivering;
@@ -63,7 +62,6 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
         answers.Add(ControlRequests.IsTrailTooLarge, _shipping.IsTrailTooLarge);
         answers.Add(ControlRequests.ListStoredParts, _ => _shipping.StoredParts.Take(1000).ToArray());
         answers.AddAction(ControlRequests.EndTrail, End);
-        answers.Add(ControlRequests.PermitReading, (question, cancel) => ReaderQuestions.PermitAsync(layout, question, cancel));
         AuditArchiveRelay.AddTo(answers, (cluster, cancel) => ArchivedAuditLogs.ListAsync(layout, cluster, cancel));
     }
 

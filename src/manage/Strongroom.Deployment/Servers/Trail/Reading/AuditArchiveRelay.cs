@@ -76,7 +76,7 @@ public static class AuditArchiveRelay
     {
         if (copy is null || range is not { Offset: >= 0, Length: > 0 and <= MaxLength })
         {
-            throw new IOException("The control plane has not listed this part of an audit log. Search again.");
+            throw new IOException("The control plane has not listed this part of an audit log. Try again.");
         }
 
         await Turn.WaitAsync(cancel);

@@ -1,28 +1,44 @@
+using System.Security.Cryptography;
+using System.Text;
 using System.Text.Json;
-using Strongroom.Client;
 using Strongroom.Deployment.Servers.ControlPlane;
-using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Servers.Trail.Remote;
 
-/// <summary>The requests to the control plane that a cluster's admins and auditors may send from their own computers. All others are refused.</summary>
-internal static class ReaderQuestions
+/// <summary>The questions that a cluster's admins and auditors may send to the endpoint from their own computers.</summary>
+public static class ReaderQuestions
 {
-    public const string Path = "/strongroom/logs";
+    /// <summary>The size of the largest answer in bytes.</summary>
+    public const int MaxAnswer = 128 << 20;
+
+    internal const string Path = "/strongroom/logs";
 
     // The limits of PermitReadingRequest.
     private const int MaxText = 1024,
         MaxTicket = 512;
 
+    /// <summary>Returns the part of the evidence that only a machine of the cluster can collect.</summary>
+    public static ControlRequest<EvidenceQuery, JsonElement> CollectEvidence { get; } = new(nameof(CollectEvidence));
+
     /// <summary>Returns the text that the reader signs.</summary>
-    public static string TextOf(string name, string input) => $"{name} {input}";
+    internal static string TextOf(string name, string input) => $"{name} {input}";
+
+    /// <summary>Returns the digest that the HSM logs.</summary>
+    internal static byte[] DigestOf(SignedQuestion question, byte[] answer)
+    {
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        hash.AppendData(question.Instance);
+        hash.AppendData(Encoding.UTF8.GetBytes($"{TextOf(question.Name, question.Input)}\n"));
+        hash.AppendData(answer);
+        return hash.GetHashAndReset();
+    }
 
     /// <summary>Returns null unless the JSON is a question that readers may ask.</summary>
-    public static SignedQuestion? Parse(byte[] json)
+    internal static SignedQuestion? Parse(byte[] json)
     {
         try
         {
-            var question = JsonSerializer.Deserialize(json, ControlRequests.PermitReading.Input);
+            var question = JsonSerializer.Deserialize(json, ControlRequests.AnswerReader.Input);
             return question is not null && FindCluster(question) is not null ? question : null;
         }
         catch (JsonException)
@@ -31,35 +47,10 @@ internal static class ReaderQuestions
         }
     }
 
-    /// <summary>Asks an HSM of the cluster that the question is about. Returns why the question is refused, or an empty text.</summary>
-    public static async Task<string> PermitAsync(Layout layout, SignedQuestion question, CancellationToken cancel)
+    /// <summary>Returns the cluster that a question is about. Returns null if readers may not ask it.</summary>
+    /// <exception cref="JsonException">The input is not valid.</exception>
+    internal static string? FindCluster(SignedQuestion question)
     {
-        var (cluster, cause) = (FindCluster(question), "this machine has no HSM of the cluster");
-        var request = new PermitReadingRequest(question.Instance, question.Ticket, TextOf(question.Name, question.Input), question.Signature);
-        foreach (var hsm in DeploymentFile.Read(layout).Hsms.Where(hsm => cluster is not null && hsm.Cluster == cluster))
-        {
-            try
-            {
-                await using var control = new ControlClient(layout.ControlSocket(hsm.Id));
-                cause = (await control.PermitReadingAsync(request, cancel)).Cause;
-            }
-            catch (Exception silent) when (silent is HsmRefusedException or HsmUnreachableException)
-            {
-                cause = "this machine's HSM does not answer, or runs an earlier release";
-            }
-
-            if (cause is "")
-            {
-                break;
-            }
-        }
-
-        return cause;
-    }
-
-    private static string? FindCluster(SignedQuestion question)
-    {
-        // The control plane's socket takes one line.
         if (
             question is not { Name: { } name, Input: { } input, Instance.Length: 32, Ticket.Length: <= MaxTicket, Signature.Length: 64 }
             || name.Length + input.Length >= MaxText
@@ -71,7 +62,7 @@ internal static class ReaderQuestions
 
         return name switch
         {
-            nameof(ControlRequests.CollectEvidence) => JsonSerializer.Deserialize(input, ControlRequests.CollectEvidence.Input)?.Cluster,
+            nameof(CollectEvidence) => JsonSerializer.Deserialize(input, CollectEvidence.Input)?.Cluster,
             nameof(ControlRequests.ListAuditCopies) => JsonSerializer.Deserialize(input, ControlRequests.ListAuditCopies.Input),
             nameof(ControlRequests.ReadAuditCopy) => JsonSerializer.Deserialize(input, ControlRequests.ReadAuditCopy.Input)?.Cluster,
             _ => null,

@@ -1,58 +1,57 @@
 using System.Text;
 using Microsoft.AspNetCore.Http;
+using Strongroom.Aws;
 using Strongroom.Aws.Serving;
-using Strongroom.Client;
+using Strongroom.Aws.WebIdentity;
 using Strongroom.Deployment.Servers.ControlPlane;
 
 namespace Strongroom.Deployment.Servers.Trail.Remote;
 
-/// <summary>The endpoint's path for <see cref="ReaderQuestions"/>. An HSM authorises and logs each question, so these callers need no access key.</summary>
-public sealed class ReaderRelay(ControlPlaneClient control) : IOwnPath
+/// <summary>The endpoint's path for <see cref="ReaderQuestions"/>. It passes them to <see cref="ReaderAnswers"/>, so these callers need no access key.</summary>
+public sealed class ReaderRelay(ControlPlaneClient control, TimeProvider time) : IOwnPath
 {
-    // Anybody can send questions, and the KMS needs the control plane too.
+    // Each answer stays in memory until the reader has received it.
     private const int MaxAtOnce = 8;
 
+    private readonly UnsignedRequests _unsigned = new(time);
     private int _running;
 
     public string Path => ReaderQuestions.Path;
 
     public async Task AnswerAsync(HttpContext http, ServedCall call)
     {
-        call.IsLogged = true;
-        var (status, body) = await FindAnswerAsync(await RequestBody.ReadAsync(http.Request), http.RequestAborted);
-        var isAnswered = status == StatusCodes.Status200OK;
-        call.Error = isAnswered ? null : "AccessDenied";
-        (http.Response.StatusCode, http.Response.ContentLength) = (status, body.Length);
-        http.Response.ContentType = isAnswered ? "application/json" : "text/plain; charset=utf-8";
-        await http.Response.Body.WriteAsync(body, http.RequestAborted);
+        try
+        {
+            var question = ReaderQuestions.Parse(await _unsigned.ReadAsync(http));
+            await RelayAsync(http, question ?? throw new AwsException(ReaderAnswers.Denied, "this is not a signed question about the logs"));
+        }
+        catch (Exception refused) when (refused is AwsException or RefusalException or IOException && !http.Response.HasStarted)
+        {
+            (call.Error, call.Message) = ((refused as AwsException)?.Code ?? "InternalFailure", refused.Message);
+            http.Response.StatusCode = refused is AwsException ? StatusCodes.Status403Forbidden : StatusCodes.Status500InternalServerError;
+
+            // The load balancer can send the reader's next attempt to another machine.
+            http.Response.Headers.Connection = "close";
+            await WriteAsync(http, "text/plain; charset=utf-8", Encoding.UTF8.GetBytes(refused.Message));
+        }
     }
 
-    private static (int, byte[]) Refusal(int status, string cause) => (status, Encoding.UTF8.GetBytes(cause));
-
-    private async Task<(int Status, byte[] Body)> FindAnswerAsync(byte[]? body, CancellationToken cancel)
+    private static async Task WriteAsync(HttpContext http, string type, byte[] body)
     {
-        if (body is null || ReaderQuestions.Parse(body) is not { } question)
-        {
-            return Refusal(StatusCodes.Status403Forbidden, "this is not a signed question about the logs");
-        }
+        (http.Response.ContentType, http.Response.ContentLength) = (type, body.Length);
+        await new MemoryStream(body).CopyToAsync(http.Response.Body, http.RequestAborted);
+    }
 
+    private async Task RelayAsync(HttpContext http, SignedQuestion question)
+    {
         try
         {
             if (Interlocked.Increment(ref _running) > MaxAtOnce)
             {
-                return Refusal(StatusCodes.Status503ServiceUnavailable, "too many questions about the logs are open");
+                throw new AwsException("Throttling", "too many questions about the logs are open");
             }
 
-            if (await control.AskAsync(ControlRequests.PermitReading, question, cancel) is { Length: > 0 } cause)
-            {
-                return Refusal(StatusCodes.Status403Forbidden, cause);
-            }
-
-            return (StatusCodes.Status200OK, await control.SendAsync(question.Name, Encoding.UTF8.GetBytes(question.Input), cancel));
-        }
-        catch (Exception failed) when (failed is RefusalException or IOException or HsmUnreachableException)
-        {
-            return Refusal(StatusCodes.Status503ServiceUnavailable, failed.Message);
+            await WriteAsync(http, "application/json", await control.AskAsync(ControlRequests.AnswerReader, question, http.RequestAborted));
         }
         finally
         {

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json;
+using Strongroom.Audit;
 using Strongroom.Client;
 using Strongroom.Deployment.Servers.ControlPlane;
 
@@ -8,10 +9,8 @@ namespace Strongroom.Deployment.Servers.Trail.Remote;
 /// <summary>Sends <see cref="ReaderQuestions"/> to a deployment's endpoint, in the name of an admin's or auditor's login.</summary>
 public sealed class RemoteControlPlane : IControlPlane, IDisposable
 {
-    /// <summary>The size of the largest answer in bytes.</summary>
-    public const int MaxAnswer = 256 << 20;
-
-    private const int MaxCause = 1000;
+    private const int MaxCause = 1000,
+        MaxAttempts = 4;
 
     private readonly HttpClient _http;
     private readonly HsmClient _reader;
@@ -25,26 +24,24 @@ public sealed class RemoteControlPlane : IControlPlane, IDisposable
         {
             BaseAddress = endpoint,
             Timeout = TimeSpan.FromMinutes(30),
-            MaxResponseContentBufferSize = MaxAnswer,
+            MaxResponseContentBufferSize = ReaderQuestions.MaxAnswer,
         };
         _reader = reader;
     }
+
+    /// <summary>For each answer so far, the detail of the event that an HSM has logged unless the answer was changed.</summary>
+    public List<string> Receipts { get; } = [];
 
     public async Task<TOutput> AskAsync<TInput, TOutput>(ControlRequest<TInput, TOutput> request, TInput input, CancellationToken cancel)
     {
         var json = JsonSerializer.Serialize(input, request.Input);
         var signed = _reader.SignReading(ReaderQuestions.TextOf(request.Name, json));
         var question = new SignedQuestion(request.Name, json, signed.Instance.ToArray(), signed.Ticket.ToArray(), signed.Signature.ToArray());
-        using var content = new ByteArrayContent(JsonSerializer.SerializeToUtf8Bytes(question, ControlRequests.PermitReading.Input));
         try
         {
-            using var response = await _http.PostAsync(new Uri(ReaderQuestions.Path, UriKind.Relative), content, cancel);
-            if (!response.IsSuccessStatusCode)
-            {
-                throw new RefusalException($"{_http.BaseAddress} refused: {await ReadCauseAsync(response, cancel)}.");
-            }
-
-            return JsonSerializer.Deserialize(await response.Content.ReadAsByteArrayAsync(cancel), request.Output) ?? throw new JsonException("it is null");
+            var answer = await SendAsync(JsonSerializer.SerializeToUtf8Bytes(question, ControlRequests.AnswerReader.Input), cancel);
+            Receipts.Add(ReaderReceipt.TextOf(ReaderQuestions.DigestOf(question, answer)));
+            return JsonSerializer.Deserialize(answer, request.Output) ?? throw new JsonException("it is null");
         }
         catch (Exception failed) when (failed is HttpRequestException or JsonException or TaskCanceledException && !cancel.IsCancellationRequested)
         {
@@ -54,15 +51,33 @@ public sealed class RemoteControlPlane : IControlPlane, IDisposable
 
     public void Dispose() => _http.Dispose();
 
+    // A machine refuses if its HSM is sealed or old, so the next attempts go to other machines.
+    private async Task<byte[]> SendAsync(byte[] question, CancellationToken cancel)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            using var content = new ByteArrayContent(question);
+            using var response = await _http.PostAsync(new Uri(ReaderQuestions.Path, UriKind.Relative), content, cancel);
+            if (response.IsSuccessStatusCode)
+            {
+                return await response.Content.ReadAsByteArrayAsync(cancel);
+            }
+
+            if (response.StatusCode != HttpStatusCode.Forbidden || attempt == MaxAttempts)
+            {
+                throw new RefusalException($"{_http.BaseAddress} refused: {await ReadCauseAsync(response, cancel)}.");
+            }
+        }
+    }
+
     private static async Task<string> ReadCauseAsync(HttpResponseMessage response, CancellationToken cancel)
     {
         if (response.Content.Headers.ContentType?.MediaType == "text/plain")
         {
             var text = await response.Content.ReadAsStringAsync(cancel);
-            return string.Concat(text.Take(MaxCause).Where(letter => !char.IsControl(letter))).TrimEnd('.');
+            return string.Concat(text.Take(MaxCause)).TrimEnd('.');
         }
 
-        var cause = response.StatusCode >= HttpStatusCode.InternalServerError ? "The load balancer may have ended the call" : "The servers may need an upgrade";
-        return $"HTTP status {(int)response.StatusCode}. {cause}";
+        return $"HTTP status {(int)response.StatusCode}. Its servers may run an earlier release";
     }
 }

@@ -17,8 +17,8 @@ public sealed class MachineDefaultTests : IDisposable
     {
         var last = new Layout(_folder.File("mail"));
 
-        new MachineDefault(Defaults).Set(new Layout(_folder.File("web")));
-        new MachineDefault(Defaults).Set(last);
+        Assert.Null(new MachineDefault(Defaults).Set(new Layout(_folder.File("web"))));
+        Assert.StartsWith(_folder.File("web"), new MachineDefault(Defaults).Set(last), StringComparison.Ordinal);
 
         var links = new DirectoryInfo(Defaults).GetFiles();
         Assert.Equal(

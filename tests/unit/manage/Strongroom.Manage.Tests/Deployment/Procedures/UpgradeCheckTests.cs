@@ -32,9 +32,9 @@ public sealed class UpgradeCheckTests : IDisposable
     }
 
     [Theory]
-    [InlineData("0.9.0", 6, "without a restore, until")]
-    [InlineData("0.8.0", 6, "only by restoring")]
-    [InlineData("0.10.0", 1, "without a restore, until")]
+    [InlineData("0.9.0", 7, "without a restore, until")]
+    [InlineData("0.8.0", 7, "only by restoring")]
+    [InlineData("0.10.0", 2, "without a restore, until")]
     [InlineData("0.11.0", 0, "without a restore.")]
     public void Steps_and_the_way_back_depend_on_the_running_version(string running, int count, string wayBack)
     {
@@ -44,6 +44,7 @@ public sealed class UpgradeCheckTests : IDisposable
             HasRepository = true,
             SyslogReceivers = ["siem"],
             WithoutRoom = ["hsm-a"],
+            TagTesters = ["deployer"],
             Settings = ["wrap-with-trusted"],
         };
 
