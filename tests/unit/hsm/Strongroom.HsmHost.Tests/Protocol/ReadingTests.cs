@@ -1,4 +1,4 @@
-using Strongroom.Client;
+using Strongroom.HsmHost.Membership;
 using Strongroom.Wire;
 
 namespace Strongroom.HsmHost.Protocol;
