@@ -118,6 +118,7 @@ public sealed partial class FolderOrderTests
             "Servers/Trail/Reading",
             "Machines/Moving",
             "Procedures/Jobs",
+            "Servers/Trail/Remote",
             "Servers/Trail/Delivering",
             "Health/Rules",
         ],

@@ -80,7 +80,7 @@ public sealed class EvidenceTests(AuditedDeployment deployment) : IClassFixture<
     public void Auditor_writes_the_evidence_without_the_deployment_and_changes_nothing() =>
         deployment
             .Run(
-                """
+                $$"""
                 echo audrey-password >audrey.password
                 strongroom user create --name audrey --role auditor --password-file audrey.password --as-password-file "$DIR/customer/admin.password"
                 strongroom app bundle --out cluster.bundle
@@ -101,6 +101,13 @@ public sealed class EvidenceTests(AuditedDeployment deployment) : IClassFixture<
                 jq '.endpoint = "https://127.0.0.1:1"' cluster.bundle >stale.bundle
                 as_audrey strongroom evidence --out partial --bundle stale.bundle || [ $? = 2 ]
                 jq -e '.sections.key_exports[0] and (.gaps | any(test("trails.*gave no answer")))' partial/evidence.json
+                relay={{Path.Combine(Programs.Repository, "tests", "support", "clients", "changing_relay.py")}}
+                exec 3< <(exec python3 "$relay" "$AWS_ENDPOINT_URL" "$AWS_CA_BUNDLE" CreateKey ListKeys)
+                trap "kill $!" EXIT
+                read -r -u 3 port
+                jq ".endpoint = \"http://127.0.0.1:$port\"" cluster.bundle >relayed.bundle
+                as_audrey strongroom evidence --out changed --bundle relayed.bundle || [ $? = 2 ]
+                jq -e '.gaps | any(test("may be forged"))' changed/evidence.json
                 """
             )
             .MustSucceed();

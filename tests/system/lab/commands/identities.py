@@ -178,6 +178,7 @@ USERS = Chain(
             works(access_key("orders.bundle")),
             "--out /proc/missing/x",
             needs_approval=True,
+            keeps="media/orders.bundle.new",
             on="c",
         ),
         Row("app revoke order-service", is_denied(access_key("orders.bundle")), "nobody", on="b"),

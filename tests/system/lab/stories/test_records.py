@@ -6,7 +6,7 @@ from contextlib import suppress
 
 import pytest
 
-from machines.admins import PASSWORDS, VAULT
+from machines.admins import ALICE, PASSWORDS, VAULT
 from machines.lab import BACK_UP, REGION, find
 from machines.waiting import wait_for
 from snapshots import Scene
@@ -62,3 +62,15 @@ def test_restore_keeps_the_present_repository_and_key(scene: Scene, place: str) 
     x.wait_until_succeeds("strongroom trail verify")
     found = x.run(SEARCH)
     assert not [one for one in answered if one not in found]
+
+
+def test_auditor_without_a_machine_gets_the_calls_of_all_machines(scene: Scene) -> None:
+    lab, a = scene.lab, scene.lab["a"]
+    lab.admins.run(a, f"strongroom user create --name audrey --role auditor --password-file {VAULT}/new.password {ALICE}")
+    keys = [scene.promises.kms(lab, name, "create_key")["KeyMetadata"]["KeyId"] for name in "abc"]
+    a.run("strongroom app bundle --out /media/auditor.bundle")
+
+    # The command fails if the evidence has a gap.
+    lab.client.run(f"strongroom evidence --out /media/report --bundle /media/auditor.bundle --as audrey --as-password-file {VAULT}/new.password")
+    calls = json.dumps(json.loads((lab.media / "report/evidence.json").read_text())["sections"]["kms_calls"])
+    assert all(key in calls for key in keys)
