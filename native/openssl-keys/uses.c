@@ -181,8 +181,8 @@ bool hsm_find(const struct hsm_search *search, CK_OBJECT_HANDLE *keys, size_t ro
   if (rv == CKR_OBJECT_HANDLE_INVALID) return true;
   if (rv == CKR_OK && f.is_ambiguous) {
     key_error(CLOUDHSM_R_AMBIGUOUS,
-              "several keys match, and another user owns at least one. Add the key's id to the URI, or use a file from "
-              "`cloudhsm-cli key generate-file`");
+              "several keys match, and another user owns at least one. `cloudhsm-cli key list --verbose` shows them. "
+              "Use a file from `cloudhsm-cli key generate-file --filter key-reference=REFERENCE`");
     return false;
   }
   if (rv != CKR_OK) key_error(CLOUDHSM_R_HSM_REFUSED, "the search for keys: %s: %s", sr_rv_name(rv), sr_last_cause());

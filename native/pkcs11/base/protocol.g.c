@@ -2713,13 +2713,14 @@ bool sr_read_get_key_info(sr_reader *r, sr_arena *a, sr_get_key_info_reply *out)
 bool sr_write_describe_user(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_describe_user_request *r)
 {
     size_t mark = sr_frame_begin(w);
-    sr_put_array(w, 6u);
+    sr_put_array(w, 7u);
     sr_put_uint(w, id);
     sr_put_uint(w, SR_FUNCTION_DESCRIBE_USER);
     sr_put_uint(w, epoch);
     sr_put_uint(w, sequence);
     sr_put_text(w, r->name.data, r->name.size);
     sr_put_uint(w, r->after);
+    sr_put_text(w, r->new_owner.data, r->new_owner.size);
     sr_frame_end(w, mark);
     return !w->failed;
 }
@@ -2754,6 +2755,22 @@ bool sr_read_describe_user(sr_reader *r, sr_arena *a, sr_describe_user_reply *ou
     if (!sr_get_bool(r, &out->more)) {
         return false;
     }
+    size_t namesakes_items_count = 0;
+    if (!sr_get_array(r, &namesakes_items_count) || namesakes_items_count > 16u) {
+        return false;
+    }
+    sr_user_key *namesakes_items = sr_arena_take(a, (namesakes_items_count ? namesakes_items_count : 1u) * sizeof *namesakes_items);
+    if (namesakes_items == NULL) {
+        return false;
+    }
+    for (size_t i = 0; i < namesakes_items_count; i++) {
+        if (!get_sr_user_key(r, a, &namesakes_items[i])) {
+            return false;
+        }
+    }
+    out->namesakes.items = namesakes_items;
+    out->namesakes.count = namesakes_items_count;
+    out->namesakes.present = true;
     return true;
 }
 

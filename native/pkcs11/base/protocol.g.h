@@ -526,7 +526,7 @@ typedef struct sr_key_user {
     sr_bytes name; /* lower case */
 } sr_key_user;
 
-/* A secret or private key that a crypto-user may use. */
+/* A key or another object of a crypto-user. */
 typedef struct sr_user_key {
     uint64_t key; /* handle */
     sr_bytes label; /* the beginning of its label */
@@ -1644,6 +1644,7 @@ bool sr_read_get_key_info(sr_reader *r, sr_arena *a, sr_get_key_info_reply *out)
 typedef struct sr_describe_user_request {
     sr_bytes name; /* the crypto-user */
     uint64_t after; /* 0, or the last handle of the previous page */
+    sr_bytes new_owner; /* a crypto-user who would get the user's objects; or empty */
 } sr_describe_user_request;
 
 /* Answers DescribeUser. */
@@ -1653,6 +1654,7 @@ typedef struct sr_describe_user_reply {
     uint64_t owned; /* number of the user's objects of all classes */
     struct { const struct sr_user_key *items; size_t count; bool present; } keys; /* ordered by handle */
     bool more;
+    struct { const struct sr_user_key *items; size_t count; bool present; } namesakes; /* the user's first objects that have the class and the label or id of an object of newOwner */
 } sr_describe_user_reply;
 bool sr_write_describe_user(sr_writer *w, uint64_t id, uint64_t epoch, uint64_t sequence, const sr_describe_user_request *r);
 bool sr_read_describe_user(sr_reader *r, sr_arena *a, sr_describe_user_reply *out);

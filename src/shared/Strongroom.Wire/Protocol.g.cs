@@ -848,7 +848,7 @@ public readonly record struct WireKeyUser(string Name)
     }
 }
 
-/// <summary>A secret or private key that a crypto-user may use.</summary>
+/// <summary>A key or another object of a crypto-user.</summary>
 /// <param name="Key">handle</param>
 /// <param name="Label">the beginning of its label</param>
 /// <param name="Owner">the crypto-user who owns it</param>
@@ -4570,9 +4570,10 @@ public readonly record struct GetKeyInfoReply(string Owner, WireKeyUser[] Shared
 /// <summary>Returns a crypto-user's last login, and the keys that the user owns or that are shared with the user. For admins and auditors.</summary>
 /// <param name="Name">the crypto-user</param>
 /// <param name="After">0, or the last handle of the previous page</param>
-public readonly record struct DescribeUserRequest(string Name, ulong After) : IWireRequest<DescribeUserRequest, DescribeUserReply>
+/// <param name="NewOwner">a crypto-user who would get the user's objects; or empty</param>
+public readonly record struct DescribeUserRequest(string Name, ulong After, string NewOwner) : IWireRequest<DescribeUserRequest, DescribeUserReply>
 {
-    public const int FieldCount = 2;
+    public const int FieldCount = 3;
 
     static int IWireFields<DescribeUserRequest>.Count => FieldCount;
 
@@ -4582,13 +4583,15 @@ public readonly record struct DescribeUserRequest(string Name, ulong After) : IW
     {
         var @name = Fields.Text(reader, 31, "DescribeUserRequest.Name");
         var @after = Fields.UInt(reader);
-        return new DescribeUserRequest(@name, @after);
+        var @newOwner = Fields.Text(reader, 31, "DescribeUserRequest.NewOwner");
+        return new DescribeUserRequest(@name, @after, @newOwner);
     }
 
     public void Write(CborWriter writer)
     {
         Fields.Write(writer, Name);
         Fields.Write(writer, After);
+        Fields.Write(writer, NewOwner);
     }
 }
 
@@ -4597,9 +4600,10 @@ public readonly record struct DescribeUserRequest(string Name, ulong After) : IW
 /// <param name="FormerPasswordEnds">seconds since 1970; 0 if no replaced password is valid</param>
 /// <param name="Owned">number of the user's objects of all classes</param>
 /// <param name="Keys">ordered by handle</param>
-public readonly record struct DescribeUserReply(ulong LastLogin, ulong FormerPasswordEnds, ulong Owned, WireUserKey[] Keys, bool More) : IWireFields<DescribeUserReply>
+/// <param name="Namesakes">the user's first objects that have the class and the label or id of an object of newOwner</param>
+public readonly record struct DescribeUserReply(ulong LastLogin, ulong FormerPasswordEnds, ulong Owned, WireUserKey[] Keys, bool More, WireUserKey[] Namesakes) : IWireFields<DescribeUserReply>
 {
-    public const int FieldCount = 5;
+    public const int FieldCount = 6;
 
     static int IWireFields<DescribeUserReply>.Count => FieldCount;
 
@@ -4610,7 +4614,8 @@ public readonly record struct DescribeUserReply(ulong LastLogin, ulong FormerPas
         var @owned = Fields.UInt(reader);
         var @keys = Fields.List(reader, 1024, WireUserKey.Read, "DescribeUserReply.Keys");
         var @more = reader.ReadBoolean();
-        return new DescribeUserReply(@lastLogin, @formerPasswordEnds, @owned, @keys, @more);
+        var @namesakes = Fields.List(reader, 16, WireUserKey.Read, "DescribeUserReply.Namesakes");
+        return new DescribeUserReply(@lastLogin, @formerPasswordEnds, @owned, @keys, @more, @namesakes);
     }
 
     public void Write(CborWriter writer)
@@ -4620,6 +4625,7 @@ public readonly record struct DescribeUserReply(ulong LastLogin, ulong FormerPas
         Fields.Write(writer, Owned);
         Fields.WriteList(writer, Keys, static (w, item) => item.Write(w));
         Fields.Write(writer, More);
+        Fields.WriteList(writer, Namesakes, static (w, item) => item.Write(w));
     }
 }
 

@@ -146,6 +146,51 @@ def test_deletion_names_the_keys_that_would_lose_their_only_user(operator: Opera
         operator.client(leaver).describe_key(KeyId=alone)
 
 
+def test_deletion_keeps_the_names_of_the_new_owner_unambiguous(operator: Operator) -> None:
+    for name in ("twin", "other_twin"):
+        operator.as_user(operator.issue("create", name, *operator.admin), "key generate-symmetric aes --label tls --key-length-bytes 32")
+
+    assert "same label or id" in operator.refusal("app", "delete", "twin", "--new-owner", "other_twin", *operator.admin)
+    assert "same label or id" in operator.run("user", "delete", "--name", "twin", "--new-owner", "other_twin", *operator.admin)
+
+
+def test_deletion_names_the_roles_that_trust_the_application(operator: Operator) -> None:
+    operator.issue("create", "trusted", "--kms-only")
+    account = operator.create_key("of-the-role").split(":")[4]
+    trust = {"Version": "2012-10-17", "Statement": [{"Effect": "Allow", "Action": "sts:AssumeRole", "Principal": {"AWS": f"arn:aws:iam::{account}:user/trusted"}}]}
+    (operator.folder / "trust.json").write_text(json.dumps(trust))
+    operator.run("iam", "role", "create", "--role", "trusting", "--trust", "trust.json")
+
+    assert "the role trusting" in operator.refusal("app", "delete", "trusted")
+
+
+@pytest.mark.parametrize("withdrawal", ["revoke", "change-password", "delete"])
+def test_unfinished_bundle_does_not_bring_withdrawn_credentials_back(operator: Operator, withdrawal: str) -> None:
+    name = f"draft_{withdrawal[:6]}"
+    leaked = operator.issue("create", name, *operator.admin)
+    (operator.folder / "password").write_text("another-password\n")
+    if withdrawal == "change-password":
+        operator.run("user", withdrawal, "--name", name, "--password-file", "password", *operator.admin)
+    else:
+        operator.run("app", withdrawal, name, *operator.admin)
+    verb = "create" if withdrawal == "delete" else "rotate"
+    (operator.folder / f"{name}-create.bundle").unlink()
+
+    # A run that was killed leaves no mark. One that waits for the approval of its access key does.
+    (operator.folder / f"{name}-{verb}.bundle.new").write_text(json.dumps(leaked | ({} if withdrawal == "revoke" else {"pin_was_set": True})))
+    (operator.folder / f"{name}-{verb}.bundle.new").chmod(0o600)
+    fresh = operator.issue(verb, name, *operator.admin)
+
+    assert fresh["pin"] != leaked["pin"] and fresh["access_key_id"] != leaked["access_key_id"]
+
+
+def test_creation_names_the_keys_that_exist_already(operator: Operator) -> None:
+    operator.create_key("late/old")
+    assert "alias/late/old" in operator.run("app", "create", "late", "--kms-only", "--out", "late.bundle")
+    for name in ("kmip", "aws"):
+        assert "itself uses" in operator.refusal("app", "create", name, "--kms-only", "--out", "reserved.bundle")
+
+
 @pytest.mark.parametrize(("verb", "next_verb"), [("delete", "delete"), ("change-password", "revoke")])
 def test_change_of_the_crypto_user_names_what_still_works(operator: Operator, verb: str, next_verb: str) -> None:
     name = f"half_{next_verb}"

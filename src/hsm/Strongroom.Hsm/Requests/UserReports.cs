@@ -9,6 +9,7 @@ public sealed class UserReports
 {
     private const int KeysPerPage = 1024;
     private const int MaxLabelLength = 128;
+    private const int MaxNamesakes = 16;
 
     private readonly ClusterView _state;
     private readonly Logins _logins;
@@ -22,17 +23,23 @@ public sealed class UserReports
     }
 
     /// <param name="after">None, or the last handle of the previous page.</param>
-    public Outcome<UserDetails> Describe(CallingInstance caller, string name, ObjectHandle after)
+    /// <param name="newOwner">A crypto-user who would get the user's objects; or empty.</param>
+    public Outcome<UserDetails> Describe(CallingInstance caller, string name, ObjectHandle after, string newOwner = "")
     {
         if (Permissions.Check(_logins.Current(caller), Permission.ListAllObjects) is { IsOk: false } refusal)
         {
             return refusal.Cause;
         }
 
-        Outcome<string> normal = UserNames.Normalize(name);
-        if (!normal.IsOk || _state.Users.Find(Role.CryptoUser, normal.Value) is not { } user)
+        if (Find(name) is not { } user)
         {
             return Refusals.UserUnknown;
+        }
+
+        UserRecord? heir = Find(newOwner);
+        if (newOwner is not "" && (heir is null || heir.Id == user.Id))
+        {
+            return Refusals.NewOwnerUnknown;
         }
 
         // These are the indexes in which the user's own searches find secret and private keys.
@@ -54,8 +61,29 @@ public sealed class UserReports
             _state.Objects.OwnedBy(user.Id),
             keys,
             More: read < handles.Count
-        );
+        )
+        {
+            Namesakes = heir is null ? [] : FindNamesakes(user, heir),
+        };
     }
+
+    private static IEnumerable<(ObjectClass, AttributeType, string)> NamesOf(HsmObject item) =>
+        from type in new[] { AttributeType.Label, AttributeType.Id }
+        let value = Convert.ToHexString(item.Attributes.Get(type))
+        where value is not ""
+        select (item.Class, type, value);
+
+    private UserRecord? Find(string name) => UserNames.Normalize(name) is { IsOk: true } normal ? _state.Users.Find(Role.CryptoUser, normal.Value) : null;
+
+    // A search can't tell two own objects apart, so the new owner's programs could get the wrong one.
+    private UserKey[] FindNamesakes(UserRecord user, UserRecord heir)
+    {
+        var taken = ObjectsOf(heir).SelectMany(NamesOf).ToHashSet();
+        return [.. ObjectsOf(user).Where(item => NamesOf(item).Any(taken.Contains)).Take(MaxNamesakes).Select(Show)];
+    }
+
+    private IEnumerable<HsmObject> ObjectsOf(UserRecord user) =>
+        _state.Objects.HandlesOf(user.Id).Select(handle => _state.Objects.TryGet(handle, out HsmObject? item) ? item : null).OfType<HsmObject>();
 
     // Returns one key more than a page has, if there are enough.
     private List<ObjectHandle> Next(Viewer viewer, ObjectHandle after)

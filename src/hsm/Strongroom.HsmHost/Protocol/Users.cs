@@ -69,7 +69,7 @@ internal static class Users
 
     public static ValueTask<Outcome<DescribeUserReply>> DescribeAsync(Exchange exchange, DescribeUserRequest request, CancellationToken cancel)
     {
-        var found = exchange.Module.UserReports.Describe(exchange.Caller, request.Name, new ObjectHandle(request.After));
+        var found = exchange.Module.UserReports.Describe(exchange.Caller, request.Name, new ObjectHandle(request.After), request.NewOwner);
         if (!found.IsOk)
         {
             return ValueTask.FromResult<Outcome<DescribeUserReply>>(found.Cause);
@@ -80,10 +80,13 @@ internal static class Users
             (ulong)(user.LastLogin?.ToUnixTimeSeconds() ?? 0),
             (ulong)(user.FormerPasswordEnds?.ToUnixTimeSeconds() ?? 0),
             (ulong)user.Owned,
-            [.. user.Keys.Select(key => new WireUserKey(key.Handle.Value, key.Label, key.Owner, (ulong)key.OtherUsers))],
-            user.More
+            ToWire(user.Keys),
+            user.More,
+            ToWire(user.Namesakes)
         );
         return ValueTask.FromResult<Outcome<DescribeUserReply>>(reply);
+
+        static WireUserKey[] ToWire(IEnumerable<Hsm.Users.UserKey> keys) => [.. keys.Select(key => new WireUserKey(key.Handle.Value, key.Label, key.Owner, (ulong)key.OtherUsers))];
     }
 
     public static Outcome<GetClusterInfoReply> GetClusterInfo(Exchange exchange, GetClusterInfoRequest request)

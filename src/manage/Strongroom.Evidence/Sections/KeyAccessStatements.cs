@@ -7,7 +7,18 @@ namespace Strongroom.Evidence.Sections;
 internal static class KeyAccessStatements
 {
     public static IEnumerable<EvidenceStatement> Of(PresentState state) =>
-        state.KmsAccess.Select(key => key.Value is { } report ? Known(key.Key, report) : Unknown(key.Key));
+        state.KmsRegion is null ? [Unchecked()] : state.KmsAccess.Select(key => key.Value is { } report ? Known(key.Key, report) : Unknown(key.Key));
+
+    // An empty section would say that there are no keys.
+    private static EvidenceStatement Unchecked() =>
+        new(
+            "The KMS was not examined, because the command ran without --kms. Its keys are missing here, and among the present keys and the violations.",
+            EvidenceStatement.Observed,
+            new JsonObject { ["finding"] = "unchecked" }
+        )
+        {
+            NeedsAttention = true,
+        };
 
     private static EvidenceStatement Known(string key, JsonObject report)
     {

@@ -189,6 +189,7 @@ internal sealed class TokenMigration
         var detail =
             (verifiedBy is null ? "not verified, because the key allows no suitable operation" : $"verified by {verifiedBy}")
             + (lost is [] ? "" : $"; the copy does not allow: {string.Join(", ", lost)}")
+            + (copy.Attributes.Is(Sensitive) && !item.Attributes.Is(Sensitive) ? "; the copy is sensitive, so programs can't read its value" : "")
             + (item.Attributes.Is(Trusted) ? "; an admin must mark the copy as trusted" : "");
         return new(outcome, detail, NeedsOriginal: verifiedBy is null || lost is not []);
     }

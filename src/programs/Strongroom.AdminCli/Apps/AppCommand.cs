@@ -84,8 +84,12 @@ internal static partial class AppCommand
         var hasPassword = !parsed.GetValue(KmsOnly) && !name.Contains('-', StringComparison.Ordinal);
         if (overlap is not null)
         {
-            var application = await new ApplicationList(layout, cluster).RequireAsync(name, cancel);
+            var list = new ApplicationList(layout, cluster);
+            var application = await list.RequireAsync(name, cancel);
             (name, hasPassword) = (application.Name, application.CryptoUser is not null);
+
+            // The former password still works if the revocation's approvals are missing.
+            overlap = list.FindRevocation(application) is null ? overlap : TimeSpan.FromSeconds(1);
         }
 
         using var approvals = new CommandApprovals(parsed);
@@ -101,6 +105,11 @@ internal static partial class AppCommand
             Screen.Line($"{name} can use only the KMS: it has no crypto-user for PKCS#11.");
         }
 
+        if (overlap is null && await new AppDescription(layout).NameKeysAsync(new(layout, cluster), name, cancel) is { } keys)
+        {
+            Screen.Warning($"{name} can use KMS keys that exist already: {keys}.");
+        }
+
         var old = new Applications(layout).EnvironmentOf(name);
         if (overlap is not null && File.Exists(old))
         {
@@ -114,7 +123,8 @@ internal static partial class AppCommand
 
     private static void RequireName(string name)
     {
-        if (ApplicationList.IsReserved(name))
+        // An application gets the keys with its name as their alias, and the KMS has such keys of its own.
+        if (ApplicationList.IsReserved(name) || name is "aws" or "kmip")
         {
             throw new RefusalException($"Strongroom itself uses the name {name}.", "Choose another name.");
         }

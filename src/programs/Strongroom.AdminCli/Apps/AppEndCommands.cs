@@ -12,7 +12,7 @@ internal static class AppEndCommands
         Description = "crypto-user who gets the application's keys and other objects in the HSMs",
         HelpName = "USER",
     };
-    private static readonly Option<bool> Yes = new("--yes") { Description = "don't ask if KMS keys lose their only user" };
+    private static readonly Option<bool> Yes = new("--yes") { Description = "don't ask if KMS keys, KMIP scopes or roles lose their only user" };
 
     public static Command CreateRevoke()
     {
@@ -66,19 +66,28 @@ internal static class AppEndCommands
         var deletion = new AppDeletion(layout, Screen.Progress, TimeProvider.System)
         {
             NewOwner = parsed.GetValue(NewOwner),
-            Confirm = keys => Confirm(application.Name, keys, parsed.GetValue(Yes)),
+            Confirm = (keys, others) => Confirm(application.Name, keys, others, parsed.GetValue(Yes)),
         };
         await deletion.RunAsync(application, admin, cancel);
         return 0;
     }
 
-    private static void Confirm(string name, UsableKey[] keys, bool isConfirmed)
+    private static void Confirm(string name, UsableKey[] keys, string[] others, bool isConfirmed)
     {
-        Screen.Line($"These KMS keys stay, but without {name} only their administrators can use them:");
-        Screen.Table(
-            ["KMS key", "aliases", "other users"],
-            [.. keys.Select(key => new Cell[] { key.Arn, Cell.List(key.Aliases), key.HasOtherUsers is null ? "not checked" : "none" })]
-        );
+        if (keys is not [])
+        {
+            Screen.Line($"These KMS keys stay, but without {name} only their administrators can use them:");
+            Screen.Table(
+                ["KMS key", "aliases", "other users"],
+                [.. keys.Select(key => new Cell[] { key.Arn, Cell.List(key.Aliases), key.HasOtherUsers is null ? "not checked" : "none" })]
+            );
+        }
+
+        if (others is not [])
+        {
+            Screen.Line($"These stay with their keys, but {name} may be their only user: {string.Join(", ", others)}.");
+        }
+
         if (!isConfirmed && !Question.Confirm($"Delete {name}?", "Nothing was deleted: there is no terminal to confirm it on. Add --yes."))
         {
             throw new RefusalException("Nothing was deleted.");

@@ -11,6 +11,8 @@ namespace Strongroom.AdminCli.Apps;
 /// <summary><c>strongroom app list</c> and <c>app show</c>.</summary>
 internal static class AppListCommands
 {
+    private const int MaxOperations = 3;
+
     private static readonly string[] CredentialHeadings = ["credential", "name", "state", "last used", "ends"];
     private static readonly string[] HsmHeadings = ["HSM key", "label", "owner", "other users"];
     private static readonly string[] KmsHeadings = ["KMS key", "aliases", "state", "through", "operations", "conditions"];
@@ -85,6 +87,11 @@ internal static class AppListCommands
         }
 
         Print(parsed, application, [.. credentials.Select(RowOf)], [.. hsmKeys.Select(RowOf)], [.. kmsKeys.Select(RowOf)]);
+        if (list.FindRevocation(application) is { } revoked)
+        {
+            Screen.Note($"`app revoke` ran at {revoked:u}. If it ended with ok, nobody knows the present password. `app rotate` creates new credentials.");
+        }
+
         return 0;
     }
 
@@ -148,9 +155,14 @@ internal static class AppListCommands
             Cell.List(key.Aliases),
             key.State,
             Cell.List(key.Through),
-            Cell.List(key.Operations),
+            Shorten(key.Operations),
             key.Conditions,
         ];
+
+    private static Cell Shorten(string[] operations) =>
+        operations.Length <= MaxOperations
+            ? Cell.List(operations)
+            : Cell.List(operations) with { Text = $"{string.Join(", ", operations[..MaxOperations])} and {operations.Length - MaxOperations} more" };
 
     private static Cell Flag(bool value) => new(value ? "yes" : "no", Data: value);
 }

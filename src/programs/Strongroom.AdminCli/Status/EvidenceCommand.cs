@@ -119,11 +119,20 @@ internal static class EvidenceCommand
             Screen.Warning($"Incomplete: {string.Concat(gap.Select(letter => char.IsControl(letter) ? ' ' : letter))}");
         }
 
-        Screen.Done($"wrote the evidence of {report.Cluster} from {report.Period} to {folder}");
+        var written = $"wrote the evidence of {report.Cluster} from {report.Period} to {folder}";
+        if (report.Gaps.Count == 0)
+        {
+            Screen.Done(written);
+        }
+        else
+        {
+            Screen.Line($"incomplete: {written}");
+        }
+
+        var root = File.Exists(Path.Combine(folder, "owner-root.crt")) ? "" : " owner-root.crt";
         Screen.Line($"Read {Path.Combine(folder, "evidence.html")}. To verify the folder offline:");
-        Screen.Command(
-            $"bash {ShellWord.Quote(Path.Combine(folder, "verify.sh"))}{(File.Exists(Path.Combine(folder, "owner-root.crt")) ? "" : " owner-root.crt")}"
-        );
+        Screen.Command($"bash {ShellWord.Quote(Path.Combine(folder, "verify.sh"))}{root}");
+        Screen.Command($"python3 {ShellWord.Quote(Path.Combine(folder, "verify-logs.py"))}{root}");
         return report.Gaps.Count == 0 ? 0 : Incomplete;
     }
 }

@@ -118,6 +118,11 @@ internal static class UserCommands
             throw new RefusalException("--new-owner is for crypto-users: admins own no keys.");
         }
 
+        if (await users.FindConflictAsync(name, newOwner, cancel) is { } conflict)
+        {
+            Screen.Warning(conflict);
+        }
+
         var given = 0L;
         await approvals.RunInLoginAsync(
             users.Approvals,

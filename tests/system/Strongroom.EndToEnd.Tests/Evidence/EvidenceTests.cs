@@ -101,6 +101,7 @@ public sealed class EvidenceTests(AuditedDeployment deployment) : IClassFixture<
                 jq '.endpoint = "https://127.0.0.1:1"' cluster.bundle >stale.bundle
                 as_audrey strongroom evidence --out partial --bundle stale.bundle || [ $? = 2 ]
                 jq -e '.sections.key_exports[0] and (.gaps | any(test("trails.*gave no answer")))' partial/evidence.json
+                jq -e '.sections.key_access == [.sections.key_access[0] | select(.facts.finding == "unchecked" and .attention)]' partial/evidence.json
                 relay={{Path.Combine(Programs.Repository, "tests", "support", "clients", "changing_relay.py")}}
                 exec 3< <(exec python3 "$relay" "$AWS_ENDPOINT_URL" "$AWS_CA_BUNDLE" CreateKey ListKeys)
                 trap "kill $!" EXIT

@@ -41,11 +41,9 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
             );
         }
 
-        var draft = BundleFiles.ReadDraft(file);
-        var begun = draft?.User == name && (draft.Pin is null) == (admin is null) ? draft : null;
         var isUser = (await _list.ListUsersAsync(cancel)).Any(user => user.Name == name && user.Role == (ulong)Role.CryptoUser);
         var iamUser = _list.HasKms ? ApplicationPolicy.FindUser(_endpoint.Identities.Read().Record, name) : null;
-        var isSet = begun?.Pin is null ? iamUser?.Keys.Any(key => key.Id == begun?.AccessKeyId) == true : isUser && await WorksAsync(begun, cancel);
+        var (begun, isSet) = await FindDraftAsync(name, file, isUser, iamUser, cancel);
         if (!isSet)
         {
             Check(name, isUser, iamUser, isNew: overlap is null);
@@ -84,6 +82,7 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
             }
             catch (IdentityException refusal) when (admin is not null)
             {
+                BundleFiles.WriteDraft(file, bundle with { PinWasSet = true });
                 throw new RefusalException(
                     $"The password of {name} is set, but its access key is not. {refusal.Message}",
                     overlap is null ? null : "Finish this soon, because the former password ends after the overlap.",
@@ -93,6 +92,24 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
         }
 
         BundleFiles.FinishDraft(file);
+    }
+
+    // Returns the credentials of an earlier run, and whether their first part is set. Withdrawn ones are never used again, because they may have leaked.
+    private async Task<(Bundle? Begun, bool IsSet)> FindDraftAsync(string name, string file, bool isUser, User? iamUser, CancellationToken cancel)
+    {
+        var revoked = iamUser is null ? null : ConsoleAccess.RevocationOf(_endpoint.Records.Read(), iamUser.Id);
+        if (BundleFiles.ReadDraft(file) is not { } draft || draft.User != name || (draft.Pin is null) != (admin is null) || draft.Issued < revoked)
+        {
+            return (null, false);
+        }
+
+        if (draft.Pin is null)
+        {
+            return (draft, iamUser?.Keys.Any(key => key.Id == draft.AccessKeyId) == true);
+        }
+
+        var works = isUser && await WorksAsync(draft, cancel);
+        return (works || draft.PinWasSet != true ? draft : null, works);
     }
 
     private async Task SetPasswordAsync(string name, byte[] password, TimeSpan? overlap, string file, CancellationToken cancel)

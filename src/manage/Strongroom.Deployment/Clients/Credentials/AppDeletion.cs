@@ -1,6 +1,7 @@
 using System.Text;
 using Strongroom.Aws.Identities;
 using Strongroom.Deployment.Clusters.Approvals;
+using Strongroom.Deployment.Clusters.Users;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Disk.Setup;
 using Strongroom.Deployment.Procedures.Reporting;
@@ -13,31 +14,28 @@ namespace Strongroom.Deployment.Clients.Credentials;
 /// <summary>Deletes an application's users and credentials, but never a key. The crypto-user is first, so nothing is deleted while approvals are missing.</summary>
 public sealed class AppDeletion(Layout layout, IProgress<ProgressReport> progress, TimeProvider time)
 {
-    private const int MaxNamedKeys = 10;
-
     private readonly AppDescription _description = new(layout);
 
     /// <summary>The crypto-user who gets the application's keys and other objects in the HSMs. Null if the application must have none.</summary>
     public string? NewOwner { get; init; }
 
-    /// <summary>Gets the KMS keys that would lose their only user, before anything is deleted. It throws an exception to stop the deletion.</summary>
-    public required Action<UsableKey[]> Confirm { get; init; }
+    /// <summary>
+    /// Gets the KMS keys that would lose their only user, and the KMIP scopes and roles that may. It is called before anything is deleted, and throws an
+    /// exception to stop the deletion.
+    /// </summary>
+    public required Action<UsableKey[], string[]> Confirm { get; init; }
 
     /// <param name="admin">Null if the application has no crypto-user.</param>
     public async Task RunAsync(Application application, AppAdmin? admin, CancellationToken cancel)
     {
-        if (application.CryptoUser is not null && NewOwner is null)
+        if (application.CryptoUser is not null)
         {
-            RequireNoObjects(application.Name, await AppDescription.AskHsmAsync(admin!.Client, application.Name, cancel));
+            await CheckObjectsAsync(application.Name, admin!, cancel);
         }
 
         if (application.IamUser is { } iamUser)
         {
-            var report = await _description.AskKmsAsync(new(iamUser.Id) { ListsKeys = true, FindsOtherUsers = true }, cancel);
-            if (Array.FindAll(report.Keys, key => key.HasOtherUsers != true) is [_, ..] orphans)
-            {
-                Confirm(orphans);
-            }
+            await ConfirmOrphansAsync(iamUser, cancel);
         }
 
         if (application.CryptoUser is not null)
@@ -45,7 +43,6 @@ public sealed class AppDeletion(Layout layout, IProgress<ProgressReport> progres
             await DeleteCryptoUserAsync(application.Name, admin!, cancel);
         }
 
-        // With these files, a repeated `init` would create the application again with its old password.
         new Applications(layout).DeleteFiles(application.Name);
         if (application.IamUser is not null)
         {
@@ -63,13 +60,35 @@ public sealed class AppDeletion(Layout layout, IProgress<ProgressReport> progres
         }
 
         var alone = Array.FindAll(details.Keys, key => key.Owner == name && key.OtherUsers == 0);
-        var labels = string.Join(", ", alone.Take(MaxNamedKeys).Select(key => $"0x{key.Key:x16} '{Printable.Text(Encoding.UTF8.GetString(key.Label.Span))}'"));
-        var more = alone.Length > MaxNamedKeys ? $" and {alone.Length - MaxNamedKeys} more" : "";
-        var lost = alone is [] ? "" : $" These keys would lose their only user: {labels}{more}.";
+        var lost = alone is [] ? "" : $" These keys would lose their only user: {KeyInheritance.Name(alone)}.";
         throw new RefusalException(
             $"Nothing was deleted: {name} owns {details.Owned} of the cluster's keys and other objects.{lost}",
             $"Add --new-owner USER to give them to another crypto-user. Or first delete them as {name}."
         );
+    }
+
+    private async Task CheckObjectsAsync(string name, AppAdmin admin, CancellationToken cancel)
+    {
+        if (NewOwner is null)
+        {
+            RequireNoObjects(name, await AppDescription.AskHsmAsync(admin.Client, name, cancel));
+        }
+        else if (await KeyInheritance.FindConflictAsync(admin.Client, name, NewOwner, cancel) is { } conflict)
+        {
+            throw new RefusalException($"Nothing was deleted: {conflict}", "Choose another new owner, such as a new crypto-user. Or first rename the objects.");
+        }
+    }
+
+    private async Task ConfirmOrphansAsync(User user, CancellationToken cancel)
+    {
+        var report = await _description.AskKmsAsync(new(user.Id) { ListsKeys = true, FindsOtherUsers = true }, cancel);
+        var keys = Array.FindAll(report.Keys, key => key.HasOtherUsers != true);
+        var roles = new EndpointFiles(layout).Identities.Read().Record.AllRoles().Where(role => role.TrustedIds?.ContainsValue(user.Id) == true);
+        string[] others = [.. report.Clients.Select(client => $"the KMIP scope {client.Scope}").Distinct(), .. roles.Select(role => $"the role {role.Name}")];
+        if (keys is not [] || others is not [])
+        {
+            Confirm(keys, others);
+        }
     }
 
     private async Task DeleteCryptoUserAsync(string name, AppAdmin admin, CancellationToken cancel)

@@ -23,7 +23,7 @@ public sealed class AppDescription(Layout layout)
         {
             do
             {
-                page = await admin.CallAsync<DescribeUserRequest, DescribeUserReply>(new(name, keys.LastOrDefault().Key), cancel);
+                page = await admin.CallAsync<DescribeUserRequest, DescribeUserReply>(new(name, keys.LastOrDefault().Key, ""), cancel);
                 keys.AddRange(page.Keys);
             } while (page.More);
         }
@@ -116,6 +116,21 @@ public sealed class AppDescription(Layout layout)
         }
 
         return names is "" ? null : names;
+    }
+
+    /// <summary>Names the first KMS keys that an application can use. Returns null if there are none, or if the KMS does not answer.</summary>
+    public async Task<string?> NameKeysAsync(ApplicationList list, string name, CancellationToken cancel)
+    {
+        const int MaxNamed = 5;
+        if (!list.HasKms || ApplicationPolicy.FindUser(new EndpointFiles(layout).Identities.Read().Record, name) is not { } user)
+        {
+            return null;
+        }
+
+        var report = await MaintenanceSocket.AskAsync(layout.KmsSocket, new() { User = new(user.Id) { ListsKeys = true } }, cancel);
+        return report?.User?.Keys is [_, ..] keys
+            ? string.Join(", ", keys.Take(MaxNamed).Select(key => key.Aliases.FirstOrDefault() ?? key.Arn)) + (keys.Length > MaxNamed ? " and more" : "")
+            : null;
     }
 
     private static DateTimeOffset? TimeOf(ulong seconds) => seconds == 0 ? null : DateTimeOffset.FromUnixTimeSeconds((long)seconds);

@@ -51,6 +51,10 @@ public sealed class ApplicationList(Layout layout, DeployedCluster cluster)
         return await client.ListUsersAsync(cancel);
     }
 
+    /// <summary>Returns the time of an application's revocation, unless it has got an access key since then.</summary>
+    public DateTimeOffset? FindRevocation(Application application) =>
+        application.IamUser is { Keys: [] } user ? ConsoleAccess.RevocationOf(_endpoint.Records.Read(), user.Id) : null;
+
     public async Task<Application[]> ListAsync(CancellationToken cancel) => Of(await ListUsersAsync(cancel), ReadRecords());
 
     public async Task<Application> RequireAsync(string name, CancellationToken cancel) => Find(await ListAsync(cancel), name) ?? throw Missing(name);
@@ -60,6 +64,14 @@ public sealed class ApplicationList(Layout layout, DeployedCluster cluster)
         if (IsReserved(name) || (HasKms && ApplicationPolicy.FindUser(_endpoint.Identities.Read().Record, name) is not null))
         {
             return new($"{name} is not an application, but a person or a user of Strongroom itself.", "Use `strongroom user` or `strongroom iam` for it.");
+        }
+
+        if (HasKms && Array.Find(_endpoint.Identities.Read().Record.Users, user => user.Name.Equals(name, StringComparison.OrdinalIgnoreCase)) is { } other)
+        {
+            return new(
+                $"{other.Name} is a user of the account {other.Account}, but applications belong to the first account.",
+                "End its credentials with `strongroom iam key delete`, `strongroom vault delete-token` and `strongroom kmip revoke-client`."
+            );
         }
 
         return new($"There is no application {Printable.Text(name)}. To list them, run:", OwnCommand.In(layout, "app list"));

@@ -27,6 +27,9 @@ public sealed class ClusterUsers(HsmClient client) : IAsyncDisposable
     /// <returns>How many objects the new owner has received.</returns>
     public Task<long> DeleteAsync(string name, string newOwner, CancellationToken cancel) => client.DeleteUserAsync(name, newOwner, cancel);
 
+    /// <inheritdoc cref="KeyInheritance.FindConflictAsync"/>
+    public Task<string?> FindConflictAsync(string name, string newOwner, CancellationToken cancel) => KeyInheritance.FindConflictAsync(client, name, newOwner, cancel);
+
     public Task ChangePasswordAsync(string name, Role role, ReadOnlyMemory<byte> password, CancellationToken cancel) =>
         client.ChangePasswordAsync(name, role, password, cancel);
 

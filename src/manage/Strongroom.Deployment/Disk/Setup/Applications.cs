@@ -33,30 +33,25 @@ public sealed class Applications(Layout layout)
     }
 
     /// <summary>
-    /// Returns the password of an application's user. A new password is generated and stored before it is used, so
-    /// that an interrupted run can continue with it.
+    /// Generates and stores the password of a user that is about to be created. It replaces the application's files, because
+    /// their password may belong to a deleted user, and may have leaked.
     /// </summary>
-    public byte[] Password(string name)
+    public byte[] NewPassword(string name)
     {
-        var file = EnvironmentOf(name);
-        if (!File.Exists(file))
-        {
-            PrivateFile.Write(
-                file,
-                $"""
-                # Written by strongroom for the application {name}, whose PIN it has.
-                {SourceLine(layout)}
-                {PinLine}{name}:{RandomPassword.Draw()}
-                export CLOUDHSM_PIN="$STRONGROOM_PIN"
-                export CLOUDHSM_ROLE=crypto-user
+        var password = RandomPassword.Draw();
+        DeleteFiles(name);
+        PrivateFile.Write(
+            EnvironmentOf(name),
+            $"""
+            # Written by strongroom for the application {name}, whose PIN it has.
+            {SourceLine(layout)}
+            {PinLine}{name}:{password}
+            export CLOUDHSM_PIN="$STRONGROOM_PIN"
+            export CLOUDHSM_ROLE=crypto-user
 
-                """
-            );
-        }
-
-        var pin = File.ReadLines(file).FirstOrDefault(line => line.StartsWith(PinLine, StringComparison.Ordinal))
-            ?? throw new RefusalException($"{file} has no line {PinLine}…", "Move the file away, and repeat the command.");
-        return Encoding.UTF8.GetBytes(pin[(PinLine.Length + name.Length + 1)..]);
+            """
+        );
+        return Encoding.UTF8.GetBytes(password);
     }
 
     internal void DeleteFiles(string name)

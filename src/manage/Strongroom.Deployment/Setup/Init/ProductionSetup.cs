@@ -161,7 +161,7 @@ public sealed class ProductionSetup(
         Task.FromResult(answers.Ca == InitAnswers.Elsewhere ? SignedElsewhere(certificates.ClusterCsr) : SignHere(certificates.ClusterCsr));
 
     public override byte[] ChoosePassword(string user, Role role) =>
-        role == Role.Admin ? Admins.Password(user, isNew: true) : new Applications(Layout).Password(user);
+        role == Role.Admin ? Admins.Password(user, isNew: true) : new Applications(Layout).NewPassword(user);
 
     public override void CreateEndpoint()
     {

@@ -30,6 +30,28 @@ public sealed class UserReportsTests
         Assert.Equal(Refusals.RoleMayNot, hsm.Module.UserReports.Describe(bob.Caller, "alice", ObjectHandle.None).Cause);
     }
 
+    [Theory]
+    [InlineData("a", "1", "a", "2", true)]
+    [InlineData("a", "1", "b", "1", true)]
+    [InlineData("a", "1", "b", "2", false)]
+    [InlineData("a", "1", "1", "a", false)]
+    [InlineData("", "", "", "", false)]
+    public async Task Namesakes_of_a_new_owner_have_the_same_label_or_id(string label, string id, string otherLabel, string otherId, bool isNamesake)
+    {
+        await using TestHsm hsm = await StartAsync("alice", "bob");
+        (TestInstance admin, TestInstance alice, TestInstance bob) = (await hsm.AdminAsync(), await hsm.UserAsync("alice"), await hsm.UserAsync("bob"));
+        ObjectHandle key = await NamedAsync(alice, label, id);
+        await NamedAsync(bob, otherLabel, otherId);
+
+        Assert.Equal(isNamesake ? [key] : [], Describe("bob").Value.Namesakes.Select(one => one.Handle));
+        Assert.All(["alice", "nobody"], heir => Assert.Equal(Refusals.NewOwnerUnknown, Describe(heir).Cause));
+
+        Outcome<UserDetails> Describe(string heir) => hsm.Module.UserReports.Describe(admin.Caller, "alice", ObjectHandle.None, heir);
+
+        async Task<ObjectHandle> NamedAsync(TestInstance owner, string name, string number) =>
+            (await hsm.GenerateAesAsync(owner, AttributeType.Token.Is(true), AttributeType.Label.Is(name), AttributeType.Id.Is(number))).Value;
+    }
+
     private static async Task<ObjectHandle> GenerateAsync(TestHsm hsm, TestInstance owner) =>
         (await hsm.GenerateAesAsync(owner, AttributeType.Token.Is(true))).Value;
 }

@@ -174,7 +174,7 @@ public sealed class EveryFunctionTests(TestHsm hsm) : IClassFixture<TestHsm>
         (Function.ListSettings, Ok, Ok, Ok, (hsm, _, _) => AskAsync<ListSettingsRequest, ListSettingsReply>(hsm, new())),
         (Function.ChangeSettings, In, Ok, In, (hsm, _, _) => AskAsync<ChangeSettingsRequest, ChangeSettingsReply>(hsm, new([new("login-age", "off")]))),
         (Function.ListAudit, In, Ok, In, (hsm, _, _) => AskAsync<ListAuditRequest, ListAuditReply>(hsm, new(0))),
-        (Function.DescribeUser, In, Ok, In, (hsm, _, _) => AskAsync<DescribeUserRequest, DescribeUserReply>(hsm, new("owner", 0))),
+        (Function.DescribeUser, In, Ok, In, (hsm, _, _) => AskAsync<DescribeUserRequest, DescribeUserReply>(hsm, new("owner", 0, ""))),
         (Function.ListFormerHsms, In, Ok, In, (hsm, _, _) => AskAsync<ListFormerHsmsRequest, ListFormerHsmsReply>(hsm, new(""))),
         (Function.ReadAudit, In, Obj, In, (hsm, _, _) => AskAsync<ReadAuditRequest, ReadAuditReply>(hsm, new(999, false, 0))),
         (Function.RequestCertificate, In, Ok, In, (hsm, _, _) => AskAsync<RequestCertificateRequest, RequestCertificateReply>(hsm, new())),

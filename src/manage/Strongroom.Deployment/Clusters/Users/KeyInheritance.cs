@@ -1,0 +1,32 @@
+using System.Text;
+using Strongroom.Client;
+using Strongroom.Pkcs11;
+using Strongroom.Wire;
+
+namespace Strongroom.Deployment.Clusters.Users;
+
+/// <summary>Checks the new owner of a deleted user's objects, before admins approve the deletion.</summary>
+public static class KeyInheritance
+{
+    private const int MaxNamed = 10;
+
+    /// <summary>Returns why the new owner's programs could get the wrong key afterwards. Returns null if they can't, or if the HSM is too old to tell.</summary>
+    /// <exception cref="HsmRefusedException">One of the users does not exist.</exception>
+    public static async Task<string?> FindConflictAsync(HsmClient admin, string name, string newOwner, CancellationToken cancel)
+    {
+        try
+        {
+            var namesakes = (await admin.CallAsync<DescribeUserRequest, DescribeUserReply>(new(name, 0, newOwner), cancel)).Namesakes;
+            return namesakes is [] ? null : $"{newOwner} has objects with the same label or id as these, so its programs could get the wrong one: {Name(namesakes)}.";
+        }
+        catch (HsmRefusedException refused) when (refused.Rv == Ckr.FunctionNotSupported)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>Returns the handles and labels of the first objects.</summary>
+    public static string Name(WireUserKey[] objects) =>
+        string.Join(", ", objects.Take(MaxNamed).Select(one => $"0x{one.Key:x16} '{Printable.Text(Encoding.UTF8.GetString(one.Label.Span))}'"))
+        + (objects.Length > MaxNamed ? " and more" : "");
+}
