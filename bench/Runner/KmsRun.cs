@@ -80,8 +80,7 @@ internal sealed class KmsRun(string root, string directory, bool withMillion)
         vault.WaitForExit();
         var populations = Populations(kms, symmetric.Length);
         Directory.Delete(_folder, recursive: true);
-        return Page(names, measured, populations)
-            + $"\n| page of the console, with 100,000 keys in the region | median of {ConsolePages.Requests} requests, ms |\n|---|---|\n{ConsolePages.Measure(symmetric[0])}\n";
+        return Page(names, measured, populations);
     }
 
     private static void Keep(int round, List<KmsMeasurement> into, KmsMeasurement one)
