@@ -86,7 +86,8 @@ internal static class Users
         );
         return ValueTask.FromResult<Outcome<DescribeUserReply>>(reply);
 
-        static WireUserKey[] ToWire(IEnumerable<Hsm.Users.UserKey> keys) => [.. keys.Select(key => new WireUserKey(key.Handle.Value, key.Label, key.Owner, (ulong)key.OtherUsers))];
+        static WireUserKey[] ToWire(IEnumerable<Hsm.Users.UserKey> keys) =>
+            [.. keys.Select(key => new WireUserKey(key.Handle.Value, key.Label, key.Owner, (ulong)key.OtherUsers))];
     }
 
     public static Outcome<GetClusterInfoReply> GetClusterInfo(Exchange exchange, GetClusterInfoRequest request)

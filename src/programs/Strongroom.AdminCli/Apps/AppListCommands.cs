@@ -162,7 +162,10 @@ internal static class AppListCommands
     private static Cell Shorten(string[] operations) =>
         operations.Length <= MaxOperations
             ? Cell.List(operations)
-            : Cell.List(operations) with { Text = $"{string.Join(", ", operations[..MaxOperations])} and {operations.Length - MaxOperations} more" };
+            : Cell.List(operations) with
+            {
+                Text = $"{string.Join(", ", operations[..MaxOperations])} and {operations.Length - MaxOperations} more",
+            };
 
     private static Cell Flag(bool value) => new(value ? "yes" : "no", Data: value);
 }

@@ -1,4 +1,3 @@
-using System.Text;
 using Strongroom.Aws.Identities;
 using Strongroom.Deployment.Clusters.Approvals;
 using Strongroom.Deployment.Clusters.Users;

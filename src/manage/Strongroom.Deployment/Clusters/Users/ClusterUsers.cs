@@ -28,7 +28,8 @@ public sealed class ClusterUsers(HsmClient client) : IAsyncDisposable
     public Task<long> DeleteAsync(string name, string newOwner, CancellationToken cancel) => client.DeleteUserAsync(name, newOwner, cancel);
 
     /// <inheritdoc cref="KeyInheritance.FindConflictAsync"/>
-    public Task<string?> FindConflictAsync(string name, string newOwner, CancellationToken cancel) => KeyInheritance.FindConflictAsync(client, name, newOwner, cancel);
+    public Task<string?> FindConflictAsync(string name, string newOwner, CancellationToken cancel) =>
+        KeyInheritance.FindConflictAsync(client, name, newOwner, cancel);
 
     public Task ChangePasswordAsync(string name, Role role, ReadOnlyMemory<byte> password, CancellationToken cancel) =>
         client.ChangePasswordAsync(name, role, password, cancel);

@@ -1,5 +1,6 @@
 using System.Text;
 using Strongroom.Client;
+using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
@@ -17,7 +18,9 @@ public static class KeyInheritance
         try
         {
             var namesakes = (await admin.CallAsync<DescribeUserRequest, DescribeUserReply>(new(name, 0, newOwner), cancel)).Namesakes;
-            return namesakes is [] ? null : $"{newOwner} has objects with the same label or id as these, so its programs could get the wrong one: {Name(namesakes)}.";
+            return namesakes is []
+                ? null
+                : $"{newOwner} has objects with the same label or id as these, so its programs could get the wrong one: {Name(namesakes)}.";
         }
         catch (HsmRefusedException refused) when (refused.Rv == Ckr.FunctionNotSupported)
         {

@@ -69,14 +69,14 @@ internal sealed record UpgradeFacts(Version Oldest)
             [
                 .. own.SelectMany(hsm => ForwardingFiles.ReadAll(layout, hsm)).Where(one => one.Kind == ForwardKind.Syslog).Select(one => one.Name).Distinct(),
             ],
-            TagTesters = new EndpointFiles(layout) is { Exist: true } endpoint ? FindTagTesters(endpoint.Identities.Read().Record) : [],
+            TagTesters = new EndpointFiles(layout) is { Exist: true } endpoint && endpoint.Records.Read().Identities() is { } all ? FindTagTesters(all) : [],
             WithoutRoom = [.. own.Where(hsm => !HsmSettings.HasRoomForLog(layout, hsm.Id)).Select(hsm => hsm.Hsm)],
             Settings = [.. (await client.ListSettingsAsync(cancel)).Where(setting => setting.Value == "on").Select(setting => setting.Name)],
         };
         return ServiceUnit.Installed(layout) is { } service ? facts.With(new UnitOverrides(service)) : facts;
     }
 
-    internal static string[] FindTagTesters(IdentityRecord all)
+    private static string[] FindTagTesters(IdentityRecord all)
     {
         var holders = all.Users.Concat<IPolicyHolder>(all.AllGroups()).Concat(all.AllRoles());
         var inline = holders.SelectMany(holder => holder.Policies, (holder, policy) => (holder.Name, policy.Document));
