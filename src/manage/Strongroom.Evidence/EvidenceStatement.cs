@@ -21,6 +21,9 @@ public sealed record EvidenceStatement(string Text, string Basis, JsonObject Fac
     /// <summary>Whether an auditor should look at this statement.</summary>
     public bool NeedsAttention { get; init; }
 
+    /// <summary>Says that a source was not read.</summary>
+    public static EvidenceStatement Unchecked(string text) => new(text, Observed, new JsonObject { ["finding"] = "unchecked" }) { NeedsAttention = true };
+
     /// <summary>Returns the name by which statements refer to an entry.</summary>
     public static string NameOf(AuditEntry entry) => $"{entry.Log.Hsm}:{entry.Event.Sequence}";
 }

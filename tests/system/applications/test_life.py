@@ -2,6 +2,7 @@
 import json
 import re
 import subprocess
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from typing import Any
 
@@ -176,12 +177,64 @@ def test_unfinished_bundle_does_not_bring_withdrawn_credentials_back(operator: O
     verb = "create" if withdrawal == "delete" else "rotate"
     (operator.folder / f"{name}-create.bundle").unlink()
 
-    # A run that was killed leaves no mark. One that waits for the approval of its access key does.
-    (operator.folder / f"{name}-{verb}.bundle.new").write_text(json.dumps(leaked | ({} if withdrawal == "revoke" else {"pin_was_set": True})))
+    (operator.folder / f"{name}-{verb}.bundle.new").write_text(json.dumps(leaked))
     (operator.folder / f"{name}-{verb}.bundle.new").chmod(0o600)
     fresh = operator.issue(verb, name, *operator.admin)
 
     assert fresh["pin"] != leaked["pin"] and fresh["access_key_id"] != leaked["access_key_id"]
+
+
+@pytest.mark.parametrize("withdrawal", ["revoke", "delete"])
+def test_unfinished_bundle_does_not_bring_an_access_key_back(operator: Operator, withdrawal: str) -> None:
+    name, verb = f"key-{withdrawal}", "create" if withdrawal == "delete" else "rotate"
+    leaked = operator.issue("create", name)
+    (operator.folder / f"{name}-create.bundle").rename(operator.folder / f"{name}-{verb}.bundle.new")
+    operator.run("app", withdrawal, name)
+
+    assert operator.issue(verb, name)["access_key_id"] != leaked["access_key_id"]
+
+
+def test_unfinished_bundle_is_not_continued_after_another_rotation(operator: Operator) -> None:
+    first = operator.issue("create", "overtaken", *operator.admin)
+    (operator.folder / "overtaken-rotate.bundle.new").write_text(json.dumps(first | {"former_pin_ends": 0}))
+    operator.run("app", "rotate", "overtaken", "--out", "colleague.bundle", *operator.admin)
+
+    assert operator.issue("rotate", "overtaken", *operator.admin)["pin"] != first["pin"]
+
+
+def test_rotation_after_an_unfinished_revocation_has_no_overlap(operator: Operator) -> None:
+    operator.issue("create", "hasty", *operator.admin)
+    operator.refusal("app", "revoke", "hasty")
+    operator.run("iam", "key", "create", "--user", "hasty")
+    assert "did not finish" in operator.run("app", "show", "hasty", *operator.admin)
+
+    printed = operator.run("app", "rotate", "hasty", "--overlap", "30d", "--out", "hasty.bundle", *operator.admin)
+
+    [end] = re.findall(r"end at (.*)Z", printed)
+    assert datetime.fromisoformat(f"{end}Z") < datetime.now(UTC) + timedelta(hours=1)
+    assert "app revoke" not in operator.run("app", "show", "hasty", *operator.admin)
+
+
+def test_new_owner_keeps_the_keys_that_are_shared_with_it(operator: Operator) -> None:
+    giver, lender = (operator.issue("create", name, *operator.admin) for name in ("giver", "lender"))
+    operator.issue("create", "borrower", *operator.admin)
+    for owner in (giver, lender):
+        operator.as_user(owner, "key generate-symmetric aes --label lent --key-length-bytes 32")
+    operator.as_user(lender, "key share --filter attr.label=lent --username borrower --role crypto-user")
+
+    assert "same label or id" in operator.refusal("app", "delete", "giver", "--new-owner", "borrower", *operator.admin)
+
+
+def test_show_finds_keys_through_a_key_policy_or_a_grant(operator: Operator) -> None:
+    operator.issue("create", "guest", "--kms-only")
+    by_policy, by_grant = operator.create_key("host/policy"), operator.create_key("host/grant")
+    user = f"arn:aws:iam::{by_policy.split(':')[4]}:user/guest"
+    policy = json.loads(operator.kms.get_key_policy(KeyId=by_policy, PolicyName="default")["Policy"])
+    policy["Statement"].append({"Effect": "Allow", "Principal": {"AWS": user}, "Action": "kms:Decrypt", "Resource": "*"})
+    operator.kms.put_key_policy(KeyId=by_policy, PolicyName="default", Policy=json.dumps(policy))
+    operator.kms.create_grant(KeyId=by_grant, GranteePrincipal=user, Operations=["Encrypt"])
+
+    assert {key["kms_key"]: key["operations"] for key in operator.show("guest")["kms_keys"]} == {by_policy: ["Decrypt"], by_grant: ["Encrypt"]}
 
 
 def test_creation_names_the_keys_that_exist_already(operator: Operator) -> None:

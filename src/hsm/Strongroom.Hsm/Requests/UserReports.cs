@@ -75,15 +75,17 @@ public sealed class UserReports
 
     private UserRecord? Find(string name) => UserNames.Normalize(name) is { IsOk: true } normal ? _state.Users.Find(Role.CryptoUser, normal.Value) : null;
 
-    // A search can't tell two own objects apart, so the new owner's programs could get the wrong one.
+    // A search can't tell two own objects apart, and prefers them to shared ones. So the new owner's programs could get the wrong one.
     private UserKey[] FindNamesakes(UserRecord user, UserRecord heir)
     {
-        var taken = ObjectsOf(heir).SelectMany(NamesOf).ToHashSet();
+        var shared = _state.Objects.Handles.Select(Find).OfType<HsmObject>().Where(item => item.Owner != user.Id && item.SharedWith.Contains(heir.Id));
+        var taken = ObjectsOf(heir).Concat(shared).SelectMany(NamesOf).ToHashSet();
         return [.. ObjectsOf(user).Where(item => NamesOf(item).Any(taken.Contains)).Take(MaxNamesakes).Select(Show)];
     }
 
-    private IEnumerable<HsmObject> ObjectsOf(UserRecord user) =>
-        _state.Objects.HandlesOf(user.Id).Select(handle => _state.Objects.TryGet(handle, out HsmObject? item) ? item : null).OfType<HsmObject>();
+    private IEnumerable<HsmObject> ObjectsOf(UserRecord user) => _state.Objects.HandlesOf(user.Id).Select(Find).OfType<HsmObject>();
+
+    private HsmObject? Find(ObjectHandle handle) => _state.Objects.TryGet(handle, out HsmObject? item) ? item : null;
 
     // Returns one key more than a page has, if there are enough.
     private List<ObjectHandle> Next(Viewer viewer, ObjectHandle after)

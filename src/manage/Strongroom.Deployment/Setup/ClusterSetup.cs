@@ -184,7 +184,14 @@ public sealed class ClusterSetup(Layout layout, SetupChoices choices, HsmProvisi
         if (_missingUsers is null)
         {
             await using var anyone = await _clusters.ConnectAsync(_cluster, cancel);
-            _missingUsers = [.. Customer.Users.Except((await anyone.ListUsersAsync(cancel)).Select(user => (user.Name, (Role)user.Role)))];
+            var present = (await anyone.ListUsersAsync(cancel)).Select(user => (user.Name, (Role)user.Role));
+            var byDeletion = Customer.Users.Except(present).ToLookup(user => Customer.CreatedUsers.Contains(user.Name));
+            _missingUsers = [.. byDeletion[false]];
+            foreach (var (name, role) in byDeletion[true])
+            {
+                var command = role == Role.Admin ? "admin create" : "app create";
+                progress.Warning($"{name} is not created, because a finished set-up has had this user. To add it, use `strongroom {command}`.");
+            }
         }
 
         return _missingUsers is [];
@@ -195,7 +202,7 @@ public sealed class ClusterSetup(Layout layout, SetupChoices choices, HsmProvisi
         var admin = await Customer.AsAdminAsync(cancel);
         foreach (var (name, role) in _missingUsers!)
         {
-            var password = Customer.ChoosePassword(name, role);
+            var password = Customer.ChooseNewPassword(name, role);
             await Customer.ApproveAsync(() => admin.CreateUserAsync(name, role, password, cancel), cancel);
             progress.Done(Customer.DescribeUser(name, role));
         }

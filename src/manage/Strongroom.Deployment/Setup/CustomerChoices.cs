@@ -18,6 +18,9 @@ public abstract class CustomerChoices(Layout layout) : SetupChoices, IAsyncDispo
     /// <summary>The users besides the first admin.</summary>
     public abstract IEnumerable<(string Name, Role Role)> Users { get; }
 
+    /// <summary>The names of the users that a finished run has created. If one is missing, an admin has deleted it, so it is not created again.</summary>
+    public string[] CreatedUsers { get; init; } = [];
+
     /// <summary>Steps after the KMS is enrolled.</summary>
     public abstract ProcedureStep[] LastSteps { get; }
 
@@ -33,6 +36,9 @@ public abstract class CustomerChoices(Layout layout) : SetupChoices, IAsyncDispo
 
     /// <summary>A generated password must be stored first, so that an interrupted run can continue with it.</summary>
     public abstract byte[] ChoosePassword(string user, Role role);
+
+    /// <summary>For a user that is about to be created. A stored password may be that of a deleted user, and may have leaked.</summary>
+    public virtual byte[] ChooseNewPassword(string user, Role role) => ChoosePassword(user, role);
 
     /// <summary>Creates the endpoint, if one is wanted and missing.</summary>
     public abstract void CreateEndpoint();

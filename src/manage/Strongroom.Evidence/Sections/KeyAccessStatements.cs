@@ -11,14 +11,9 @@ internal static class KeyAccessStatements
 
     // An empty section would say that there are no keys.
     private static EvidenceStatement Unchecked() =>
-        new(
-            "The KMS was not examined, because the command ran without --kms. Its keys are missing here, and among the present keys and the violations.",
-            EvidenceStatement.Observed,
-            new JsonObject { ["finding"] = "unchecked" }
-        )
-        {
-            NeedsAttention = true,
-        };
+        EvidenceStatement.Unchecked(
+            "The KMS was not examined, because the command ran without --kms. Its keys are missing here, and among the present keys and the violations."
+        );
 
     private static EvidenceStatement Known(string key, JsonObject report)
     {

@@ -12,9 +12,16 @@ internal static class ReportBuilder
         var keys = new PresentKeyStatements(state, history, rules);
         var roots = state.Hsms.Where(hsm => hsm.Info is not null).ToDictionary(hsm => hsm.Place.Hsm, hsm => hsm.Info!.Value.RootOfTrust);
         EvidenceStatement[] calls = [.. KmsStatements.Calls(machine?.Trail, history, gaps)];
+
+        // An empty section would say that nothing has happened.
+        EvidenceStatement[] unread = machine is null ? [EvidenceStatement.Unchecked("This was not examined, because no machine has sent its part.")] : [];
         EvidenceSection[] sections =
         [
-            new("violations", "Rules for keys and their violations", [.. keys.Violations(gaps)]),
+            new(
+                "violations",
+                "Rules for keys and their violations",
+                [.. ReferenceEquals(rules, KeyRuleFile.None) && machine is null ? unread : keys.Violations(gaps)]
+            ),
             new("hsms", "HSMs, versions and cryptographic module", [.. ClusterStatements.Hsms(state, history)]),
             new("roots_of_trust", "Roots of trust", [.. RootOfTrustStatements.OfPeriod(history, roots), .. MachineStatement.Open(machine?.Holders)]),
             new("roles", "Users and their roles", [.. UserStatements.Roles(state.Users, history)]),
@@ -27,12 +34,18 @@ internal static class ReportBuilder
             new("key_changes", "Sharing and attributes of keys", Events(Topic.KeyChange)),
             new("key_ages", "Present keys and their ages", [.. keys.Ages()]),
             new("key_access", "Who can use each KMS key", [.. KeyAccessStatements.Of(state)]),
-            new("kms_calls", "Calls and commands that change something", calls),
+            new("kms_calls", "Calls and commands that change something", [.. unread, .. calls]),
             new("other_changes", "Other changes in the HSMs", Events(Topic.Other)),
             new("backups", "Backups and restores", [.. BackupStatements.All(history), .. MachineStatement.Open(machine?.BackupTests)]),
             new("logs", "Verification of the logs", [.. LogStatements.Verification(history, gaps)]),
             new("time", "Clocks", [.. LogStatements.Clocks(state, history, KernelClock.IsSynchronised())]),
-            new("health", "Present faults and warnings", [.. MachineStatement.Open(machine?.Health)]),
+            new(
+                "health",
+                "Present faults and warnings",
+                machine?.Health is [_, ..]
+                    ? [.. MachineStatement.Open(machine.Health)]
+                    : [EvidenceStatement.Unchecked("The health of the machines was not read.")]
+            ),
         ];
         return new EvidenceReport(state.Cluster, history.Period, state.Time, gaps, sections) { Uncovered = history.Uncovered };
 

@@ -89,7 +89,7 @@ internal static partial class AppCommand
             (name, hasPassword) = (application.Name, application.CryptoUser is not null);
 
             // The former password still works if the revocation's approvals are missing.
-            overlap = list.FindRevocation(application) is null ? overlap : TimeSpan.FromSeconds(1);
+            overlap = list.FindRevocation(name) is { IsInForce: true } ? TimeSpan.FromSeconds(1) : overlap;
         }
 
         using var approvals = new CommandApprovals(parsed);

@@ -44,11 +44,14 @@ internal static class AppEndCommands
     {
         var (layout, name) = (parsed.Layout(), parsed.GetValue(AppOptions.Name)!);
         using var approvals = new CommandApprovals(parsed) { WaitsOnTerminal = true };
-        var revocation = new AppRevocation(layout, AppOptions.ClusterOf(parsed), Screen.Progress, TimeProvider.System);
+        var revocation = new AppRevocation(layout, AppOptions.ClusterOf(parsed), Screen.Progress, TimeProvider.System)
+        {
+            Found = found => Trail.CommandLog.Current?.Concern(found),
+        };
         await revocation.RunAsync(name, () => AppOptions.LoginAsync(approvals, cancel), cancel);
         Screen.Done($"no credential of {name} works any more");
         Screen.Line("To give it new credentials, run:");
-        Screen.Command(OwnCommand.In(layout, "app rotate", [name, "--out", $"{name}-new.bundle", .. CommandApprovals.Again(parsed)]));
+        Screen.Command(OwnCommand.In(layout, "app rotate", [name, "--overlap", "1s", "--out", $"{name}-new.bundle", .. CommandApprovals.Again(parsed)]));
         return 0;
     }
 
@@ -56,6 +59,7 @@ internal static class AppEndCommands
     {
         var layout = parsed.Layout();
         var application = await new ApplicationList(layout, AppOptions.ClusterOf(parsed)).RequireAsync(parsed.GetValue(AppOptions.Name)!, cancel);
+        Trail.CommandLog.Current?.Concern(application.Name);
         if (application.CryptoUser is null && parsed.GetValue(NewOwner) is not null)
         {
             Screen.Note($"{application.Name} has no crypto-user, so --new-owner gets nothing. KMS keys have no owner.");

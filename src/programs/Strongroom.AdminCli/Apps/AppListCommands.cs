@@ -87,9 +87,10 @@ internal static class AppListCommands
         }
 
         Print(parsed, application, [.. credentials.Select(RowOf)], [.. hsmKeys.Select(RowOf)], [.. kmsKeys.Select(RowOf)]);
-        if (list.FindRevocation(application) is { } revoked)
+        if (list.FindRevocation(application.Name) is { IsInForce: true } mark)
         {
-            Screen.Note($"`app revoke` ran at {revoked:u}. If it ended with ok, nobody knows the present password. `app rotate` creates new credentials.");
+            var state = mark.Stage == RevocationMark.Finished ? "ended all credentials of that time" : "did not finish, so repeat it";
+            Screen.Note($"At {mark.Time:u}, `app revoke` {state}. `app rotate` creates new credentials.");
         }
 
         return 0;

@@ -41,7 +41,7 @@ internal static class InitCommand
     {
         var layout = parsed.Layout();
         DevelopmentMode.Refuse(layout);
-        var kept = InitAnswers.FileOf(layout);
+        var (kept, created) = (InitAnswers.FileOf(layout), ProductionSetup.FindCreatedUsers(layout));
         var begun = parsed.GetValue(AnswersFile) is { } file ? InitAnswers.Read(file) : InitAnswers.ReadStored(layout);
         RefuseDevelopment(layout);
         begun = ChooseStore(parsed, begun, layout);
@@ -74,7 +74,7 @@ internal static class InitCommand
         }
 
         var commands = new TerminalHsmCommands(answers.HsmPassphraseFile);
-        var setup = new ProductionSetup(layout, commands, Screen.Progress, TimeProvider.System, answers, SecretInput.ReadAll);
+        var setup = new ProductionSetup(layout, commands, Screen.Progress, TimeProvider.System, answers, SecretInput.ReadAll) { CreatedUsers = created };
         await setup.RunAsync(cancel);
         try
         {

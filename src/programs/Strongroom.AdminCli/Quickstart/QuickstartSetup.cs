@@ -101,6 +101,12 @@ internal sealed class QuickstartSetup(Layout layout, string mode, int hsms, bool
         return _customer.ReadPassword(user);
     }
 
+    public override byte[] ChooseNewPassword(string user, Role role)
+    {
+        _customer.WritePassword(user, RandomPassword.Draw());
+        return _customer.ReadPassword(user);
+    }
+
     // An existing deployment gets no console that its owner has not asked for.
     public override void CreateEndpoint()
     {

@@ -100,6 +100,11 @@ internal static class EvidenceCommand
             RestoreTests = parsed.GetValue(RestoreTests) ?? [],
         };
         var (report, folder) = await collector.WriteAsync(parsed.GetValue(Out)!, logIn, cancel);
+        if (collector.Kms is null)
+        {
+            Screen.Note("The KMS's keys were not examined. That needs --kms, and an access key in the AWS_* variables.");
+        }
+
         return Show(report, folder);
     }
 

@@ -96,6 +96,9 @@ internal sealed partial class CommandLog : IDisposable
         _event["requestParameters"] = MembersOf(input.Where(member => member.Key != "AccessKeyId" || LoggedCaller.IsKeyId(member.Value)));
     }
 
+    /// <summary>Names the existing user whom the command changes. The event keeps the name even if the command fails halfway.</summary>
+    public void Concern(string user) => _event["requestParameters"] = new JsonObject { ["userName"] = Cut(user) };
+
     public void Answer(Dictionary<string, string> output) =>
         _event["responseElements"] = MembersOf(output.Where(member => member.Key is "AccessKeyId" or "AccountId" or "Arn"));
 

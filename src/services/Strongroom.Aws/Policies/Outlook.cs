@@ -10,4 +10,7 @@ public readonly record struct Outlook(Known Known, string? Action = null, bool I
 
     /// <summary>Whether one forecast must cover several actions. All values that differ between actions are then open.</summary>
     public bool IsForAllActions { get; init; }
+
+    /// <summary>Whether each Allow counts for every action, and denials are left out.</summary>
+    public bool IgnoresActions { get; init; }
 }

@@ -29,7 +29,8 @@ internal static class UnknownValues
             .. from statement in statements
             let closed = Close(statement, outlook)
             where ReferenceEquals(closed, statement) || (statement.IsDenial ? outlook is { IsWorst: true, IgnoresOpenDenials: false } : !outlook.IsWorst)
-            select closed,
+            where !(outlook.IgnoresActions && statement.IsDenial)
+            select outlook.IgnoresActions ? closed with { Actions = ["*"], ExceptActions = false } : closed,
         ];
 
     /// <summary>Describes the open conditions of the statements that can apply to a request.</summary>

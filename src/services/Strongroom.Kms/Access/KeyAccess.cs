@@ -182,6 +182,27 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
         });
     }
 
+    /// <summary>Returns a test that is quicker than <see cref="FindPossible"/>. If it is false, the user who calls can't use the key.</summary>
+    public Predicate<KeyView> PrepareUseTest(AwsCall user, Known known)
+    {
+        var (call, outlook) = (user with { Rights = user.Rights.Of(user.Caller) }, new Outlook(known & ~Known.Alias) { IsForAllActions = true });
+        var decideOwn = call.Rights.PrepareForecasts(outlook with { IgnoresActions = true });
+        return view =>
+        {
+            SetConditions(call, "DescribeKey", view.Key.Record, null, null, view.Aliases);
+            var any = new PolicyRequest("", view.Key.Arn, call.Rights.Context);
+            if (!view.Grants.ById.IsEmpty || decideOwn(any) == Decision.Allowed)
+            {
+                return true;
+            }
+
+            var policy = view.Key.Policy.For(outlook);
+            return Array.Exists(OperationRule.For(view.Key.Record), rule =>
+                rule.Usage is not null && IsAllowed(call, view.Key, Decision.NotAllowed, policy.Decide(call.Caller, any with { Action = rule.Action }))
+            );
+        };
+    }
+
     /// <summary>Whether a denial certainly keeps a KMIP client from an operation. See <see cref="RequireForKmip"/>.</summary>
     /// <param name="context">That of one object. Null stands for any object of any scope.</param>
     public bool IsDeniedToKmip(AwsCall call, string operation, KeyView view, EncryptionContext? context) =>

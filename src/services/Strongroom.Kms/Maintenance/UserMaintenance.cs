@@ -59,9 +59,15 @@ internal sealed class UserMaintenance(RecordStore records, KeyAccess access)
             var call = users.Begin(caller, "", [], new CallOrigin("", IsSecure: true, region.Key));
             var viewer = ViewerIn(region.Key, request, users);
             var seesAliases = IsAllowed(viewer, "kms:ListAliases");
+            var mayUse = access.PrepareUseTest(call, KeyPermissions.Facts | Known.Session);
             foreach (var view in region.Select(key => KeyView.Of(state, state.Now(key))))
             {
                 cancel.ThrowIfCancellationRequested();
+                if (!ofClients.Contains(view.Key.Record.Id) && !mayUse(view))
+                {
+                    continue;
+                }
+
                 var permissions = new KeyPermissions(call, access, view);
                 var byClients = ofClients.Contains(view.Key.Record.Id) ? permissions.OfKmipClients(state.Kmip) : [];
                 var own = Partitions.Shown(caller.Arn, region.Key);

@@ -64,8 +64,8 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
     /// <summary>When `strongroom app` created the credentials. Null for the first ones, from `init`.</summary>
     public DateTimeOffset? Issued { get; init; }
 
-    /// <summary>Only in FILE.new: true if the cluster has accepted the <see cref="Pin"/>.</summary>
-    public bool? PinWasSet { get; init; }
+    /// <summary>Only in FILE.new: when the password that <see cref="Pin"/> has replaced ends, in Unix seconds. A later rotation changes that time.</summary>
+    public ulong? FormerPinEnds { get; init; }
 
     /// <summary>Describes a deployment.</summary>
     public static async Task<Bundle> OfAsync(Layout layout, DeployedCluster cluster, CancellationToken cancel)

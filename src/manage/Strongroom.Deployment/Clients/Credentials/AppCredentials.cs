@@ -41,6 +41,7 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
             );
         }
 
+        using var turn = BundleFiles.LockDraft(file);
         var isUser = (await _list.ListUsersAsync(cancel)).Any(user => user.Name == name && user.Role == (ulong)Role.CryptoUser);
         var iamUser = _list.HasKms ? ApplicationPolicy.FindUser(_endpoint.Identities.Read().Record, name) : null;
         var (begun, isSet) = await FindDraftAsync(name, file, isUser, iamUser, cancel);
@@ -82,7 +83,7 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
             }
             catch (IdentityException refusal) when (admin is not null)
             {
-                BundleFiles.WriteDraft(file, bundle with { PinWasSet = true });
+                BundleFiles.WriteDraft(file, bundle with { FormerPinEnds = await FindFormerEndAsync(name, cancel) });
                 throw new RefusalException(
                     $"The password of {name} is set, but its access key is not. {refusal.Message}",
                     overlap is null ? null : "Finish this soon, because the former password ends after the overlap.",
@@ -91,14 +92,23 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
             }
         }
 
+        if (_list.FindRevocation(name) is { IsInForce: true })
+        {
+            _list.ChangeRecords(all => RevocationMark.Renew(all, name));
+        }
+
         BundleFiles.FinishDraft(file);
     }
 
     // Returns the credentials of an earlier run, and whether their first part is set. Withdrawn ones are never used again, because they may have leaked.
     private async Task<(Bundle? Begun, bool IsSet)> FindDraftAsync(string name, string file, bool isUser, User? iamUser, CancellationToken cancel)
     {
-        var revoked = iamUser is null ? null : ConsoleAccess.RevocationOf(_endpoint.Records.Read(), iamUser.Id);
-        if (BundleFiles.ReadDraft(file) is not { } draft || draft.User != name || (draft.Pin is null) != (admin is null) || draft.Issued < revoked)
+        if (
+            BundleFiles.ReadDraft(file) is not { } draft
+            || draft.User != name
+            || (draft.Pin is null) != (admin is null)
+            || draft.Issued < _list.FindRevocation(name)?.Time
+        )
         {
             return (null, false);
         }
@@ -108,8 +118,27 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
             return (draft, iamUser?.Keys.Any(key => key.Id == draft.AccessKeyId) == true);
         }
 
-        var works = isUser && await WorksAsync(draft, cancel);
-        return (works || draft.PinWasSet != true ? draft : null, works);
+        // A password that does not work may have been set and withdrawn. One that works may be the former one of a later rotation.
+        if (!isUser || !await WorksAsync(draft, cancel))
+        {
+            return (null, false);
+        }
+
+        var isReplaced = draft.FormerPinEnds is { } noted && await FindFormerEndAsync(name, cancel) is > 0 and var end && end != noted;
+        return isReplaced ? (null, false) : (draft, true);
+    }
+
+    // Returns 0 if there is no former password, and null if the HSM is too old to tell.
+    private async Task<ulong?> FindFormerEndAsync(string name, CancellationToken cancel)
+    {
+        try
+        {
+            return (await admin!.Client.CallAsync<DescribeUserRequest, DescribeUserReply>(new(name, 0, ""), cancel)).FormerPasswordEnds;
+        }
+        catch (HsmRefusedException refused) when (refused.Rv == Ckr.FunctionNotSupported)
+        {
+            return null;
+        }
     }
 
     private async Task SetPasswordAsync(string name, byte[] password, TimeSpan? overlap, string file, CancellationToken cancel)

@@ -112,6 +112,7 @@ public sealed class AppDeletion(Layout layout, IProgress<ProgressReport> progres
         new EndpointFiles(layout).Records.Change(all =>
         {
             var rest = ConsoleAccess.Forget(AppRevocation.WithoutCredentials(all, user.Id), user.Id);
+            rest = RevocationMark.Write(rest, user.Name, time.GetUtcNow(), RevocationMark.Renewed);
             var identities = rest.Identities()!;
             return Array.Find(identities.Users, other => other.Id == user.Id) is { } present ? rest.WithIdentities(identities.WithoutUser(present)) : rest;
         });

@@ -23,6 +23,9 @@ public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgr
     private readonly EndpointFiles _endpoint = new(layout);
     private readonly List<string> _left = [];
 
+    /// <summary>Gets the application's name before anything is changed.</summary>
+    public Action<string>? Found { get; init; }
+
     /// <summary>Deletes an IAM user's access keys and Vault tokens. The sessions that began with an access key end with it.</summary>
     internal static RecordSet WithoutCredentials(RecordSet all, string userId)
     {
@@ -46,6 +49,16 @@ public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgr
             throw _list.Missing(name);
         }
 
+        if (application is not null)
+        {
+            Found?.Invoke(application.Name);
+        }
+
+        if (application is not null && records is not null)
+        {
+            await TryAsync("Credentials in unfinished bundles", () => MarkAsync(name, RevocationMark.Begun, cancel));
+        }
+
         if (application?.IamUser is { } iamUser)
         {
             await TryAsync("Its access keys and Vault tokens", () => Task.Run(() => EndInRecords(iamUser), cancel));
@@ -55,6 +68,11 @@ public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgr
         if (application?.CryptoUser is { } cryptoUser)
         {
             await EndPasswordAsync(cryptoUser, login, cancel);
+        }
+
+        if (_left is [])
+        {
+            await TryAsync("Credentials in unfinished bundles", () => MarkAsync(name, RevocationMark.Finished, cancel));
         }
 
         await RevocationDelay.WaitAsync(time, cancel);
@@ -75,6 +93,9 @@ public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgr
             _left.Add($"{credentials} may still work: {failed.Message.TrimEnd('.')}.");
         }
     }
+
+    private Task MarkAsync(string name, string stage, CancellationToken cancel) =>
+        Task.Run(() => _list.ChangeRecords(all => RevocationMark.Write(all, name, time.GetUtcNow(), stage)), cancel);
 
     private void EndInRecords(User user)
     {

@@ -51,9 +51,16 @@ public sealed class ApplicationList(Layout layout, DeployedCluster cluster)
         return await client.ListUsersAsync(cancel);
     }
 
-    /// <summary>Returns the time of an application's revocation, unless it has got an access key since then.</summary>
-    public DateTimeOffset? FindRevocation(Application application) =>
-        application.IamUser is { Keys: [] } user ? ConsoleAccess.RevocationOf(_endpoint.Records.Read(), user.Id) : null;
+    /// <summary>Returns null if the application was never revoked or deleted, or if the cluster has no KMS, whose records keep this.</summary>
+    public RevocationMark? FindRevocation(string name) => ReadRecords() is { } records ? RevocationMark.Read(records, name) : null;
+
+    internal void ChangeRecords(Func<RecordSet, RecordSet> change)
+    {
+        if (HasKms)
+        {
+            _endpoint.Records.Change(change);
+        }
+    }
 
     public async Task<Application[]> ListAsync(CancellationToken cancel) => Of(await ListUsersAsync(cancel), ReadRecords());
 

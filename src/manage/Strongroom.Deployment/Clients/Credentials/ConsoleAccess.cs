@@ -23,7 +23,7 @@ public static class ConsoleAccess
     public static bool IsRevoked(RecordSet records, string userId, DateTimeOffset began) => began <= RevocationOf(records, userId);
 
     /// <summary>Returns null if the user was never revoked.</summary>
-    internal static DateTimeOffset? RevocationOf(RecordSet records, string userId) =>
+    private static DateTimeOffset? RevocationOf(RecordSet records, string userId) =>
         long.TryParse(Setting.Read(records, Prefix + userId), CultureInfo.InvariantCulture, out var seconds)
             ? DateTimeOffset.FromUnixTimeSeconds(seconds)
             : null;

@@ -20,7 +20,7 @@ public static class KeyInheritance
             var namesakes = (await admin.CallAsync<DescribeUserRequest, DescribeUserReply>(new(name, 0, newOwner), cancel)).Namesakes;
             return namesakes is []
                 ? null
-                : $"{newOwner} has objects with the same label or id as these, so its programs could get the wrong one: {Name(namesakes)}.";
+                : $"{newOwner} can use objects with the same label or id as these, so its programs could get the wrong one: {Name(namesakes)}.";
         }
         catch (HsmRefusedException refused) when (refused.Rv == Ckr.FunctionNotSupported)
         {

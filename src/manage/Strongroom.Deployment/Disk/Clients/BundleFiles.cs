@@ -55,6 +55,23 @@ internal static class BundleFiles
         }
     }
 
+    /// <summary>Without this lock, two commands could set different passwords, and the file could get the earlier one.</summary>
+    /// <exception cref="RefusalException">Another command has written the file meanwhile.</exception>
+    /// <exception cref="IOException">Another command still has the lock after 30 seconds.</exception>
+    public static IDisposable LockDraft(string file)
+    {
+        var turn = FileLock.WhenUnlocked(() =>
+            new FileStream($"{DraftOf(file)}.lock", FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, bufferSize: 0, FileOptions.DeleteOnClose)
+        );
+        if (File.Exists(file))
+        {
+            turn.Dispose();
+            throw new RefusalException($"Another command has just written {file}.");
+        }
+
+        return turn;
+    }
+
     public static Bundle? ReadDraft(string file) => File.Exists(DraftOf(file)) ? Read(DraftOf(file)) : null;
 
     public static void WriteDraft(string file, Bundle bundle) => Write(DraftOf(file), bundle);

@@ -71,14 +71,13 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
                 .Unless(() => _next.Addresses?.To == address.ToString()),
             Ensure("wait for the admins at the old address", AwaitApprovalsAsync).Unless(HasLeftOldAddress).WithoutTurn(),
             .. Others is [] ? alone : withOthers,
-            Change("finish the change", _next.Delete),
         ];
-        var isMoved = List.Member.Address == address.ToString() && !_next.IsInUse;
         ProcedureStep[] steps =
         [
             Check("check the address", CheckAsync),
             Change("undo an earlier change of the address", UndoEarlierAsync).Unless(() => (_next.Addresses?.To ?? address.ToString()) == address.ToString()),
-            .. isMoved ? [] : changes,
+            .. changes.Select(UnlessMoved),
+            Change("finish the change", _next.Delete).Unless(() => _next.Addresses is null),
             Ensure("wait until this machine serves", AwaitServingAsync).WithoutTurn(),
         ];
         await new ProcedureRunner(layout, progress, Time).RunAsync(
@@ -98,6 +97,10 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
         progress.Command(OwnCommand.In(layout, "config haproxy"));
     }
 
+    // Each step asks again, because the same command may have finished the change while this one waited.
+    private ProcedureStep UnlessMoved(ProcedureStep step) =>
+        step.Unless(async cancel => (List.Member.Address == address.ToString() && !_next.IsInUse) || (step.IsDone is not null && await step.IsDone(cancel)));
+
     private bool HasLeftOldAddress() =>
         _next.IsInUse || !ListenAddress.IsOwn(IPAddress.Parse(Former)) || ListHsmsAt(Former).Any(hsm => HsmSettings.ReadAddress(layout, hsm.Id) != Former);
 
@@ -108,8 +111,14 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
     private async Task UndoEarlierAsync(CancellationToken cancel)
     {
         var (former, given) = _next.Addresses!.Value;
-        MoveEndpoint(given, IPAddress.Parse(former));
-        await MoveHsmsAsync(given, IPAddress.Parse(former), cancel, onlyWrites: former != address.ToString());
+
+        // A kill can leave the identity of a finished change.
+        if (given != List.Member.Address)
+        {
+            MoveEndpoint(given, IPAddress.Parse(former));
+            await MoveHsmsAsync(given, IPAddress.Parse(former), cancel, onlyWrites: former != address.ToString());
+        }
+
         _next.Delete();
     }
 

@@ -1,0 +1,38 @@
+using System.Globalization;
+using Strongroom.Aws.Records;
+
+namespace Strongroom.Deployment.Clients.Credentials;
+
+/// <summary>
+/// An application's last revocation or deletion. The setting <c>revoked-app-NAME</c> has its time in Unix seconds, a space, and its stage. It outlives the
+/// application, so that no file from before that time brings credentials back.
+/// </summary>
+public sealed record RevocationMark(DateTimeOffset Time, string Stage)
+{
+    /// <summary>The password may still work.</summary>
+    public const string Begun = "begun";
+
+    public const string Finished = "finished";
+
+    /// <summary>The application has got new credentials since, or is deleted.</summary>
+    public const string Renewed = "renewed";
+
+    private const string Prefix = "revoked-app-";
+
+    /// <summary>Whether the application has got no new credentials since.</summary>
+    public bool IsInForce => Stage != Renewed;
+
+    internal static RevocationMark? Read(RecordSet records, string application) =>
+        Setting.Read(records, NameOf(application))?.Split(' ') is [var time, var stage] && long.TryParse(time, CultureInfo.InvariantCulture, out var seconds)
+            ? new(DateTimeOffset.FromUnixTimeSeconds(seconds), stage)
+            : null;
+
+    /// <summary>The time is rounded up.</summary>
+    internal static RecordSet Write(RecordSet records, string application, DateTimeOffset now, string stage) =>
+        Setting.Write(records, NameOf(application), string.Create(CultureInfo.InvariantCulture, $"{now.ToUnixTimeSeconds() + 1} {stage}"));
+
+    internal static RecordSet Renew(RecordSet records, string application) =>
+        Read(records, application) is { IsInForce: true } mark ? Write(records, application, mark.Time.AddSeconds(-1), Renewed) : records;
+
+    private static string NameOf(string application) => Prefix + application.ToLowerInvariant();
+}
