@@ -3,7 +3,7 @@
 import json
 
 from machines.admins import ALICE, REQUEST
-from machines.lab import Lab
+from machines.lab import ANSWERS, Lab
 from probe.probe import assert_kept
 from probe.services import Services
 from snapshots import Scene, Snapshots
@@ -41,3 +41,12 @@ def test_every_credential_of_a_revoked_application_fails_on_every_machine(lab: L
     assert "no credential of shop works any more" in lab.admins.run(b, f"strongroom app revoke shop {ALICE}")
     promises.withdrawn += ["shop-password-1", "shop-password-2"]
     assert_kept(lab, promises)
+
+
+def test_repeated_init_does_not_bring_a_deleted_application_back(scene: Scene) -> None:
+    lab, a = scene.lab, scene.lab["a"]
+    lab.admins.run(a, f"strongroom app create archive --out /media/archive.bundle {ALICE}")
+    lab.admins.run(lab["b"], f"strongroom app delete web --new-owner archive --yes {ALICE}")
+
+    assert "web is not created" in a.attempt(f"strongroom init {ANSWERS}").text
+    assert "web" not in a.run("strongroom app list")
