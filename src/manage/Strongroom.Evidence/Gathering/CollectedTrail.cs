@@ -9,7 +9,7 @@ using Strongroom.Trail;
 
 namespace Strongroom.Evidence.Gathering;
 
-/// <summary>What the trails of all machines say about a period.</summary>
+/// <summary>The calls of a period, from the trails of all machines.</summary>
 /// <param name="Server">The KMS server of the machine that has read them.</param>
 /// <param name="Verdicts">One statement for each of the <paramref name="Logs"/>.</param>
 /// <param name="Changes">The calls and commands that have changed something, or have tried to. Oldest first.</param>

@@ -10,11 +10,11 @@ using Strongroom.Deployment.Servers.Trail.Remote;
 
 namespace Strongroom.Evidence.Gathering;
 
-/// <summary>What a machine sends to an auditor's computer.</summary>
+/// <summary>A machine's answer to an auditor's computer.</summary>
 /// <param name="Rules">The deployment's own rules for keys, if the auditor has none.</param>
 /// <param name="Files">The content of files, by their path in the evidence folder.</param>
 /// <param name="Certificates">The certificates of the HSMs whose logs the machine can send.</param>
-/// <param name="Gaps">What the machine has left out.</param>
+/// <param name="Gaps">A sentence for each part that the machine has left out.</param>
 internal sealed partial record SentEvidence(
     MachineEvidence Machine,
     KeyRuleFile? Rules,

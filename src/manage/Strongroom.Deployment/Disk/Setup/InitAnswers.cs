@@ -141,6 +141,18 @@ public sealed record InitAnswers
     /// <summary>Reads the answers of an earlier run. They are empty if there was none.</summary>
     public static InitAnswers ReadStored(Layout layout) => AreStored(layout) ? Read(FileOf(layout)) : new();
 
+    /// <summary>Returns the names of the users that a finished run has created. Call it before the stored answers are replaced.</summary>
+    public static string[] FindCreatedUsers(Layout layout)
+    {
+        if (!File.Exists(layout.EnvironmentFile) || new Journal(layout).Find("init", cluster: "") is not null)
+        {
+            return [];
+        }
+
+        var earlier = ReadStored(layout);
+        return [.. earlier.Admins ?? [], .. earlier.Applications ?? []];
+    }
+
     public void Write(string path) => PrivateFile.Write(path, JsonSerializer.Serialize(this, InitJson.Default.InitAnswers) + "\n");
 
     // Makes the paths absolute. In the file, they are relative to the file's folder.

@@ -83,18 +83,6 @@ public sealed class ProductionSetup(
     /// <summary>Returns the path of the key file that is needed to open the backups in a region's store. It is next to the folder of the roots.</summary>
     public static string BackupKeyFile(InitAnswers answers) => Path.Combine(Path.GetDirectoryName(answers.Ceremony!) ?? "/", "backups.key");
 
-    /// <summary>Returns the <see cref="CustomerChoices.CreatedUsers"/>. Call it before the stored answers are replaced.</summary>
-    public static string[] FindCreatedUsers(Layout layout)
-    {
-        if (!File.Exists(layout.EnvironmentFile) || new Journal(layout).Find("init", cluster: "") is not null)
-        {
-            return [];
-        }
-
-        var earlier = InitAnswers.ReadStored(layout);
-        return [.. earlier.Admins ?? [], .. earlier.Applications ?? []];
-    }
-
     /// <summary>Runs the set-up, and then clears all secrets.</summary>
     public async Task RunAsync(CancellationToken cancel)
     {

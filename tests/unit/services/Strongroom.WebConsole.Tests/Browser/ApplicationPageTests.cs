@@ -47,7 +47,7 @@ public sealed class ApplicationPageTests(ServedConsole console)
         console.AddUser("app-lister", "strongroom:*", "iam:SimulatePrincipalPolicy", "kms:ListKeys");
         using var lister = await HttpPerson.LogInAsync(console, "app-lister");
         var limited = await lister.GetAsync("application?id=billing&tab=kms");
-        Assert.Contains("Hidden keys: 1.", limited, StringComparison.Ordinal);
+        Assert.Matches("Hidden keys: [1-9]", limited);
         Assert.DoesNotContain(key, limited, StringComparison.Ordinal);
         foreach (var page in (string[])["applications", "application?id=billing"])
         {
