@@ -46,7 +46,7 @@ isolate() {
 service_command() { (cd / && env -i PATH=/usr/sbin:/usr/bin "$@" </dev/null); }
 stop_process() { [ ! -e "$1" ] || { local id && id=$(cat "$1") && kill "$id" && timeout 60 tail --pid "$id" -f /dev/null; }; } # PID-FILE
 
-# The commands of the packages' units. With -x, chrony leaves the machine's clock alone.
+# The commands of the packages' units. With -x, chrony does not set the machine's clock.
 systemctl() { # restart|reload UNIT
     case $1-$2 in
         restart-dovecot) service_command dovecot -o log_path=/var/log/dovecot.log ;;
