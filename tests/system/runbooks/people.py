@@ -1,7 +1,9 @@
 #!/usr/bin/python3
 """people.py COMMANDS runs shell commands on a terminal, and answers their prompts as the admins and the holders of shares would.
+When a command waits for approvals, the admins approve the request whose code it has printed.
 
-The secrets are in the folder `secrets`. NAME.new is the successor of the secret NAME. The terminal's text goes to standard error."""
+The secrets are in the folder `secrets`. NAME.new is the successor of the secret NAME. The terminal's text goes to standard error.
+$IS_DRILL is the answer to the question of `restore` (default: n)."""
 import itertools
 import os
 import pty
@@ -41,7 +43,7 @@ def approve_request(code, needs_cas):
 
 ANSWERS = {
     r"Set up the cluster\? \[y/N\] ?": lambda: "y",
-    r"Is this a drill.*\[y/N\] ?": lambda: "n",
+    r"Is this a drill.*\[y/N\] ?": lambda: os.environ.get("IS_DRILL", "n"),
     r"When (\S+) is signed, press Enter: ": approve,
     r"New password of (\w+).*: ": lambda user: last_line(path(user, True)),
     r"Password of (\w+).*: ": lambda user: last_line(path(user)),
@@ -52,26 +54,48 @@ ANSWERS = {
     r"Share (?:\d of|of) (.*): ": lambda purpose: last_line(path("shares", "new set" in purpose) / next(holders)),
 }
 
-output = os.dup(1)
-child, terminal = pty.fork()
-if child == 0:
-    os.dup2(output, 1)
-    os.execvpe("bash", ["bash", "-euo", "pipefail", "-c", sys.argv[1]], {**os.environ, "TERM": "dumb"})
 
-line = ""
-while select.select([terminal], [], [], SILENCE_SECONDS)[0]:
+def read(source, copy):
+    """Copies new text, and approves the requests that wait. Returns False at the end of the text."""
     try:
-        text = os.read(terminal, 65536).decode(errors="replace")
-    except OSError:  # The commands have ended.
-        sys.exit(os.waitstatus_to_exitcode(os.waitpid(child, 0)[1]))
-    print(text, end="", file=sys.stderr, flush=True)
-    ended, _, line = (line + text).rpartition("\n")
+        data = os.read(source, 65536)
+    except OSError:  # A terminal reports its end as an error.
+        return False
+    copy.buffer.write(data)
+    copy.flush()
+    ended, _, last_lines[source] = (last_lines[source] + data.decode(errors="replace")).rpartition("\n")
     for code, needs_cas in WAITING.findall(ended):
         approve_request(code, needs_cas)
+    return bool(data)
+
+
+def answer_prompt():
+    line = last_lines[terminal]
     for prompt, answer in ANSWERS.items():
         if found := re.search(f"(?:{prompt})$", line):
             if re.search("[Pp]assword|[Pp]assphrase|Share|The same", found[0]) and termios.tcgetattr(terminal)[3] & termios.ECHO:
                 sys.exit(f"The terminal would show the answer to: {line}")
             os.write(terminal, answer(*found.groups()).encode() + b"\r")
-            line = ""
-sys.exit(f"Nothing happened after: {line}")
+            last_lines[terminal] = ""
+            return
+
+
+output, output_of_child = os.pipe()
+child, terminal = pty.fork()
+if child == 0:
+    os.dup2(output_of_child, 1)
+    os.execvpe("bash", ["bash", "-euo", "pipefail", "-c", sys.argv[1]], {**os.environ, "TERM": "dumb"})
+os.close(output_of_child)
+
+copies = {output: sys.stdout, terminal: sys.stderr}
+last_lines = dict.fromkeys(copies, "")
+while copies:
+    ready = select.select(list(copies), [], [], SILENCE_SECONDS)[0]
+    if not ready:
+        sys.exit(f"Nothing happened after: {last_lines[terminal]}")
+    for source in ready:
+        if not read(source, copies[source]):
+            del copies[source]
+    if terminal in copies:
+        answer_prompt()
+sys.exit(os.waitstatus_to_exitcode(os.waitpid(child, 0)[1]))

@@ -26,7 +26,7 @@ block() { # NUMBER…
     local number commands
     for number; do
         commands=$("$tools/pages.py" "$heading" "$number" | sed -E "s,/(media|mnt|dev|etc/default)/,$work/,g; s, /srv/, $work/srv/,g; s,10\.0\.0,$network,g") || return
-        typed 'strongroom() { approved strongroom "$@"; }; cloudhsm-cli() { approved cloudhsm-cli "$@"; };' "$commands" || return
+        typed 'cloudhsm-cli() { approved cloudhsm-cli "$@"; };' "$commands" || return
         "$tools/pages.py" "$heading" "$number" out || return
         echo "$heading $number" >>"${RUN_BLOCKS:-/dev/null}"
     done
@@ -41,25 +41,11 @@ approve_waiting() { # [OPTION-OF-APPROVE…]
 
 # Repeats a command for as long as it opens a request, in production or in the restored cluster at the address $RESCUE.
 approved() { # PROGRAM ARGUMENT…
-    if [[ " $* " =~ " --wait "|" strongroom "(admin|quorum|setting|key|app\ (revoke|delete))" " ]]; then
-        approved_meanwhile "$@"
-        return
-    fi
     until command "$@"; do
         approve_waiting || { [ -n "${RESCUE:-}" ] && approve_waiting --address "$RESCUE"; } || return
     done
 }
-
-# For a command that waits for its approvals.
-approved_meanwhile() { # PROGRAM ARGUMENT…
-    local approver status=0
-    while sleep 1; do approve_waiting || { [ -n "${RESCUE:-}" ] && approve_waiting --address "$RESCUE"; } || true; done </dev/null >/dev/null 2>&1 &
-    approver=$!
-    command "$@" || status=$?
-    kill "$approver"
-    return $status
-}
-export -f approve_waiting approved approved_meanwhile
+export -f approve_waiting approved
 
 edit_json() { jq "${@:2}" "$1" >edited && cat edited >"$1"; } # FILE ARGUMENT-OF-JQ…
 typed() { "$tools/people.py" "$*" | tee out; }
