@@ -38,11 +38,17 @@ eventually block 3
 keys_work
 
 entry "Renew certificates"
+# The job extends the identity CAs only if they expire within 11 years.
+for root in vault/roots/*-root.crt; do
+    faketime yesterday openssl x509 -in "$root" -key "${root%.crt}.key" -passin file:secrets/roots -days 60 -out "$root"
+done
 strongroom certificate list --json >dates.old
 cat srv/a/endpoint/*.crt >endpoint.old
 block 1 2
 refused differ cmp endpoint.old <(cat srv/a/endpoint/*.crt)
 strongroom certificate list --json | jq -e --slurpfile old dates.old '[.[] | select(.expires | IN($old[0][].expires)) | .certificate] | ., sort == ["endpoint", "endpoint-ca"]'
+for root in vault/roots/*-root.crt; do openssl x509 -in "$root" -noout -checkend $((19 * 365 * 86400)); done
+keys_work
 
 entry "An admin leaves"
 typed strongroom cluster create-user --name carol --role admin --as alice --approval carol.token
@@ -71,11 +77,13 @@ block 2
 refused "passphrase is wrong" piped_test secrets/hsm.old
 
 entry "An application's credentials leak"
+leaked_credentials_fail() { refused UnrecognizedClient with ./web.keys decrypts && refused "password|credentials" signs web; }
 with ./web.keys decrypts
+signs web
 block 1
-refused UnrecognizedClient with ./web.keys decrypts
-refused "password|credentials" signs web
+leaked_credentials_fail
 block 2
+leaked_credentials_fail
 jq -r '.pin | ltrimstr("web:")' web-new.bundle >secrets/web
 jq -r '"export AWS_ACCESS_KEY_ID=\(.access_key_id) AWS_SECRET_ACCESS_KEY=\(.secret_access_key)"' web-new.bundle >new.keys
 signs web
