@@ -37,9 +37,27 @@ block 3
 entry "Run a drill"
 drill=$network.31
 refused "serves at $drill:2223:" strongroom connect srv/a/customer/web.bundle --dir client --address "$drill"
-typed strongroom restore --dir srv/drill --from backups --backup "$backup" --without-region-store --address "$drill" --ceremony vault/roots --as alice --as bob
+restore=(strongroom restore --from backups --backup "$backup" --ceremony vault/roots)
+question='Is this a drill'
+has_repository() { strongroom region list --dir "srv/$1" | grep -F "$work/backups"; } # MACHINE
+is_drill() { strongroom region list --dir "srv/$1" && ! has_repository "$1" && grep -F '"is_of_drill": true' "srv/$1/endpoint/endpoint.json"; } # MACHINE
+typed "${restore[@]}" --dir srv/drill --without-region-store --address "$drill" --as alice --as bob 2>&1 | tee said
+refused '^0$' grep -c "$question" said
+is_drill drill
 strongroom connect srv/a/customer/web.bundle --dir client --address "$drill"
 [ "$(jq -r '.clusters[].hsms[].address' client/client/strongroom-pkcs11.json)" = "$drill" ]
 cat vault/admins/cluster.bundle srv/a/customer/web.bundle | cmp - bundles
 strongroom stop
 with client/env keys_work
+strongroom stop --dir srv/drill
+
+entry "On a terminal, the answer yes makes a restore a drill"
+IS_DRILL=yes typed "${restore[@]}" --dir srv/asked --address "$network.32" --as alice --as bob 2>&1 | tee said
+grep "$question" said
+is_drill asked
+strongroom stop --dir srv/asked
+
+entry "A script is not asked, even if it runs on a terminal"
+typed cat secrets/roots secrets/shares/share-[12]-* '|' "${restore[@]}" --dir srv/script --address "$network.33" 2>&1 | tee said
+refused '^0$' grep -c "$question" said
+has_repository script
