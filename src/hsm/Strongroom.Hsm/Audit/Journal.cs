@@ -134,31 +134,12 @@ internal sealed class Journal(AuditLog? log)
     }
 
     /// <summary>Logs a request that can't end the caller's login, so the acting user is still known after the work.</summary>
-    public void Management(CallingInstance caller, AuditOperation operation, string? detail, Rv result) =>
-        Management(
-            caller,
-            new AuditEvent
-            {
-                Operation = operation,
-                Subject = caller.Subject,
-                Detail = detail,
-                Result = result,
-            }
-        );
+    public void Management(CallingInstance caller, DetailEvent kind, string? detail, Rv result) =>
+        Management(caller, kind.Of(caller.Subject, result, detail));
 
     /// <summary>Logs an action of the HSM itself or of its control socket. Completes when the event is durable.</summary>
     public ValueTask RecordAsync(AuditOperation operation, string? detail, Rv result = Rv.Ok) =>
-        log is null
-            ? ValueTask.CompletedTask
-            : log.RecordAsync(
-                new AuditEvent
-                {
-                    Operation = operation,
-                    Subject = AuditSubject.Hsm,
-                    Detail = detail,
-                    Result = result,
-                }
-            );
+        RecordAsync(new DetailEvent(operation).Of(AuditSubject.Hsm, result, detail));
 
     /// <summary>Logs an event that belongs to no login. Completes when it is durable.</summary>
     public ValueTask RecordAsync(in AuditEvent e) => log?.RecordAsync(e) ?? ValueTask.CompletedTask;
@@ -200,17 +181,5 @@ internal sealed class Journal(AuditLog? log)
     /// <summary>Records a check of an admin's password as a login, so that searches for failed logins find it.</summary>
     /// <param name="admin">Null if there is no such admin.</param>
     public ValueTask RecordPasswordCheckAsync(string? admin, Rv result) =>
-        log is null
-            ? ValueTask.CompletedTask
-            : log.RecordAsync(
-                new AuditEvent
-                {
-                    Operation = AuditOperation.Login,
-                    Subject = AuditSubject.Hsm,
-                    TargetUser = admin,
-                    TargetRole = admin is null ? Role.None : Role.Admin,
-                    Detail = PasswordCheck,
-                    Result = result,
-                }
-            );
+        RecordAsync(Events.Login.Of(AuditSubject.Hsm, result, admin, Role.Admin, PasswordCheck));
 }

@@ -119,13 +119,7 @@ internal sealed class PasswordCheck(ClusterView state, Committer committer, Clus
         if (locks && counted.Cause == Refusals.PinWrong)
         {
             await journal.RecordAsync(
-                new AuditEvent
-                {
-                    Operation = AuditOperation.LockUser,
-                    Subject = AuditSubject.Hsm,
-                    TargetUser = user.Name,
-                    TargetRole = user.Role,
-                }
+                Events.LockUser.Of(AuditSubject.Hsm, Rv.Ok, user.Name, user.Role)
             );
         }
 

@@ -33,12 +33,12 @@ internal sealed class KeyEvents(ClusterView state, Journal journal)
         {
             if (state.Users.Find(item.Owner) is { } owner && (owner.Name, owner.Role) != (e.Subject.User, e.Subject.Role))
             {
-                Name(caller, e, AuditOperation.GiveKey, item, owner);
+                Name(caller, e, Events.GiveKey, item, owner);
             }
 
             foreach (UserRecord user in item.SharedWith.Select(state.Users.Find).OfType<UserRecord>())
             {
-                Name(caller, e, AuditOperation.ShareKey, item, user);
+                Name(caller, e, Events.ShareKey, item, user);
             }
         }
     }
@@ -59,18 +59,9 @@ internal sealed class KeyEvents(ClusterView state, Journal journal)
 
     private static string LabelOf(HsmObject key) => KeyLabel.Of(key.Attributes.Get(AttributeType.Label));
 
-    private void Name(CallingInstance caller, in AuditEvent creation, AuditOperation operation, HsmObject key, UserRecord user) =>
+    private void Name(CallingInstance caller, in AuditEvent creation, KeyUserEvent kind, HsmObject key, UserRecord user) =>
         journal.Management(
             caller,
-            new AuditEvent
-            {
-                Operation = operation,
-                Subject = creation.Subject,
-                Session = creation.Session,
-                Key = key.Handle,
-                TargetUser = user.Name,
-                TargetRole = user.Role,
-                Detail = "at its creation",
-            }
+            kind.Of(creation.Subject, Rv.Ok, key.Handle, user.Name, user.Role, "at its creation", session: creation.Session)
         );
 }

@@ -122,13 +122,7 @@ internal sealed class AttributeReader(KeyRing ring, Journal journal)
         Outcome read = key.Material.Read(type, output);
         journal.Management(
             caller,
-            new AuditEvent
-            {
-                Operation = AuditOperation.ReadSecretValue,
-                Subject = caller.Subject,
-                Key = item.Handle,
-                Result = read.Rv,
-            }
+            Events.ReadSecretValue.Of(caller.Subject, read.Rv, default, mechanism: null, item.Handle, ObjectHandle.None)
         );
         if (!read.IsOk)
         {

@@ -208,17 +208,7 @@ internal sealed class KeyOperations(
         counters.Count(Use.Wrap, mechanism?.Name, who.Role, done.Rv, began);
         journal.Management(
             caller,
-            new AuditEvent
-            {
-                Operation = AuditOperation.WrapKey,
-                Subject = who,
-                Session = session,
-                Mechanism = call.Number,
-                Key = wrappingKey,
-                SecondKey = handle,
-                Result = done.Rv,
-                Detail = done.IsOk ? WrapDetail.Of(ring, caller, wrappingKey, handle) : null,
-            }
+            Events.WrapKey.Of(who, done.Rv, session, call.Number, wrappingKey, handle, done.IsOk ? WrapDetail.Of(ring, caller, wrappingKey, handle) : null)
         );
         return done;
     }

@@ -14,34 +14,17 @@ internal sealed class ApprovalEvents(Journal journal, UserTable users)
         foreach (string part in EventText.Split($"request {request.Number}: {request.Acts.Replace("\n", "; ", StringComparison.Ordinal)}"))
         {
             await journal.RecordAsync(
-                new AuditEvent
-                {
-                    Operation = AuditOperation.OpenRequest,
-                    Subject = requester ?? AuditSubject.Hsm,
-                    Key = KeyIn(request.Acts),
-                    TargetUser = target?.Name,
-                    TargetRole = target?.Role ?? Role.None,
-                    Detail = part,
-                }
+                Events.OpenRequest.Of(requester ?? AuditSubject.Hsm, Rv.Ok, KeyIn(request.Acts), target?.Name, target?.Role ?? Role.None, part)
             );
         }
     }
 
     /// <summary>Logs an admin's approval or rejection of a request, also if its signature was wrong.</summary>
-    public ValueTask DecidedAsync(AuditOperation operation, RequestRecord request, string admin, AuditSubject? sender, Rv result)
+    public ValueTask DecidedAsync(KeyUserEvent kind, RequestRecord request, string admin, AuditSubject? sender, Rv result)
     {
         string? known = users.NameForAudit(admin, Role.Admin);
         return journal.RecordAsync(
-            new AuditEvent
-            {
-                Operation = operation,
-                Subject = sender ?? AuditSubject.Hsm,
-                Key = KeyIn(request.Text),
-                TargetUser = known,
-                TargetRole = known is null ? Role.None : Role.Admin,
-                Detail = $"request {request.Number}, by {known ?? "?"}",
-                Result = result,
-            }
+            kind.Of(sender ?? AuditSubject.Hsm, result, KeyIn(request.Text), known, Role.Admin, $"request {request.Number}, by {known ?? "?"}")
         );
     }
 
@@ -50,14 +33,7 @@ internal sealed class ApprovalEvents(Journal journal, UserTable users)
     /// <summary>Logs that an admin's password has approved a statement. The act's own event follows.</summary>
     public ValueTask GavePasswordAsync(UserRecord admin, string statement) =>
         journal.RecordAsync(
-            new AuditEvent
-            {
-                Operation = AuditOperation.ApproveWithPassword,
-                Subject = AuditSubject.Hsm,
-                TargetUser = admin.Name,
-                TargetRole = admin.Role,
-                Detail = EventText.Split(statement).FirstOrDefault(),
-            }
+            Events.ApproveWithPassword.Of(AuditSubject.Hsm, Rv.Ok, admin.Name, admin.Role, EventText.Split(statement).FirstOrDefault())
         );
 
     private static ObjectHandle KeyIn(string acts) => new(ApprovalActs.FindKey(acts) ?? 0);

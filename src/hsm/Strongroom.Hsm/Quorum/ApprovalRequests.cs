@@ -133,7 +133,7 @@ public sealed class ApprovalRequests
         Outcome<RequestInfo> done = user.IsOk
             ? await _committer.TryAsync(view => AddApprovals(view, asked.Value, [(user.Value.Id, user.Value.TokenKey.ToArray())], answer), cancel)
             : user.Cause;
-        await _events.DecidedAsync(AuditOperation.ApproveRequest, asked.Value, admin, sender, done.Rv);
+        await _events.DecidedAsync(Events.ApproveRequest, asked.Value, admin, sender, done.Rv);
         return done;
     }
 
@@ -151,7 +151,7 @@ public sealed class ApprovalRequests
 
         Outcome<UserRecord> user = Verify(admin, ApprovalActs.DigestOfRejection(_cluster, id), signature);
         Outcome done = user.IsOk ? await _committer.TryAsync(view => Reject(view, asked.Value), cancel) : user.Cause;
-        await _events.DecidedAsync(AuditOperation.RejectRequest, asked.Value, admin, sender, done.Rv);
+        await _events.DecidedAsync(Events.RejectRequest, asked.Value, admin, sender, done.Rv);
         return done;
     }
 

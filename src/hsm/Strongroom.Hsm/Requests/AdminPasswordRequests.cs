@@ -63,7 +63,7 @@ public sealed class AdminPasswordRequests
             : Refusals.PasswordsDontApprove;
         foreach (string admin in credentials.Select(credential => credential.Name).Distinct())
         {
-            await new ApprovalEvents(_journal, _users).DecidedAsync(AuditOperation.ApproveRequest, found.Value, admin, sender: null, done.Rv);
+            await new ApprovalEvents(_journal, _users).DecidedAsync(Events.ApproveRequest, found.Value, admin, sender: null, done.Rv);
         }
 
         return done;

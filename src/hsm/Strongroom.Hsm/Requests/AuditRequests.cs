@@ -66,12 +66,7 @@ public sealed class AuditRequests
         Outcome permitted = MayRead(caller);
         _journal.Management(
             caller,
-            new AuditEvent
-            {
-                Operation = AuditOperation.AuditRead,
-                Subject = caller.Subject,
-                Result = permitted.Rv,
-            }
+            Events.AuditRead.Of(caller.Subject, permitted.Rv)
         );
         return permitted.IsOk ? await _log!.ListAsync(after, cancel) : permitted.Cause;
     }
@@ -84,12 +79,7 @@ public sealed class AuditRequests
         {
             _journal.Management(
                 caller,
-                new AuditEvent
-                {
-                    Operation = AuditOperation.AuditRead,
-                    Subject = caller.Subject,
-                    Result = permitted.Rv,
-                }
+                Events.AuditRead.Of(caller.Subject, permitted.Rv)
             );
             return permitted.Cause;
         }
@@ -144,13 +134,7 @@ public sealed class AuditRequests
         if (!permitted.IsOk || !answer.IsEmpty)
         {
             await _journal.RecordAsync(
-                new AuditEvent
-                {
-                    Operation = AuditOperation.AuditRead,
-                    Subject = new AuditSubject(login.Name, login.Role, instance, ""),
-                    Detail = permitted.IsOk ? ReaderReceipt.TextOf(answer.Span) : ReaderReceipt.Source,
-                    Result = permitted.Rv,
-                }
+                Events.AuditRead.Of(new AuditSubject(login.Name, login.Role, instance, ""), permitted.Rv, permitted.IsOk ? ReaderReceipt.TextOf(answer.Span) : ReaderReceipt.Source)
             );
         }
 

@@ -16,7 +16,7 @@ internal sealed class AuditedCreations(SessionTable sessions, KeyEvents events)
     public async ValueTask<Outcome<ObjectHandle>> MakeAsync(
         CallingInstance caller,
         SessionId session,
-        AuditOperation operation,
+        MechanismEvent kind,
         ulong? mechanism,
         ObjectHandle from,
         Func<ValueTask<Outcome<ObjectHandle>>> work,
@@ -36,16 +36,7 @@ internal sealed class AuditedCreations(SessionTable sessions, KeyEvents events)
         void Note(ObjectHandle source) =>
             events.Created(
                 caller,
-                new AuditEvent
-                {
-                    Operation = operation,
-                    Subject = who,
-                    Session = session,
-                    Mechanism = mechanism,
-                    Key = made.IsOk ? made.Value : ObjectHandle.None,
-                    SecondKey = source,
-                    Result = made.Rv,
-                },
+                kind.Of(who, made.Rv, session, mechanism, made.IsOk ? made.Value : ObjectHandle.None, source),
                 made.IsOk ? made.Value : ObjectHandle.None
             );
     }

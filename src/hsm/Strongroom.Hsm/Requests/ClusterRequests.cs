@@ -111,13 +111,7 @@ public sealed class ClusterRequests
             );
         _journal.Management(
             caller,
-            new AuditEvent
-            {
-                Operation = AuditOperation.ChangeSetting,
-                Subject = who,
-                Detail = detail,
-                Result = done.Rv,
-            }
+            Events.ChangeSetting.Of(who, done.Rv, detail)
         );
         return done;
     }
@@ -215,13 +209,7 @@ public sealed class ClusterRequests
         Outcome done = await _gate.RunAsync(caller, permission, change, act: act);
         _journal.Management(
             caller,
-            new AuditEvent
-            {
-                Operation = AuditOperation.RenewCertificate,
-                Subject = who,
-                Detail = detail,
-                Result = done.Rv,
-            }
+            Events.RenewCertificate.Of(who, done.Rv, detail)
         );
         return done;
     }

@@ -80,7 +80,7 @@ public sealed class DevelopmentRequests
         _state.TokenLabel = label;
         if (gone.Count > 0 || role == Role.Admin)
         {
-            _journal.Management(caller, AuditOperation.Activate, $"emptied in development mode: {gone.Count} records", done.Rv);
+            _journal.Management(caller, Events.Activate.Of(caller.Subject, done.Rv, user: null, Role.None, $"emptied in development mode: {gone.Count} records"));
         }
 
         return done;

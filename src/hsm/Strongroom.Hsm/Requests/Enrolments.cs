@@ -16,7 +16,7 @@ internal sealed partial class Enrolments(QuorumGate gate, Journal journal)
     /// <param name="key">The public key that is enrolled. The approvals must cover it.</param>
     public async ValueTask<Outcome> ChangeAsync(
         CallingInstance caller,
-        AuditOperation operation,
+        DetailEvent kind,
         string name,
         Cause badName,
         string detail,
@@ -29,17 +29,11 @@ internal sealed partial class Enrolments(QuorumGate gate, Journal journal)
             caller,
             Permission.ManageKmsServers,
             async mandate => IsName(name) ? await change(mandate) : badName,
-            new NamedOperation(Approved(operation), name, Role.None) { Key = key }
+            new NamedOperation(Approved(kind.Operation), name, Role.None) { Key = key }
         );
         journal.Management(
             caller,
-            new AuditEvent
-            {
-                Operation = operation,
-                Subject = who,
-                Detail = done.IsOk ? detail : null,
-                Result = done.Rv,
-            }
+            kind.Of(who, done.Rv, done.IsOk ? detail : null)
         );
         return done;
     }

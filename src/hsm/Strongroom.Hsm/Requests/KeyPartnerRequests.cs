@@ -73,7 +73,7 @@ public sealed class KeyPartnerRequests
         // The log contains the key, because the same name can be used again for another cluster.
         return _enrolments.ChangeAsync(
             caller,
-            AuditOperation.EnrolKeyPartner,
+            Events.EnrolKeyPartner,
             name,
             Refusals.KeyPartnerName,
             $"{name}, which signs with {Convert.ToHexStringLower(partner.Key.Span)}",
@@ -88,7 +88,7 @@ public sealed class KeyPartnerRequests
 
     /// <summary>Ends the exchange of keys with a cluster. For admins.</summary>
     public ValueTask<Outcome> WithdrawAsync(CallingInstance caller, string name, CancellationToken cancel) =>
-        _enrolments.ChangeAsync(caller, AuditOperation.WithdrawKeyPartner, name, Refusals.KeyPartnerName, name, mandate =>
+        _enrolments.ChangeAsync(caller, Events.WithdrawKeyPartner, name, Refusals.KeyPartnerName, name, mandate =>
             _committer.TryAsync(
                 mandate,
                 view =>
@@ -114,7 +114,7 @@ public sealed class KeyPartnerRequests
     {
         Outcome permitted = _ring.Admit(caller);
         Outcome<(ReadOnlyMemory<byte> Parcel, KeyPartner To)> sent = permitted.IsOk ? _post.Send(caller, call.Key, tokens, details, address) : permitted.Cause;
-        _journal.Management(caller, AuditOperation.SendKeyTokens, sent.IsOk ? $"{call} to {sent.Value.To.Name}" : call.ToString(), sent.Rv);
+        _journal.Management(caller, Events.SendKeyTokens, sent.IsOk ? $"{call} to {sent.Value.To.Name}" : call.ToString(), sent.Rv);
         return sent.IsOk ? sent.Value.Parcel : sent.Cause;
     }
 
@@ -128,7 +128,7 @@ public sealed class KeyPartnerRequests
             : _post.Receive(parcel);
         _journal.Management(
             caller,
-            AuditOperation.ReceiveKeyTokens,
+            Events.ReceiveKeyTokens,
             received.IsOk ? $"{new KmsCall(request, received.Value.Key.Id)} from {received.Value.From.Name}" : $"request {request:D}",
             received.Rv
         );

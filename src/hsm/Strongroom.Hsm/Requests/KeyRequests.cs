@@ -66,7 +66,7 @@ public sealed class KeyRequests
         KeyTerms terms,
         CancellationToken cancel
     ) =>
-        _creations.MakeAsync(caller, session, AuditOperation.GenerateKey, mechanism.Number, ObjectHandle.None, () =>
+        _creations.MakeAsync(caller, session, Events.GenerateKey, mechanism.Number, ObjectHandle.None, () =>
             _maker.GenerateAsync(caller, session, creation, mechanism, template, terms, cancel)
         );
 
@@ -99,16 +99,7 @@ public sealed class KeyRequests
         KeyPairHandles pair = made.IsOk ? made.Value : default;
         _creations.Events.Created(
             caller,
-            new AuditEvent
-            {
-                Operation = AuditOperation.GenerateKeyPair,
-                Subject = who,
-                Session = session,
-                Mechanism = mechanism.Number,
-                Key = pair.Private,
-                SecondKey = pair.Public,
-                Result = made.Rv,
-            },
+            Events.GenerateKeyPair.Of(who, made.Rv, session, mechanism.Number, pair.Private, pair.Public),
             pair.Private,
             pair.Public
         );
@@ -144,7 +135,7 @@ public sealed class KeyRequests
         KeyTerms terms,
         CancellationToken cancel
     ) =>
-        _creations.MakeAsync(caller, session, AuditOperation.UnwrapKey, mechanism.Number, unwrappingKey, () =>
+        _creations.MakeAsync(caller, session, Events.UnwrapKey, mechanism.Number, unwrappingKey, () =>
             _maker.UnwrapAsync(caller, session, creation, mechanism, unwrappingKey, wrapped, template, terms, cancel)
         );
 
@@ -160,7 +151,7 @@ public sealed class KeyRequests
         _creations.MakeAsync(
             caller,
             session,
-            AuditOperation.DeriveKey,
+            Events.DeriveKey,
             mechanism.Number,
             baseKey,
             () => _maker.DeriveAsync(caller, session, creation, mechanism, baseKey, template, cancel),
@@ -173,32 +164,23 @@ public sealed class KeyRequests
         AuditSubject who = caller.Subject;
         ObjectHandle name = ObjectHandle.None;
         Outcome<byte[]> secret = _creations.Refusal(caller, session) ?? _maker.DeriveSecret(caller, mechanism, baseKey, length, out name);
-        Note(AuditOperation.DeriveKey, baseKey);
+        Note(Events.DeriveKey, baseKey);
         if (MechanismCatalog.Find(mechanism.Number, Use.Derive)?.OtherKeyOf(mechanism) is { } other)
         {
-            Note(AuditOperation.DeriveKey, other);
+            Note(Events.DeriveKey, other);
         }
 
         if (secret.IsOk)
         {
-            Note(AuditOperation.ReadSecretValue, ObjectHandle.None);
+            Note(Events.ReadSecretValue, ObjectHandle.None);
         }
 
         return secret;
 
-        void Note(AuditOperation operation, ObjectHandle source) =>
+        void Note(MechanismEvent kind, ObjectHandle source) =>
             _journal.Management(
                 caller,
-                new AuditEvent
-                {
-                    Operation = operation,
-                    Subject = who,
-                    Session = session,
-                    Mechanism = mechanism.Number,
-                    Key = secret.IsOk ? name : ObjectHandle.None,
-                    SecondKey = source,
-                    Result = secret.Rv,
-                }
+                kind.Of(who, secret.Rv, session, mechanism.Number, secret.IsOk ? name : ObjectHandle.None, source)
             );
     }
 
@@ -223,16 +205,7 @@ public sealed class KeyRequests
         ObjectHandle key = made.IsOk ? made.Value.Key : default;
         _creations.Events.Created(
             caller,
-            new AuditEvent
-            {
-                Operation = AuditOperation.EncapsulateKey,
-                Subject = who,
-                Session = session,
-                Mechanism = mechanism.Number,
-                Key = publicKey,
-                SecondKey = key,
-                Result = made.Rv,
-            },
+            Events.EncapsulateKey.Of(who, made.Rv, session, mechanism.Number, publicKey, key),
             key
         );
         return made;
@@ -248,7 +221,7 @@ public sealed class KeyRequests
         RawAttribute[] template,
         CancellationToken cancel
     ) =>
-        _creations.MakeAsync(caller, session, AuditOperation.DecapsulateKey, mechanism.Number, privateKey, () =>
+        _creations.MakeAsync(caller, session, Events.DecapsulateKey, mechanism.Number, privateKey, () =>
             _maker.DecapsulateAsync(caller, session, creation, mechanism, privateKey, ciphertext, template, cancel)
         );
 
@@ -256,14 +229,14 @@ public sealed class KeyRequests
     public async ValueTask<Outcome> ShareAsync(CallingInstance caller, ObjectHandle key, string user, CancellationToken cancel)
     {
         AuditSubject who = caller.Subject;
-        return NoteShare(caller, who, AuditOperation.ShareKey, key, user, await _sharing.ShareAsync(caller, key, user, cancel));
+        return NoteShare(caller, who, Events.ShareKey, key, user, await _sharing.ShareAsync(caller, key, user, cancel));
     }
 
     /// <summary>Ends a crypto-user's right to use a key. For the key's owner. The user's next request is refused, even in an open session.</summary>
     public async ValueTask<Outcome> UnshareAsync(CallingInstance caller, ObjectHandle key, string user, CancellationToken cancel)
     {
         AuditSubject who = caller.Subject;
-        return NoteShare(caller, who, AuditOperation.UnshareKey, key, user, await _sharing.UnshareAsync(caller, key, user, cancel));
+        return NoteShare(caller, who, Events.UnshareKey, key, user, await _sharing.UnshareAsync(caller, key, user, cancel));
     }
 
     /// <summary>Returns who owns and who may use a key. For every user who can see the key.</summary>
@@ -279,32 +252,17 @@ public sealed class KeyRequests
             : known.Cause;
         _journal.Management(
             caller,
-            new AuditEvent
-            {
-                Operation = AuditOperation.AttestKey,
-                Subject = caller.Subject,
-                Session = session,
-                Key = handle,
-                Result = statement.Rv,
-            }
+            Events.AttestKey.Of(caller.Subject, statement.Rv, handle, session: session)
         );
         return statement;
     }
 
-    private Outcome NoteShare(CallingInstance caller, AuditSubject who, AuditOperation operation, ObjectHandle key, string user, Outcome done)
+    private Outcome NoteShare(CallingInstance caller, AuditSubject who, KeyUserEvent kind, ObjectHandle key, string user, Outcome done)
     {
         string? known = _users.NameForAudit(user, Role.CryptoUser);
         _journal.Management(
             caller,
-            new AuditEvent
-            {
-                Operation = operation,
-                Subject = who,
-                Key = key,
-                TargetUser = known,
-                TargetRole = known is null ? Role.None : Role.CryptoUser,
-                Result = done.Rv,
-            }
+            kind.Of(who, done.Rv, key, known, Role.CryptoUser)
         );
         return done;
     }

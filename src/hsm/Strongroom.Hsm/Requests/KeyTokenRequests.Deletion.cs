@@ -29,7 +29,7 @@ public sealed partial class KeyTokenRequests
             done = await _committer.TryAsync(view => Judge(view, call.Key, days, version), cancel);
         }
 
-        NoteManagement(caller, days == 0 ? AuditOperation.CancelKeyEnd : AuditOperation.ScheduleKeyEnd, call, done.Rv);
+        NoteManagement(caller, days == 0 ? Events.CancelKeyEnd : Events.ScheduleKeyEnd, call, done.Rv);
         return done;
     }
 

@@ -63,7 +63,7 @@ public sealed partial class KeyTokenRequests
     }
 
     /// <summary>Returns the first key under which the KMS encrypts its own records. Metadata keys are the only keys that leave the HSM.</summary>
-    public Outcome GetMetadataKey(CallingInstance caller, IBufferWriter<byte> output) => Noted(caller, AuditOperation.GetMetadataKey, null, () =>
+    public Outcome GetMetadataKey(CallingInstance caller, IBufferWriter<byte> output) => Noted(caller, Events.GetMetadataKey, null, () =>
         {
             using SecretBuffer key = _secrets.Derive("metadata");
             output.Write(key.Span);
@@ -75,7 +75,7 @@ public sealed partial class KeyTokenRequests
     {
         // The epochs are listed before the caller is checked. So an identity never gets the key of an epoch from after its withdrawal.
         ulong[] epochs = MetadataEpochs(newest);
-        return Noted(caller, AuditOperation.GetMetadataKey, null, () =>
+        return Noted(caller, Events.GetMetadataKey, null, () =>
         {
             foreach (ulong epoch in epochs)
             {
@@ -116,7 +116,7 @@ public sealed partial class KeyTokenRequests
 
     /// <summary>Creates a key. For RSA this takes tenths of a second.</summary>
     public Outcome<MadeToken> Make(CallingInstance caller, KmsCall call, string spec, string usage) =>
-        Noted(caller, AuditOperation.MakeKeyToken, call, () => _maker.Make(call.Key, spec, usage));
+        Noted(caller, Events.MakeKeyToken, call, () => _maker.Make(call.Key, spec, usage));
 
     /// <summary>Encrypts with a symmetric key.</summary>
     /// <param name="context">The encryption context in its canonical form.</param>
@@ -246,7 +246,7 @@ public sealed partial class KeyTokenRequests
 
     /// <summary>Returns a new public key, with which a customer wraps key material to import it.</summary>
     public Outcome<ImportKey> BeginImport(CallingInstance caller, KmsCall call, string wrappingSpec) =>
-        Noted(caller, AuditOperation.BeginKeyImport, call, () => _maker.BeginImport(call.Key, wrappingSpec));
+        Noted(caller, Events.BeginKeyImport, call, () => _maker.BeginImport(call.Key, wrappingSpec));
 
     /// <summary>Imports wrapped key material. Only an HSM for tests also takes material that is not wrapped.</summary>
     public Outcome<MadeToken> FinishImport(
@@ -259,7 +259,7 @@ public sealed partial class KeyTokenRequests
         string usage,
         bool isForTests
     ) =>
-        Noted(caller, AuditOperation.FinishKeyImport, call, () =>
+        Noted(caller, Events.FinishKeyImport, call, () =>
             algorithm == KeyTokenMaker.NotWrapped && !isForTests
                 ? Refusals.KmsImportNotWrapped
                 : _maker.FinishImport(call.Key, importToken, algorithm, wrapped, spec, usage)
@@ -347,32 +347,26 @@ public sealed partial class KeyTokenRequests
         return done;
     }
 
-    private Outcome<T> Noted<T>(CallingInstance caller, AuditOperation operation, KmsCall call, Func<Outcome<T>> work)
+    private Outcome<T> Noted<T>(CallingInstance caller, DetailEvent kind, KmsCall call, Func<Outcome<T>> work)
     {
         Outcome permitted = _ring.Admit(caller);
         Outcome<T> done = permitted.IsOk ? work() : permitted.Cause;
-        NoteManagement(caller, operation, call, done.Rv);
+        NoteManagement(caller, kind, call, done.Rv);
         return done;
     }
 
-    private Outcome Noted(CallingInstance caller, AuditOperation operation, KmsCall? call, Func<Outcome> work)
+    private Outcome Noted(CallingInstance caller, DetailEvent kind, KmsCall? call, Func<Outcome> work)
     {
         Outcome permitted = _ring.Admit(caller);
         Outcome done = permitted.IsOk ? work() : permitted;
-        NoteManagement(caller, operation, call, done.Rv);
+        NoteManagement(caller, kind, call, done.Rv);
         return done;
     }
 
-    private void NoteManagement(CallingInstance caller, AuditOperation operation, KmsCall? call, Rv result) =>
+    private void NoteManagement(CallingInstance caller, DetailEvent kind, KmsCall? call, Rv result) =>
         _journal.Management(
             caller,
-            new AuditEvent
-            {
-                Operation = operation,
-                Subject = caller.Subject,
-                Detail = call?.ToString(),
-                Result = result,
-            }
+            kind.Of(caller.Subject, result, call?.ToString())
         );
 
     /// <summary>A use of a token's key, as the audit log and the metrics name it.</summary>

@@ -56,7 +56,7 @@ public sealed class KmsRotationRequests
     public ValueTask<Outcome> BeginAsync(CallingInstance caller, string name, InstanceKey next, CancellationToken cancel) =>
         _enrolments.ChangeAsync(
             caller,
-            AuditOperation.RotateKmsKey,
+            Events.RotateKmsKey,
             name,
             Refusals.KmsServerName,
             ApprovalActs.Target(name, next.ToArray()),
@@ -75,7 +75,7 @@ public sealed class KmsRotationRequests
     {
         string target = days.ToString(CultureInfo.InvariantCulture);
         string detail = days == 0 ? "never" : $"every {target} days";
-        return _enrolments.ChangeAsync(caller, AuditOperation.ScheduleKmsRotation, target, Refusals.KmsRotationDays, detail, mandate => _committer.TryAsync(
+        return _enrolments.ChangeAsync(caller, Events.ScheduleKmsRotation, target, Refusals.KmsRotationDays, detail, mandate => _committer.TryAsync(
                 mandate,
                 view =>
                     days > MaxDays ? Proposal.Refuse<Outcome>(Refusals.KmsRotationDays)
@@ -96,7 +96,7 @@ public sealed class KmsRotationRequests
         {
             done = await ChangeAsync(
                 caller,
-                AuditOperation.UseMetadataKey,
+                Events.UseMetadataKey,
                 $"epoch {reached}",
                 _ => Write(Put(Current with { Reached = Math.Max(reached, Current.Reached) })),
                 cancel
@@ -117,7 +117,7 @@ public sealed class KmsRotationRequests
         {
             return await ChangeAsync(
                 caller,
-                AuditOperation.RotateKmsKey,
+                Events.RotateKmsKey,
                 "by schedule",
                 server => IsDue(server) ? EnrolNext(server, next) : Proposal.Refuse(server.NextKey == next ? Outcome.Ok : Refusals.KmsRotationNotDue),
                 cancel
@@ -126,7 +126,7 @@ public sealed class KmsRotationRequests
 
         Outcome done = await ChangeAsync(
             caller,
-            AuditOperation.ReplaceKmsIdentity,
+            Events.ReplaceKmsIdentity,
             null,
             server =>
                 server.NextKey != next
@@ -170,7 +170,7 @@ public sealed class KmsRotationRequests
     // Makes and logs a change for a KMS server, if it is still enrolled in the transaction.
     private async ValueTask<Outcome> ChangeAsync(
         CallingInstance caller,
-        AuditOperation operation,
+        DetailEvent kind,
         string? detail,
         Func<EnrolledKmsServer, Proposal<Outcome>> change,
         CancellationToken cancel
@@ -191,7 +191,7 @@ public sealed class KmsRotationRequests
             );
         }
 
-        _journal.Management(caller, operation, detail, done.Rv);
+        _journal.Management(caller, kind, detail, done.Rv);
         return done;
     }
 }

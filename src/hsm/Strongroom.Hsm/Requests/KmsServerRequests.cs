@@ -79,7 +79,7 @@ public sealed class KmsServerRequests
     {
         Outcome done = await _enrolments.ChangeAsync(
             caller,
-            AuditOperation.EnrolKmsServer,
+            Events.EnrolKmsServer,
             server.Name,
             Refusals.KmsServerName,
             ApprovalActs.Target(server.Name, server.Key.ToArray()),
@@ -97,7 +97,7 @@ public sealed class KmsServerRequests
 
     /// <summary>Withdraws a KMS server. Every HSM refuses its next request.</summary>
     public ValueTask<Outcome> WithdrawAsync(CallingInstance caller, string name, CancellationToken cancel) =>
-        _enrolments.ChangeAsync(caller, AuditOperation.WithdrawKmsServer, name, Refusals.KmsServerName, name, mandate =>
+        _enrolments.ChangeAsync(caller, Events.WithdrawKmsServer, name, Refusals.KmsServerName, name, mandate =>
             RemoveAsync(mandate, name, replacesKey: false, cancel)
         );
 
@@ -117,7 +117,7 @@ public sealed class KmsServerRequests
                 : key is null ? await RemoveAsync(permitted.Value, name, replacesKey: true, cancel)
                 : await WriteAsync(permitted.Value, new(name, key.Value), cancel);
             await _journal.RecordAsync(
-                key is null ? AuditOperation.WithdrawKmsServer : AuditOperation.EnrolKmsServer,
+                key is null ? Events.WithdrawKmsServer : Events.EnrolKmsServer,
                 $"{name}, by {_words.NamesForAudit(words, done.IsOk)}",
                 done.Rv
             );

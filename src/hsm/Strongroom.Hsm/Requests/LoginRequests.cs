@@ -144,12 +144,7 @@ public sealed class LoginRequests
         Outcome done = _loginService.Logout(caller);
         _journal.Management(
             caller,
-            new AuditEvent
-            {
-                Operation = AuditOperation.Logout,
-                Subject = who,
-                Result = done.Rv,
-            }
+            Events.Logout.Of(who, done.Rv)
         );
         return done;
     }
@@ -193,29 +188,13 @@ public sealed class LoginRequests
         {
             _journal.Management(
                 caller,
-                new AuditEvent
-                {
-                    Operation = AuditOperation.Login,
-                    Subject = who,
-                    TargetUser = target is "" ? null : target,
-                    TargetRole = role,
-                    Detail = Journal.PasswordCheck,
-                    Result = done.Rv,
-                }
+                Events.Login.Of(who, done.Rv, target is "" ? null : target, role, Journal.PasswordCheck)
             );
         }
 
         _journal.Management(
             caller,
-            new AuditEvent
-            {
-                Operation = AuditOperation.ChangePassword,
-                Subject = who,
-                Session = session,
-                TargetUser = target,
-                TargetRole = role,
-                Result = done.Rv,
-            }
+            Events.ChangePassword.Of(who, done.Rv, target, role, session: session)
         );
         return done;
     }
@@ -242,14 +221,7 @@ public sealed class LoginRequests
         string? user = type == LoginType.ContextSpecific || !split.IsOk ? null : _users.NameForAudit(split.Value.Name, role);
         _journal.Management(
             caller,
-            new AuditEvent
-            {
-                Operation = AuditOperation.Login,
-                Subject = caller.Subject,
-                TargetUser = user,
-                TargetRole = user is null ? Role.None : role,
-                Result = result,
-            }
+            Events.Login.Of(caller.Subject, result, user, role)
         );
     }
 }

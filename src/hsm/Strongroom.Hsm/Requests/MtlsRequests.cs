@@ -75,13 +75,7 @@ public sealed class MtlsRequests
             : pem.Cause;
         _journal.Management(
             caller,
-            new AuditEvent
-            {
-                Operation = AuditOperation.RegisterTrustAnchor,
-                Subject = who,
-                Detail = done.IsOk ? $"anchor {done.Value.Reference}" : null,
-                Result = done.Rv,
-            }
+            Events.RegisterTrustAnchor.Of(who, done.Rv, done.IsOk ? $"anchor {done.Value.Reference}" : null)
         );
         return done;
     }
@@ -103,13 +97,7 @@ public sealed class MtlsRequests
         );
         _journal.Management(
             caller,
-            new AuditEvent
-            {
-                Operation = AuditOperation.DeregisterTrustAnchor,
-                Subject = who,
-                Detail = done.IsOk ? $"anchor {reference}" : null,
-                Result = done.Rv,
-            }
+            Events.DeregisterTrustAnchor.Of(who, done.Rv, done.IsOk ? $"anchor {reference}" : null)
         );
         return done;
     }
@@ -126,17 +114,11 @@ public sealed class MtlsRequests
         Outcome done = await SetAsync();
         _journal.Management(
             caller,
-            new AuditEvent
-            {
-                Operation = AuditOperation.SetMtlsEnforcement,
-                Subject = who,
-                Detail = done.IsOk
+            Events.SetMtlsEnforcement.Of(who, done.Rv, done.IsOk
                     ? isEnforced
                         ? "cluster"
                         : "none"
-                    : null,
-                Result = done.Rv,
-            }
+                    : null)
         );
         return done;
 

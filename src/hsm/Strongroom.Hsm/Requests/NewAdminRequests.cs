@@ -75,25 +75,12 @@ public sealed class NewAdminRequests
 
         Outcome done = normal.IsOk ? await StoreAsync(caller, normal.Value, encrypted, generation, cancel) : normal.Cause;
         string? known = _users.NameForAudit(name, Role.Admin);
-        var e = new AuditEvent
-        {
-            Operation = before is null ? AuditOperation.CreateUser : AuditOperation.ChangePassword,
-            Subject = who,
-            TargetUser = known,
-            TargetRole = known is null ? Role.None : Role.Admin,
-            Result = done.Rv,
-        };
-        _journal.Management(caller, e);
+        UserEvent kind = before is null ? Events.CreateUser : Events.ChangePassword;
+        _journal.Management(caller, kind.Of(who, done.Rv, known, Role.Admin));
         if (done.IsOk)
         {
-            _journal.Management(
-                caller,
-                e with
-                {
-                    Operation = AuditOperation.RegisterApprovalKey,
-                    Detail = $"fingerprint {ApprovalActs.FingerprintOfNewAdmin(encrypted.Span)}",
-                }
-            );
+            string fingerprint = $"fingerprint {ApprovalActs.FingerprintOfNewAdmin(encrypted.Span)}";
+            _journal.Management(caller, Events.RegisterApprovalKey.Of(who, done.Rv, known, Role.Admin, fingerprint));
         }
 
         return done;

@@ -48,7 +48,7 @@ public sealed class ObjectRequests
         RawAttribute[] template,
         CancellationToken cancel
     ) =>
-        _creations.MakeAsync(caller, session, AuditOperation.CreateObject, null, ObjectHandle.None, () =>
+        _creations.MakeAsync(caller, session, Events.CreateObject, null, ObjectHandle.None, () =>
             _maker.CreateAsync(caller, session, creation, template, cancel)
         );
 
@@ -60,7 +60,7 @@ public sealed class ObjectRequests
         RawAttribute[] template,
         CancellationToken cancel
     ) =>
-        _creations.MakeAsync(caller, session, AuditOperation.CopyObject, null, source, () =>
+        _creations.MakeAsync(caller, session, Events.CopyObject, null, source, () =>
             _maker.CopyAsync(caller, session, creation, source, template, cancel)
         );
 
@@ -81,17 +81,10 @@ public sealed class ObjectRequests
         Outcome<Session> known = _sessions.Require(caller, session);
         HsmObject? before = _events.Find(handle);
         Outcome done = known.IsOk ? await _keeper.DestroyAsync(caller, session, creation, handle, cancel) : known.WithoutValue();
-        AuditOperation operation = handle.IsSession ? AuditOperation.DestroySessionObject : AuditOperation.DestroyObject;
+        KeyEvent kind = handle.IsSession ? Events.DestroySessionObject : Events.DestroyObject;
         _events.Changed(
             caller,
-            new AuditEvent
-            {
-                Operation = operation,
-                Subject = who,
-                Session = session,
-                Key = handle,
-                Result = done.Rv,
-            },
+            kind.Of(who, done.Rv, handle, session: session),
             before
         );
         return done;
@@ -132,15 +125,7 @@ public sealed class ObjectRequests
             : decoded.WithoutValue();
         _events.Changed(
             caller,
-            new AuditEvent
-            {
-                Operation = AuditOperation.ModifyObject,
-                Subject = who,
-                Session = session,
-                Key = handle,
-                Detail = decoded.IsOk ? string.Join(' ', decoded.Value.Types.Select(type => Describe(decoded.Value, type))) : null,
-                Result = done.Rv,
-            },
+            Events.ModifyObject.Of(who, done.Rv, handle, decoded.IsOk ? string.Join(' ', decoded.Value.Types.Select(type => Describe(decoded.Value, type))) : null, session: session),
             before
         );
         return done;

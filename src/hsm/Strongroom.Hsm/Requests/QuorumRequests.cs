@@ -67,14 +67,7 @@ public sealed class QuorumRequests
         };
         _journal.Management(
             caller,
-            new AuditEvent
-            {
-                Operation = AuditOperation.GetToken,
-                Subject = who,
-                Key = key,
-                Detail = service.ToString(),
-                Result = done.Rv,
-            }
+            Events.GetToken.Of(who, done.Rv, key, service.ToString())
         );
         return done;
     }
@@ -115,13 +108,7 @@ public sealed class QuorumRequests
         };
         _journal.Management(
             caller,
-            new AuditEvent
-            {
-                Operation = AuditOperation.GetToken,
-                Subject = who,
-                Detail = done.IsOk ? $"{operation.Operation} {operation.SignedTarget}" : operation.Operation.ToString(),
-                Result = done.Rv,
-            }
+            Events.GetToken.Of(who, done.Rv, ObjectHandle.None, done.IsOk ? $"{operation.Operation} {operation.SignedTarget}" : operation.Operation.ToString())
         );
         return done;
     }
@@ -144,16 +131,7 @@ public sealed class QuorumRequests
         {
             _journal.Management(
                 caller,
-                new AuditEvent
-                {
-                    Operation = AuditOperation.ApproveToken,
-                    Subject = who,
-                    Key = key,
-                    TargetUser = name,
-                    TargetRole = role,
-                    Detail = done.IsOk ? $"by {name}" : null,
-                    Result = done.Rv,
-                }
+                Events.ApproveToken.Of(who, done.Rv, key, name, role, done.IsOk ? $"by {name}" : null)
             );
         }
 
@@ -196,13 +174,7 @@ public sealed class QuorumRequests
 
         _journal.Management(
             caller,
-            new AuditEvent
-            {
-                Operation = AuditOperation.DeleteToken,
-                Subject = who,
-                Detail = all ? "all" : "own",
-                Result = permitted.Rv,
-            }
+            Events.DeleteToken.Of(who, permitted.Rv, all ? "all" : "own")
         );
         return permitted;
     }
@@ -226,13 +198,7 @@ public sealed class QuorumRequests
             ?? await _gate.RunAsync(caller, Permission.SetQuorumValues, mandate => _quorum.SetValueAsync(mandate, service, value, cancel), act: act);
         _journal.Management(
             caller,
-            new AuditEvent
-            {
-                Operation = AuditOperation.SetQuorum,
-                Subject = who,
-                Detail = done.IsOk ? DescribeValue(service, value) : null,
-                Result = done.Rv,
-            }
+            Events.SetQuorum.Of(who, done.Rv, done.IsOk ? DescribeValue(service, value) : null)
         );
         return done;
     }
@@ -245,13 +211,7 @@ public sealed class QuorumRequests
         string? detail = done.IsOk ? $"token timeouts {_state.Quorum.GeneratedFor.TotalSeconds} s, {_state.Quorum.ApprovedFor.TotalSeconds} s" : null;
         _journal.Management(
             caller,
-            new AuditEvent
-            {
-                Operation = AuditOperation.ChangeSetting,
-                Subject = who,
-                Detail = detail,
-                Result = done.Rv,
-            }
+            Events.ChangeSetting.Of(who, done.Rv, detail)
         );
         return done;
     }
@@ -283,14 +243,7 @@ public sealed class QuorumRequests
         Outcome done = await RegisterAsync();
         _journal.Management(
             caller,
-            new AuditEvent
-            {
-                Operation = AuditOperation.RegisterApprovalKey,
-                Subject = who,
-                TargetUser = who.User,
-                TargetRole = who.Role,
-                Result = done.Rv,
-            }
+            Events.RegisterApprovalKey.Of(who, done.Rv, who.User, who.Role)
         );
         return done;
 

@@ -67,16 +67,7 @@ public sealed class ReplicaRequests
         UserRecord? user = done.IsOk ? read.Value.User : null;
         _events.Created(
             caller,
-            new AuditEvent
-            {
-                Operation = AuditOperation.ReceiveReplica,
-                Subject = who,
-                TargetUser = user?.Name,
-                TargetRole = user?.Role ?? Role.None,
-                Key = done.IsOk ? done.Value : ObjectHandle.None,
-                Detail = done.IsOk ? sent.Path : null,
-                Result = done.Rv,
-            },
+            Events.ReceiveReplica.Of(who, done.Rv, done.IsOk ? done.Value : ObjectHandle.None, user?.Name, user?.Role ?? Role.None, done.IsOk ? sent.Path : null),
             done.IsOk ? done.Value : ObjectHandle.None
         );
         return done;
@@ -90,14 +81,7 @@ public sealed class ReplicaRequests
         Outcome<Replica> done = read.IsOk ? await ReleaseAsync(caller, read.Value, cancel) : read.Cause;
         _journal.Management(
             caller,
-            new AuditEvent
-            {
-                Operation = AuditOperation.SendReplica,
-                Subject = who,
-                Key = handle,
-                Detail = done.IsOk ? done.Value.Path : null,
-                Result = done.Rv,
-            }
+            Events.SendReplica.Of(who, done.Rv, handle, done.IsOk ? done.Value.Path : null)
         );
         return done;
     }

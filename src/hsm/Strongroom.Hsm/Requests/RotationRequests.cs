@@ -57,7 +57,7 @@ public sealed class RotationRequests
         AuditSubject who = caller.Subject;
         var operation = new NamedOperation(endsLogins ? ApprovedOperation.EndLogins : ApprovedOperation.RotateClusterKey, _keys.Cluster.Value, Role.None);
         Outcome<ulong> done = await _gate.RunAsync(caller, Permission.RotateClusterKey, mandate => BeginAsync(mandate, endsLogins, cancel), operation);
-        Record(caller, who, AuditOperation.AdvanceEpoch, done.IsOk ? $"epoch {done.Value}{(endsLogins ? ", which ends all logins" : "")}" : null, done.Rv);
+        Record(caller, who, Events.AdvanceEpoch, done.IsOk ? $"epoch {done.Value}{(endsLogins ? ", which ends all logins" : "")}" : null, done.Rv);
         return done;
     }
 
@@ -108,7 +108,7 @@ public sealed class RotationRequests
                 ),
             new NamedOperation(ApprovedOperation.ScheduleClusterRotation, days.ToString(CultureInfo.InvariantCulture), Role.None)
         );
-        Record(caller, who, AuditOperation.ChangeSetting, days == 0 ? "cluster-key-rotation=never" : $"cluster-key-rotation={days}d", done.Rv);
+        Record(caller, who, Events.ChangeSetting, days == 0 ? "cluster-key-rotation=never" : $"cluster-key-rotation={days}d", done.Rv);
         return done;
     }
 
@@ -128,15 +128,9 @@ public sealed class RotationRequests
             cancel
         );
 
-    private void Record(CallingInstance caller, AuditSubject who, AuditOperation operation, string? detail, Rv result) =>
+    private void Record(CallingInstance caller, AuditSubject who, DetailEvent kind, string? detail, Rv result) =>
         _journal.Management(
             caller,
-            new AuditEvent
-            {
-                Operation = operation,
-                Subject = who,
-                Detail = detail,
-                Result = result,
-            }
+            kind.Of(who, result, detail)
         );
 }

@@ -46,7 +46,7 @@ public sealed class UserRequests
 
     /// <summary>Sets the first admin's password. This needs the one-time code that was shown when the cluster was created.</summary>
     public async ValueTask<Outcome> ActivateAsync(CallingInstance caller, ReadOnlyMemory<byte> code, ReadOnlyMemory<byte> password, CancellationToken cancel) =>
-        NoteUser(caller, caller.Subject, AuditOperation.Activate, null, Role.None, await _accounts.ActivateAsync(code, password, cancel));
+        NoteUser(caller, caller.Subject, Events.Activate, null, Role.None, await _accounts.ActivateAsync(code, password, cancel));
 
     public async ValueTask<Outcome> CreateAsync(CallingInstance caller, string name, Role role, ReadOnlyMemory<byte> password, CancellationToken cancel)
     {
@@ -57,7 +57,7 @@ public sealed class UserRequests
             mandate => _accounts.CreateAsync(mandate, name, role, password, cancel),
             NamedOperation.OnUser(ApprovedOperation.CreateUser, name, role)
         );
-        return NoteUser(caller, who, AuditOperation.CreateUser, _users.NameForAudit(name, role), role, done);
+        return NoteUser(caller, who, Events.CreateUser, _users.NameForAudit(name, role), role, done);
     }
 
     /// <summary>Deletes a user. Refused while the user owns keys, and for the last admin who could log in.</summary>
@@ -70,7 +70,7 @@ public sealed class UserRequests
             mandate => _accounts.DeleteAsync(mandate, name, role, cancel),
             NamedOperation.OnUser(ApprovedOperation.DeleteUser, name, role)
         );
-        return NoteUser(caller, who, AuditOperation.DeleteUser, known, role, done);
+        return NoteUser(caller, who, Events.DeleteUser, known, role, done);
     }
 
     /// <summary>Deletes a crypto-user and gives its keys and other objects to another one.</summary>
@@ -91,11 +91,11 @@ public sealed class UserRequests
         if (done.Rv is not (Rv.FunctionRejected or Rv.UserNotLoggedIn))
         {
             // Even after a failure, some objects may have the new owner.
-            NoteUser(caller, who, AuditOperation.GiveKey, heir, Role.CryptoUser, done.WithoutValue());
+            _journal.Management(caller, Events.GiveKey.Of(who, done.Rv, ObjectHandle.None, heir, Role.CryptoUser));
         }
 
         string detail = string.Create(CultureInfo.InvariantCulture, $"{(done.IsOk ? done.Value : 0)} objects to {heir}");
-        NoteUser(caller, who, AuditOperation.DeleteUser, known, Role.CryptoUser, done.WithoutValue(), done.IsOk ? detail : null);
+        NoteUser(caller, who, Events.DeleteUser, known, Role.CryptoUser, done.WithoutValue(), done.IsOk ? detail : null);
         return done;
     }
 
@@ -194,7 +194,7 @@ public sealed class UserRequests
         string detail = change.Key is null ? "off" : "on";
         detail += change is { Key: not null, ChangeQuorum: true } ? ", also as approval key" : "";
         detail += change.Password is null ? "" : ", with a new password";
-        return NoteUser(caller, who, AuditOperation.ChangeMfa, known, role, done, detail);
+        return NoteUser(caller, who, Events.ChangeMfa, known, role, done, detail);
     }
 
     /// <summary>Returns a page of the users, ordered by name and role.</summary>
@@ -222,23 +222,15 @@ public sealed class UserRequests
 
     private Outcome NotePassword(CallingInstance caller, AuditSubject who, string? user, Role role, bool wasLocked, Outcome done, string? detail)
     {
-        NoteUser(caller, who, AuditOperation.ChangePassword, user, role, done, detail);
-        return done.IsOk && wasLocked ? NoteUser(caller, who, AuditOperation.UnlockUser, user, role, done) : done;
+        NoteUser(caller, who, Events.ChangePassword, user, role, done, detail);
+        return done.IsOk && wasLocked ? NoteUser(caller, who, Events.UnlockUser, user, role, done) : done;
     }
 
-    private Outcome NoteUser(CallingInstance caller, AuditSubject who, AuditOperation operation, string? user, Role role, Outcome done, string? detail = null)
+    private Outcome NoteUser(CallingInstance caller, AuditSubject who, UserEvent kind, string? user, Role role, Outcome done, string? detail = null)
     {
         _journal.Management(
             caller,
-            new AuditEvent
-            {
-                Operation = operation,
-                Subject = who,
-                TargetUser = user,
-                TargetRole = user is null ? Role.None : role,
-                Detail = detail,
-                Result = done.Rv,
-            }
+            kind.Of(who, done.Rv, user, role, detail)
         );
         return done;
     }

@@ -71,12 +71,6 @@ public sealed class ZeroizationRequests
     private void Record(CallingInstance caller, AuditSubject who, Outcome done) =>
         _journal.Management(
             caller,
-            new AuditEvent
-            {
-                Operation = AuditOperation.EraseHsm,
-                Subject = who,
-                Detail = $"request to zeroize {_options.Hsm}",
-                Result = done.Rv,
-            }
+            Events.EraseHsm.Of(who, done.Rv, $"request to zeroize {_options.Hsm}")
         );
 }

@@ -74,7 +74,7 @@ internal static class AppListCommands
         if (application.CryptoUser is { } cryptoUser)
         {
             var details = await AppDescription.AskHsmAsync(admin!.Client, cryptoUser.Name, cancel);
-            credentials.AddRange(AppDescription.OfCryptoUser(cryptoUser, details));
+            credentials.AddRange(AppDescription.OfCryptoUser(cryptoUser, details, list.FindRevocation(application.Name)?.PasswordEnded));
             hsmKeys = details.Keys;
         }
 

@@ -48,6 +48,7 @@ internal sealed class ApplicationOperations(Layout layout, ControlPlaneClient co
         var application = ApplicationList.Find(all, name) ?? throw new AwsException("NotFoundException", $"There is no application {name}.");
         var answer = Write(application);
         answer["Cluster"] = cluster;
+        answer["Revoked"] = RevocationMark.Read(identities.Records.Read(), application.Name)?.PasswordEnded?.ToUnixTimeSeconds();
         if (application.IamUser is { } user)
         {
             var report = await AskKmsAsync(new(user.Id) { ListsKeys = withKeys, Viewer = new(call.Caller, ForwardedCall.Of(call).Origin) }, cancel);

@@ -28,6 +28,10 @@ internal static class RequestChecks
         if (visit["do"] == "delete" && heir.Length > 0)
         {
             await RequireUserAsync(visit, client, heir, Role.CryptoUser);
+            if (await KeyInheritance.FindConflictAsync(client, name, heir, visit.Cancel) is { } conflict)
+            {
+                throw new RefusedException($"{conflict} Choose another owner, or rename these objects.");
+            }
         }
     }
 

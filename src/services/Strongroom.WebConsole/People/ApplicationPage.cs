@@ -134,7 +134,7 @@ internal static class ApplicationPage
             var name = application.Text("CryptoUser");
             var details = await AppDescription.AskHsmAsync(client, name, visit.Cancel);
             var users = (await client.ListUsersAsync(visit.Cancel)).Where(user => user.Name == name && (Role)user.Role == Role.CryptoUser);
-            return ([.. users.SelectMany(user => AppDescription.OfCryptoUser(user, details))], details.Keys);
+            return ([.. users.SelectMany(user => AppDescription.OfCryptoUser(user, details, application.Moment("Revoked")))], details.Keys);
         }
         catch (Exception failed) when (failed is HsmRefusedException or HsmUnreachableException or Deployment.RefusalException)
         {

@@ -39,10 +39,14 @@ public sealed class AppDescription(Layout layout)
     }
 
     /// <summary>Returns a crypto-user's passwords and keys for logins and approvals.</summary>
-    public static IEnumerable<Credential> OfCryptoUser(WireUser user, DescribeUserReply details)
+    /// <param name="revoked">When <c>app revoke</c> has ended the password, unless the application has got new credentials since.</param>
+    public static IEnumerable<Credential> OfCryptoUser(WireUser user, DescribeUserReply details, DateTimeOffset? revoked)
     {
         var state = user.Locked ? "locked" : "active";
-        yield return new("password", user.Name) { LastUsed = TimeOf(details.LastLogin), State = state };
+
+        // A later login shows that an admin has set another password.
+        var isRevoked = revoked is not null && !(TimeOf(details.LastLogin) > revoked);
+        yield return new("password", user.Name) { LastUsed = TimeOf(details.LastLogin), State = isRevoked ? "revoked" : state };
         if (TimeOf(details.FormerPasswordEnds) is { } end)
         {
             yield return new("former password", user.Name) { Ends = end, State = state };

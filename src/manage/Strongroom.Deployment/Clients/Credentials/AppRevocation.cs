@@ -142,7 +142,7 @@ public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgr
             if (!isEnded)
             {
                 _left.ForEach(progress.Warning);
-                progress.Warning($"The password of {user.Name} and its logins still work.");
+                progress.Warning($"The password of {user.Name} and its logins may still work.");
             }
         }
     }

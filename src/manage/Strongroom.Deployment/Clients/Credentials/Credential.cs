@@ -11,7 +11,7 @@ public sealed record Credential(string Kind, string Name)
     /// <summary>When it stops working. Null: never.</summary>
     public DateTimeOffset? Ends { get; init; }
 
-    /// <summary>"active", "disabled" or "locked".</summary>
+    /// <summary>"active", "disabled", "locked" or "revoked".</summary>
     public string State { get; init; } = "active";
 
     public static string Describe(IEnumerable<Credential> credentials) => string.Join(", ", credentials.Select(one => $"the {one.Kind} {one.Name}"));

@@ -22,7 +22,10 @@ public sealed record RevocationMark(DateTimeOffset Time, string Stage)
     /// <summary>Whether the application has got no new credentials since.</summary>
     public bool IsInForce => Stage != Renewed;
 
-    internal static RevocationMark? Read(RecordSet records, string application) =>
+    /// <summary>When the password was ended. Null if it may work.</summary>
+    public DateTimeOffset? PasswordEnded => Stage == Finished ? Time : null;
+
+    public static RevocationMark? Read(RecordSet records, string application) =>
         Setting.Read(records, NameOf(application))?.Split(' ') is [var time, var stage] && long.TryParse(time, CultureInfo.InvariantCulture, out var seconds)
             ? new(DateTimeOffset.FromUnixTimeSeconds(seconds), stage)
             : null;
