@@ -328,7 +328,7 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
     private async Task AwaitAsync(WirePendingRequest request, CancellationToken cancel)
     {
         WaitingRequests.Describe(request, Cluster.Cluster).ForEach(Screen.Note);
-        await Requests.AwaitAsync(request, Screen.Progress, TimeProvider.System, cancel);
+        await Requests.AwaitAsync(request, new ScreenProgress { HasOnlyNotes = true }, TimeProvider.System, cancel);
     }
 
     private Task ApproveByPasswordsAsync(WirePendingRequest request, string purpose, string answer, CancellationToken cancel)

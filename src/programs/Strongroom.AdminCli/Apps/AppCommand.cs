@@ -95,11 +95,21 @@ internal static partial class AppCommand
         using var approvals = new CommandApprovals(parsed);
         await using var admin = await AppOptions.LoginIfAsync(hasPassword, approvals, cancel);
         var credentials = new AppCredentials(layout, cluster, admin, TimeProvider.System);
+        var former = "";
         await approvals.RunWithRequestsAsync(
-            () => overlap is { } time ? credentials.RotateAsync(name, file, time, cancel) : credentials.CreateAsync(name, file, cancel),
+            async () =>
+            {
+                if (overlap is not { } time)
+                {
+                    await credentials.CreateAsync(name, file, cancel);
+                    return;
+                }
+
+                former = $". The former ones end at {await credentials.RotateAsync(name, file, time, cancel):u}";
+            },
             cancel
         );
-        Screen.Done($"{file} has the credentials of {name}{(overlap is null ? "" : $". The former ones end at {DateTimeOffset.UtcNow + overlap:u}")}");
+        Screen.Done($"{file} has the credentials of {name}{former}");
         if (!hasPassword)
         {
             Screen.Line($"{name} can use only the KMS: it has no crypto-user for PKCS#11.");

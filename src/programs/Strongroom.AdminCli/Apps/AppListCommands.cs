@@ -87,6 +87,11 @@ internal static class AppListCommands
         }
 
         Print(parsed, application, [.. credentials.Select(RowOf)], [.. hsmKeys.Select(RowOf)], [.. kmsKeys.Select(RowOf)]);
+        if (credentials.Exists(one => one.Kind == Credential.FormerPassword))
+        {
+            Screen.Note("The HSMs record only the last login, and not which of the two passwords it has used.");
+        }
+
         if (list.FindRevocation(application.Name) is { IsInForce: true } mark)
         {
             var state = mark.Stage == RevocationMark.Finished ? "ended all credentials of that time" : "did not finish, so repeat it";

@@ -6,6 +6,9 @@ internal sealed class ScreenProgress : IProgress<ProgressReport>
     private readonly ProgressBar _bar = new();
     private Spinner? _spinner;
 
+    /// <summary>For work before a command's result, which may be a JSON document.</summary>
+    public bool HasOnlyNotes { get; init; }
+
     public void Report(ProgressReport value)
     {
         if (value.Kind == ProgressKind.Counted)
@@ -25,6 +28,7 @@ internal sealed class ScreenProgress : IProgress<ProgressReport>
             ProgressKind.StepBegan => BeginStep,
             ProgressKind.Working => text => _spinner?.Show(text),
             ProgressKind.StepEnded => EndStep,
+            _ when HasOnlyNotes => Screen.Note,
             _ => Screen.Line,
         };
         show(value.Text);

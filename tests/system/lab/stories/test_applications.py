@@ -1,9 +1,12 @@
 """An application with every kind of credential is revoked, and the probe asks every machine."""
 
 import json
+import time
+from datetime import datetime
 
 from machines.admins import ALICE, REQUEST
-from machines.lab import ANSWERS, Lab
+from machines.lab import ANSWERS, Lab, find
+from machines.waiting import wait_for
 from probe.probe import assert_kept
 from probe.services import Services
 from snapshots import Scene, Snapshots
@@ -50,3 +53,15 @@ def test_repeated_init_does_not_bring_a_deleted_application_back(scene: Scene) -
 
     assert "web is not created" in a.attempt(f"strongroom init {ANSWERS}").text
     assert "web" not in a.run("strongroom app list")
+
+
+def test_overlap_begins_with_the_approval(scene: Scene) -> None:
+    lab = scene.lab
+    rotation = lab["a"].begin(f"strongroom app rotate web --overlap 1h --out /media/late.bundle {ALICE} --wait")
+    wait_for("the request", lambda: REQUEST.search(rotation.text))
+    time.sleep(5)
+    approved = time.time()
+    assert lab.admins.approve(rotation.text, lab["a"])
+    printed = find(r"former ones end at (.*)Z", rotation.wait().text)
+    assert datetime.fromisoformat(f"{printed}+00:00").timestamp() >= approved + 3599
+    assert printed in lab["a"].run(f"strongroom app show web {ALICE}")

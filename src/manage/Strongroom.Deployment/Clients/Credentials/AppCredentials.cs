@@ -29,7 +29,22 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
     public Task CreateAsync(string name, string file, CancellationToken cancel) => RunAsync(name, file, overlap: null, cancel);
 
     /// <param name="overlap">How long the present password and access keys stay valid.</param>
-    public Task RotateAsync(string name, string file, TimeSpan overlap, CancellationToken cancel) => RunAsync(name, file, overlap, cancel);
+    /// <returns>When the first of the former credentials ends.</returns>
+    public async Task<DateTimeOffset> RotateAsync(string name, string file, TimeSpan overlap, CancellationToken cancel)
+    {
+        await RunAsync(name, file, overlap, cancel);
+
+        // The password and the access key can need different approvals, and each overlap begins with its own change.
+        var records = _list.ReadRecords();
+        var keys = records?.Identities() is { } identities ? ApplicationPolicy.FindUser(identities, name)?.Keys : null;
+        List<DateTimeOffset?> ends = [time.GetUtcNow() + overlap, .. (keys ?? []).Select(key => ReplacedKeys.EndOf(records!, key.Id))];
+        if (admin is not null && await FindFormerEndAsync(name, cancel) is { } seconds)
+        {
+            ends.Add(seconds == 0 ? time.GetUtcNow() : DateTimeOffset.FromUnixTimeSeconds((long)seconds));
+        }
+
+        return ends.Min()!.Value;
+    }
 
     private async Task RunAsync(string name, string file, TimeSpan? overlap, CancellationToken cancel)
     {
@@ -79,6 +94,8 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
         {
             try
             {
+                // The password may have waited for its approvals.
+                now = time.GetUtcNow() + clocks.Latest;
                 AddKey(name, key with { Id = id, Secret = bundle.SecretAccessKey! }, isNew: overlap is null, now + (overlap ?? TimeSpan.Zero));
             }
             catch (IdentityException refusal) when (admin is not null)

@@ -49,7 +49,12 @@ public sealed class AppDescription(Layout layout)
         yield return new("password", user.Name) { LastUsed = TimeOf(details.LastLogin), State = isRevoked ? "revoked" : state };
         if (TimeOf(details.FormerPasswordEnds) is { } end)
         {
-            yield return new("former password", user.Name) { Ends = end, State = state };
+            yield return new(Credential.FormerPassword, user.Name)
+            {
+                LastUsed = TimeOf(details.LastLogin),
+                Ends = end,
+                State = state,
+            };
         }
 
         if (user.Approves)

@@ -5,6 +5,8 @@ namespace Strongroom.Deployment.Clients.Credentials;
 /// <param name="Name">The id or name of the credential. It is never secret.</param>
 public sealed record Credential(string Kind, string Name)
 {
+    public const string FormerPassword = "former password";
+
     /// <summary>Null if no use is known.</summary>
     public DateTimeOffset? LastUsed { get; init; }
 
