@@ -99,10 +99,10 @@ def add_address(scene: Scene) -> None:
 
 
 def fail_on_b(scene: Scene, folder: str) -> None:
-    """Opens a job for a folder that b can't write to."""
+    """Opens a job for a folder that is not mounted on b."""
     lab = scene.lab
     (lab.media / folder).mkdir()
-    lab["b"].run(f"mount -t tmpfs -o ro empty /media/{folder}")
+    lab["b"].run(f"mount -t tmpfs empty /media/{folder}")  # like a mount point without its mount
     result = lab.admins.attempt(lab["a"], f"strongroom backup move --store /media/{folder} --no-wait")
     assert result.code == 1 and "has stopped at b" in result.text, result.text
     assert f"/media/{folder}" not in lab["a"].run("strongroom backup region list")

@@ -16,6 +16,9 @@ internal sealed class TimedRegionStore(IRegionStore store, string place, TimePro
 
     public bool HasManyFiles { get; init; }
 
+    /// <summary>Completes when a request can begin without blocking its thread for long.</summary>
+    public Func<CancellationToken, Task> AwaitAnswer { get; init; } = _ => Task.CompletedTask;
+
     public async Task<IReadOnlyList<StoredFile>> ListAsync(bool withVersions, CancellationToken cancel)
     {
         IReadOnlyList<StoredFile> files = [];
@@ -53,6 +56,7 @@ internal sealed class TimedRegionStore(IRegionStore store, string place, TimePro
         var token = limit.Token;
         try
         {
+            await AwaitAnswer(token);
             await Task.Run(() => run(() => deadline.CancelAfter(within), token), token).WaitAsync(token);
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)

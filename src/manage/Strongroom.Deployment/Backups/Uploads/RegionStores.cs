@@ -7,18 +7,12 @@ namespace Strongroom.Deployment.Backups.Uploads;
 /// <summary>Connects to the store that a <see cref="RegionRecord"/> describes.</summary>
 internal static class RegionStores
 {
-    public static IRegionStore Open(RegionRecord record) => Open(record, hasManyFiles: false);
+    public static IRegionStore Open(RegionRecord record) => Open(record, record, hasManyFiles: false);
 
+    /// <summary>Opens a folder inside a store.</summary>
     /// <param name="hasManyFiles">Whether each listing gets the longer time limit.</param>
-    public static IRegionStore Open(RegionRecord record, bool hasManyFiles) =>
-        new TimedRegionStore(
-            record.Bucket is null ? new FolderRegionStore(record.Store, record.IsMarked) : new S3RegionStore(record),
-            record.Store,
-            TimeProvider.System
-        )
-        {
-            HasManyFiles = hasManyFiles,
-        };
+    public static IRegionStore OpenBelow(RegionRecord record, string path, bool hasManyFiles = false) =>
+        Open(record, record with { Store = $"{record.Store.TrimEnd('/')}/{path}", IsMarked = false }, hasManyFiles);
 
     /// <summary>Checks that a store's files can be listed.</summary>
     /// <exception cref="RefusalException">The store can't be used.</exception>
@@ -33,5 +27,19 @@ internal static class RegionStores
         {
             throw new RefusalException($"The backup repository can't be used: {error.Message}", inner: error);
         }
+    }
+
+    private static TimedRegionStore Open(RegionRecord root, RegionRecord record, bool hasManyFiles)
+    {
+        if (record.Bucket is not null)
+        {
+            return new(new S3RegionStore(record), record.Store, TimeProvider.System) { HasManyFiles = hasManyFiles };
+        }
+
+        return new(new FolderRegionStore(record.Store, record.IsMarked), record.Store, TimeProvider.System)
+        {
+            HasManyFiles = hasManyFiles,
+            AwaitAnswer = FolderGate.Of(root.Store).PassAsync,
+        };
     }
 }

@@ -8,6 +8,8 @@ internal sealed class FolderRegionStore(string folder, bool isMarked = false) : 
 {
     private const string MarkName = ".strongroom-store";
 
+    private const string SignPrefix = ".strongroom-job-";
+
     private const string Draft = ".storing";
 
     // No upload lasts that long. The draft is from a process that was killed.
@@ -20,6 +22,21 @@ internal sealed class FolderRegionStore(string folder, bool isMarked = false) : 
         Directory.CreateDirectory(Path.Combine(folder, MarkName));
         DiskSync.Directory(folder);
     }
+
+    /// <summary>Leaves a sign that other machines can look for, and deletes the earlier ones.</summary>
+    public void LeaveSign(string id)
+    {
+        if (!Directory.Exists(folder) || HasSign(id))
+        {
+            return;
+        }
+
+        Array.ForEach(Directory.GetDirectories(folder, SignPrefix + "*"), Directory.Delete);
+        Directory.CreateDirectory(Path.Combine(folder, SignPrefix + id));
+        DiskSync.Directory(folder);
+    }
+
+    public bool HasSign(string id) => Directory.Exists(Path.Combine(folder, SignPrefix + id));
 
     /// <summary>Creates a folder in the store, with its parents. They get the store's mode, so that the same machines can use them.</summary>
     public void CreateFolders(params string[] names)

@@ -207,7 +207,8 @@ public sealed class CeremonyRoots(string folder)
         request.CertificateExtensions.Add(
             X509AuthorityKeyIdentifierExtension.CreateFromCertificate(root, includeKeyIdentifier: true, includeIssuerAndSerial: false)
         );
-        using var issued = request.Create(root, now.AddMinutes(-5), Earlier(now.AddYears(IdentityYears), root.NotAfter), CertificateSerial.Draw());
+        var start = now.AddMinutes(-5) > root.NotBefore ? now.AddMinutes(-5) : root.NotBefore;
+        using var issued = request.Create(root, start, Earlier(now.AddYears(IdentityYears), root.NotAfter), CertificateSerial.Draw());
         return issued.ExportCertificatePem() + "\n";
     }
 

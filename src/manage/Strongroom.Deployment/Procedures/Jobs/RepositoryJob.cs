@@ -51,7 +51,7 @@ public static class RepositoryJob
     internal static ProcedureStep[] Probe(JobTurn turn)
     {
         var (region, store) = ArgumentsOf(turn);
-        return [Check("try the new repository", cancel => ProbeAsync(turn.Layout, region, store, cancel))];
+        return [RequireSameFolder(turn, store), Check("try the new repository", cancel => ProbeAsync(turn.Layout, region, store, cancel))];
     }
 
     internal static ProcedureStep[] Move(JobTurn turn)
@@ -59,6 +59,7 @@ public static class RepositoryJob
         var ((region, store), files) = (ArgumentsOf(turn), new RegionFiles(turn.Layout));
         return
         [
+            RequireSameFolder(turn, store),
             Change("copy the backups", cancel => new RegionStoreChange(turn.Layout).ApplyAsync(region, store, files.ReadKeyText(region), cancel)).WithoutTurn(),
             Ensure("wait until the servers have copied the logs", AwaitLogsAsync).WithoutTurn(),
         ];
@@ -74,6 +75,26 @@ public static class RepositoryJob
             }
         }
     }
+
+    // An empty mount point passes the probe. So the job's first machine leaves a sign, which each machine must find.
+    private static ProcedureStep RequireSameFolder(JobTurn turn, RegionRecord store) => Check("check that all machines have the same folder", _ =>
+        {
+            var folder = new FolderRegionStore(store.Store);
+            if (store.Bucket is null && turn.Hsm.Hsm == turn.Job.First)
+            {
+                folder.LeaveSign(turn.Job.Id);
+            }
+
+            if (store.Bucket is null && !folder.HasSign(turn.Job.Id))
+            {
+                throw new RefusalException(
+                    $"{store.Store} is not the same folder here as on the machine that has begun the job, or that machine has not done its part yet.",
+                    "Mount the repository on both."
+                );
+            }
+
+            return Task.CompletedTask;
+        });
 
     private static (string Region, RegionRecord Store) ArgumentsOf(JobTurn turn)
     {

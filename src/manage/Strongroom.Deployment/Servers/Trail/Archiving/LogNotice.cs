@@ -39,6 +39,5 @@ internal sealed record LogNotice(string Cluster, string Source, string Part)
     private static LogNotice? Parse(string[] words) =>
         words is [var cluster, var source, var part, "expired"] && words.All(LogPiece.IsName) ? new(cluster, source, part) : null;
 
-    private static IRegionStore Open(RegionRecord repository) =>
-        RegionStores.Open(repository with { Store = $"{repository.Store.TrimEnd('/')}/logs", IsMarked = false });
+    private static IRegionStore Open(RegionRecord repository) => RegionStores.OpenBelow(repository, "logs");
 }

@@ -210,8 +210,7 @@ internal sealed class LogStore(RegionRecord record, byte[] regionKey, string clu
             TagSize
         );
 
-    private IRegionStore Open(string source) =>
-        RegionStores.Open(record with { Store = $"{record.Store.TrimEnd('/')}/logs/{cluster}/{source}", IsMarked = false }, hasManyFiles: source.Length > 0);
+    private IRegionStore Open(string source) => RegionStores.OpenBelow(record, $"logs/{cluster}/{source}", hasManyFiles: source.Length > 0);
 
     private async Task<IReadOnlyList<StoredFile>> ListAsync(string source, CancellationToken cancel)
     {

@@ -1,0 +1,39 @@
+using System.Collections.Concurrent;
+
+namespace Strongroom.Deployment.Disk.Backups;
+
+/// <summary>
+/// Lets requests to a mounted folder begin only after it has answered. A call to a hanging mount can't be cancelled, and blocks its thread. So all requests
+/// of this process wait for the same call.
+/// </summary>
+internal sealed class FolderGate(Action touch)
+{
+    private static readonly ConcurrentDictionary<string, FolderGate> Gates = new(StringComparer.Ordinal);
+
+    private readonly Lock _lock = new();
+    private Task _touching = Task.CompletedTask;
+
+    public static FolderGate Of(string folder) => Gates.GetOrAdd(Path.TrimEndingDirectorySeparator(folder), path => new(() => Touch(path)));
+
+    public Task PassAsync(CancellationToken cancel)
+    {
+        lock (_lock)
+        {
+            _touching = _touching.IsCompleted ? Task.Run(touch, CancellationToken.None) : _touching;
+            return _touching.WaitAsync(cancel);
+        }
+    }
+
+    // NFS asks its server whenever a folder is opened, but not for each stat.
+    private static void Touch(string folder)
+    {
+        try
+        {
+            using var entries = Directory.EnumerateFileSystemEntries(folder).GetEnumerator();
+        }
+        catch (Exception refused) when (refused is IOException or UnauthorizedAccessException)
+        {
+            // That is an answer too. The request gets the same error.
+        }
+    }
+}
