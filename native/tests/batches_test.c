@@ -36,6 +36,23 @@ static void Thread_is_looping_until_it_pauses_or_changes_its_link(void) {
   }
 }
 
+// The program calls every 100 µs. A poll finds the reply at once, finds none, or loses its core for 3 ms.
+static void Polling_continues_only_while_replies_are_quick_and_the_core_is_spare(void) {
+  static const uint64_t takes[] = {1000, SR_POLL_FOR, 3000000}, expected[] = {10000, 18, 4};
+  for (int row = 0; row < 3; row++) {
+    struct sr_polling polling = {0};
+    uint64_t polls = 0;
+    for (uint64_t call = 0, now = 0; call < 10000; call++) {
+      now += 100000;
+      if (!sr_polling_begin(&polling, now)) continue;
+      polls++;
+      sr_polling_end(&polling, now, now + takes[row]);
+      now += takes[row];
+    }
+    CHECK_EQUAL(polls, expected[row]);
+  }
+}
+
 static enum sr_advice wait_on(struct sr_link *link, uint64_t silence, bool is_long) {
   (void)link, (void)silence, (void)is_long;
   return SR_WAIT_ON;
@@ -91,6 +108,7 @@ static void Pieces_arrive_in_order_when_the_socket_takes_only_some(void) {
 int main(void) {
   alarm(300);
   RUN(Thread_is_looping_until_it_pauses_or_changes_its_link);
+  RUN(Polling_continues_only_while_replies_are_quick_and_the_core_is_spare);
   RUN(Request_is_sent_when_an_expected_caller_never_returns);
   RUN(Pieces_arrive_in_order_when_the_socket_takes_only_some);
   return CHECK_END();

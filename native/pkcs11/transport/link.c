@@ -205,14 +205,30 @@ static void note_input(struct sr_link *link, uint64_t now) {
   link->heard_at = now;
 }
 
+static enum sr_io poll_for_reply(struct sr_link *link, uint64_t begun) {
+  if (!sr_polling_begin(&link->polling, begun)) return SR_IO_AGAIN;
+  enum sr_io io;
+  uint64_t now;
+  do {
+    io = sr_connection_receive(&link->connection, SR_NO_WAIT);
+    now = sr_now_ns();
+  } while (io == SR_IO_AGAIN && now - begun < SR_POLL_FOR);
+  sr_polling_end(&link->polling, begun, now);
+  return io;
+}
+
 // Waits at most one tick for one of the events, and passes on the replies that have arrived. 0: does not wait.
 static void read_replies(struct sr_link *link, int events) {
   struct sr_connection *c = &link->connection;
+  const struct sr_call *first = link->sent.first;
+  bool is_single = events == SR_READABLE && first != NULL && first->is_looping && first->next == NULL &&
+                   link->queued.first == NULL && link->waking + link->expected == 0;
   link->has_reader = true;
   unlock(link);
   uint64_t begun = sr_now_ns();
   bool has_room = events & SR_WRITABLE && sr_socket_wait(c->fd, events, SR_TICK) & SR_WRITABLE;
-  enum sr_io io = sr_connection_receive(c, events == SR_READABLE ? SR_WAIT_A_TICK : SR_NO_WAIT);
+  enum sr_io io = is_single ? poll_for_reply(link, begun) : SR_IO_AGAIN;
+  if (io == SR_IO_AGAIN) io = sr_connection_receive(c, events == SR_READABLE ? SR_WAIT_A_TICK : SR_NO_WAIT);
   uint64_t waited = sr_waited_since(begun);
   pthread_mutex_lock(&link->lock);
   link->clock += waited;

@@ -23,6 +23,7 @@
 
 #include "transport/call.h"
 #include "transport/connection.h"
+#include "transport/polling.h"
 
 // A silent link sends a ping. If that gets no answer either, the link asks for advice at each tick.
 enum sr_advice {
@@ -46,6 +47,7 @@ struct sr_link {
   sr_adviser *advise;
   _Atomic uint32_t bell;   // the futex on which callers sleep, each with its own bit
   _Atomic bool is_broken;  // no call succeeds any more; set under the lock
+  struct sr_polling polling;  // only the reader uses it
 
   pthread_mutex_t lock;  // guards the fields below; never held during a system call
   struct sr_calls queued, sent;

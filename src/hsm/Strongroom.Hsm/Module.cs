@@ -26,7 +26,7 @@ public sealed partial class Module : IAsyncDisposable
 
     private readonly SealedStore _store;
     private readonly ModuleParts _parts;
-    private readonly Freshness _freshness;
+    private readonly CurrentView _view;
     private readonly RotationWork _rotation;
     private readonly CancellationTokenSource _stopping = new();
     private readonly Task[] _background;
@@ -36,7 +36,7 @@ public sealed partial class Module : IAsyncDisposable
     {
         _store = store;
         _parts = parts;
-        _freshness = new Freshness(store, parts.State, parts.Options.BootClock);
+        _view = new CurrentView(store, parts.State, parts.Options.BootClock);
         Logins = new LoginRequests(parts.Options, parts.State, parts.Journal, parts.Instances, parts.Logins, parts.LoginService, parts.Sessions);
         Users = new UserRequests(parts.State, parts.Journal, parts.Sessions, parts.Logins, parts.LoginService, parts.Accounts, parts.Handover, parts.Gate);
         UserReports = new UserReports(parts.State, parts.Logins, parts.Options.Clock);
@@ -277,22 +277,22 @@ public sealed partial class Module : IAsyncDisposable
     /// Whether a request can be answered from memory. This is the case if the HSM has seen all that the client has seen, and its view of
     /// the cluster is not too old.
     /// </summary>
-    public bool IsCurrent(Position seen) => Position >= seen && _freshness.IsFresh;
+    public bool IsCurrent(Position seen) => Position >= seen && _view.IsFresh;
 
     /// <summary>How long a client may cache what is read after this call, so that no change stays unseen for longer than revocation-within.</summary>
-    public TimeSpan CurrentFor => _freshness.Remaining;
+    public TimeSpan CurrentFor => _view.Remaining;
 
     /// <summary>
     /// Whether one of these token objects may exist although this HSM does not know it, because another HSM may have just created it.
     /// </summary>
-    public bool MayMiss(ReadOnlySpan<ulong> handles) => _freshness.MayMiss(handles);
+    public bool MayMiss(ReadOnlySpan<ulong> handles) => _view.MayMiss(handles);
 
     /// <summary>Whether the cluster has other HSMs. They may have created objects that this one does not know.</summary>
     public bool HasOtherHsms => !_parts.State.Membership.IsAlone;
 
-    /// <summary>Reads the store once, and waits at most 250 ms for it. If no other HSM can write to the store, reading is not necessary.</summary>
+    /// <summary>Reads the store once, and waits only briefly for it. If no other HSM can write to the store, reading is not necessary.</summary>
     /// <returns>Whether this HSM may answer now. If not, the client tries another one.</returns>
-    public ValueTask<bool> CatchUpAsync(Position seen, CancellationToken cancel) => _freshness.CatchUpAsync(seen, cancel);
+    public ValueTask<bool> CatchUpAsync(Position seen, CancellationToken cancel) => _view.CatchUpAsync(seen, cancel);
 
     /// <summary>Reads the store once, even if the cluster has only one HSM.</summary>
     /// <returns>Why the store could not be read; null if it was read.</returns>
@@ -301,7 +301,7 @@ public sealed partial class Module : IAsyncDisposable
         using var deadline = new AnswerDeadline(StoreAnswersWithin, _parts.Options.Clock, cancel);
         try
         {
-            await _store.LookAsync().WaitAsync(deadline.Token);
+            await _view.ReadAsync().WaitAsync(deadline.Token);
             return null;
         }
         catch (OperationCanceledException) when (deadline.IsOver)

@@ -75,7 +75,7 @@ internal sealed class CommitStream(EtcdStore store, string prefix, ReceivedCommi
                     Fragment = true,
                 };
                 await stream.RequestStream.SendAsync(new() { CreateRequest = range }, end.Token);
-                if (await ReadAsync(stream.ResponseStream, end.Token))
+                if (await ReadAsync(member, stream.ResponseStream, end.Token))
                 {
                     return true;
                 }
@@ -106,7 +106,7 @@ internal sealed class CommitStream(EtcdStore store, string prefix, ReceivedCommi
         return new(newest.ReadAt.Value + 1);
     }
 
-    private async Task<bool> ReadAsync(IAsyncStreamReader<WatchResponse> stream, CancellationToken end)
+    private async Task<bool> ReadAsync(MemberConnection member, IAsyncStreamReader<WatchResponse> stream, CancellationToken end)
     {
         // etcd divides a long answer into fragments. A fragment can end in the middle of a commit.
         var commit = new List<Event>();
@@ -133,6 +133,10 @@ internal sealed class CommitStream(EtcdStore store, string prefix, ReceivedCommi
             if (!answer.Fragment && commit.Count > 0)
             {
                 Add(commit);
+            }
+            if (!answer.Fragment && answer.Events.Count > 0 && !store.Etcd.IsAsked(member))
+            {
+                return false; // Reads wait for this stream, so it must not be slower than the member that answers them.
             }
             await received.ForRoomAsync(end);
         }

@@ -19,6 +19,7 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
 
     // Clients wait for this time before they try another machine, so it must stay short on an overloaded one.
     private static readonly TimeSpan MaxWaitWhenBusy = TimeSpan.FromSeconds(9);
+    private static readonly TimeSpan MaxCountedWrite = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
     // With this header, a member that has lost its leader returns an error immediately. Without it, the member would wait for a leader.
@@ -29,6 +30,9 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
 
     // Set once, by Follow.
     private MemberList? _list;
+
+    // In ticks. A lost update does no harm.
+    private long _writeTakes;
 
     public delegate AsyncUnaryCall<T> Call<T>(KV.KVClient records, CallOptions options);
 
@@ -61,8 +65,21 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
     /// <summary>Sends a request that must not be executed twice.</summary>
     /// <returns>Null if the request was sent but no answer arrived.</returns>
     /// <exception cref="StoreAwayException">No member could be reached. Nothing was sent.</exception>
-    public Task<T?> WriteAsync<T>(Call<T> call, CancellationToken cancel)
-        where T : class, IAnswer => AskAsync(call, mayRepeat: false, AnswerDeadline, cancel);
+    public async Task<T?> WriteAsync<T>(Call<T> call, CancellationToken cancel)
+        where T : class, IAnswer
+    {
+        var began = clock.GetTimestamp();
+        var answer = await AskAsync(call, mayRepeat: false, AnswerDeadline, cancel);
+        var took = Math.Min(clock.GetElapsedTime(began).Ticks, MaxCountedWrite.Ticks);
+        Volatile.Write(ref _writeTakes, ((3 * WriteTakes.Ticks) + took) / 4);
+        return answer;
+    }
+
+    /// <summary>The smoothed time of the last writes.</summary>
+    public TimeSpan WriteTakes => new(Volatile.Read(ref _writeTakes));
+
+    /// <summary>Whether requests go to this member.</summary>
+    public bool IsAsked(MemberConnection member) => _ring.First == member;
 
     /// <summary>Opens a stream for watches. If the stream fails, call <see cref="Leave"/> with the member.</summary>
     public (MemberConnection Member, AsyncDuplexStreamingCall<WatchRequest, WatchResponse> Stream) Watch(CancellationToken cancel)

@@ -13,6 +13,7 @@ internal sealed class MemberList : IDisposable
     private const string Tls = "https://";
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan Noise = TimeSpan.FromMilliseconds(10);
 
     private readonly MemberRing _ring;
     private readonly LastSeen _seen;
@@ -41,6 +42,25 @@ internal sealed class MemberList : IDisposable
     {
         await FollowAsync(stop);
         States = await Task.WhenAll(_listed.Select(member => FindStateAsync(member, stop)));
+        await ReturnAsync(stop);
+    }
+
+    // The first address is that of this machine's own member. After one failure, requests would otherwise stay with a distant or slow one.
+    private async Task ReturnAsync(CancellationToken stop)
+    {
+        var (own, present) = (_ring.All[0], _ring.First);
+        if (own != present && await TimeAsync(own) is { } ofOwn && !(ofOwn > (2 * await TimeAsync(present)) + Noise))
+        {
+            _ring.Choose(own);
+        }
+
+        async Task<TimeSpan?> TimeAsync(MemberConnection member)
+        {
+            var began = TimeProvider.System.GetTimestamp();
+            RangeResponse? answer = null;
+            await AskAsync(member, async options => answer = await member.Records.RangeAsync(new() { Key = _keys.Newest }, options).ResponseAsync, stop);
+            return answer is not null && _seen.IsSameEtcd(answer.Header) ? TimeProvider.System.GetElapsedTime(began) : null;
+        }
     }
 
     // If etcd's own access control refuses to show the list, the members from the configuration stay in use.

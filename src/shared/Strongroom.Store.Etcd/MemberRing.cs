@@ -33,6 +33,15 @@ internal sealed class MemberRing(EtcdLocation location, FollowedAddresses addres
         }
     }
 
+    /// <summary>Makes a member the first one.</summary>
+    public void Choose(MemberConnection member)
+    {
+        lock (_lock)
+        {
+            _turn = _turn with { First = Math.Max(0, Array.IndexOf(_turn.Members, member)) };
+        }
+    }
+
     /// <summary>Takes over changed addresses. The member that is asked first stays the first one if it is still in the list.</summary>
     public void Change(FollowedAddresses changed)
     {

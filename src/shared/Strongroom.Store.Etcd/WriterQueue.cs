@@ -7,10 +7,10 @@ namespace Strongroom.Store.Etcd;
 /// The queue of writers in different processes. Each writer has a key in etcd, and they take turns in the order in which the keys were created. Without the
 /// queue, writers whose commits conflict would disturb each other again and again.
 /// The queue only saves work. The compares of the transactions protect the records. So a writer that has died or is slow blocks nobody: the writer behind it
-/// removes its place after <see cref="EtcdStoreOptions.MaxTurn"/>.
+/// removes its place after <see cref="MaxTurn"/>.
 /// Only the process's current turn uses this object.
 /// </summary>
-internal sealed class WriterQueue(EtcdStore store, TimeSpan maxTurn) : IDisposable
+internal sealed class WriterQueue(EtcdStore store, TimeSpan quickTurn) : IDisposable
 {
     // A watch of the queue. It stays open from one turn to the next as long as other processes write. A new watch that starts at an earlier revision would have
     // to wait, because etcd serves such watches only every 100 ms.
@@ -23,6 +23,9 @@ internal sealed class WriterQueue(EtcdStore store, TimeSpan maxTurn) : IDisposab
     /// <summary>Whether other processes have written recently.</summary>
     public bool IsFollowed => _stream is not null;
 
+    // A turn needs about four answers of etcd. A writer that is skipped too early must write again, which makes all turns slower.
+    private TimeSpan MaxTurn => quickTurn + (6 * store.Etcd.WriteTakes);
+
     /// <summary>Waits until all places before this writer's own place are gone.</summary>
     /// <param name="own">The key of this writer's own place.</param>
     /// <param name="queue">The queue, as it was read when this writer entered it.</param>
@@ -31,7 +34,7 @@ internal sealed class WriterQueue(EtcdStore store, TimeSpan maxTurn) : IDisposab
         var before = Before(own, queue);
         if (before.Count == 0)
         {
-            if (store.Clock.GetElapsedTime(_met) > maxTurn)
+            if (store.Clock.GetElapsedTime(_met) > MaxTurn)
             {
                 Leave();
             }
@@ -57,7 +60,7 @@ internal sealed class WriterQueue(EtcdStore store, TimeSpan maxTurn) : IDisposab
 
     public async Task RemoveAsync(ByteString place)
     {
-        using var deadline = new CancellationTokenSource(maxTurn);
+        using var deadline = new CancellationTokenSource(MaxTurn);
         try
         {
             await store.Etcd.WriteAsync((records, options) => records.TxnAsync(Transactions.GiveUp(place), options), deadline.Token);
@@ -87,7 +90,7 @@ internal sealed class WriterQueue(EtcdStore store, TimeSpan maxTurn) : IDisposab
     private async Task FollowAsync(CancellationToken cancel)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        deadline.CancelAfter(maxTurn);
+        deadline.CancelAfter(MaxTurn);
         _stream = store.Etcd.Watch(CancellationToken.None).Stream;
         await _stream.RequestStream.SendAsync(
             new()
@@ -102,7 +105,7 @@ internal sealed class WriterQueue(EtcdStore store, TimeSpan maxTurn) : IDisposab
 
     private async Task WaitAsync(List<ByteString> before, long at, CancellationToken cancel)
     {
-        var turn = Task.Delay(maxTurn, cancel);
+        var turn = Task.Delay(MaxTurn, cancel);
         while (before.Count > 0)
         {
             var first = before[0];
@@ -128,7 +131,7 @@ internal sealed class WriterQueue(EtcdStore store, TimeSpan maxTurn) : IDisposab
             }
             if (before.Count > 0 && before[0] != first)
             {
-                turn = Task.Delay(maxTurn, cancel);
+                turn = Task.Delay(MaxTurn, cancel);
             }
         }
     }

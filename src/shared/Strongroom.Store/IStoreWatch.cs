@@ -1,8 +1,7 @@
 namespace Strongroom.Store;
 
 /// <summary>
-/// Reads the changes below a prefix, one after the other. Not thread-safe, but <see cref="WaitAsync"/> may run at the same time as another
-/// method.
+/// Reads the changes below a prefix, one after the other. Different methods may run at the same time, but each only once.
 /// </summary>
 public interface IStoreWatch : IAsyncDisposable
 {

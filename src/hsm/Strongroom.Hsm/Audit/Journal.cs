@@ -134,8 +134,7 @@ internal sealed class Journal(AuditLog? log)
     }
 
     /// <summary>Logs a request that can't end the caller's login, so the acting user is still known after the work.</summary>
-    public void Management(CallingInstance caller, DetailEvent kind, string? detail, Rv result) =>
-        Management(caller, kind.Of(caller.Subject, result, detail));
+    public void Management(CallingInstance caller, DetailEvent kind, string? detail, Rv result) => Management(caller, kind.Of(caller.Subject, result, detail));
 
     /// <summary>Logs an action of the HSM itself or of its control socket. Completes when the event is durable.</summary>
     public ValueTask RecordAsync(AuditOperation operation, string? detail, Rv result = Rv.Ok) =>
@@ -181,5 +180,5 @@ internal sealed class Journal(AuditLog? log)
     /// <summary>Records a check of an admin's password as a login, so that searches for failed logins find it.</summary>
     /// <param name="admin">Null if there is no such admin.</param>
     public ValueTask RecordPasswordCheckAsync(string? admin, Rv result) =>
-        RecordAsync(Events.Login.Of(AuditSubject.Hsm, result, admin, Role.Admin, PasswordCheck));
+        RecordAsync(Events.Login.Of(AuditSubject.Hsm, result, admin, Role.Admin, Journal.PasswordCheck));
 }

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Strongroom.Audit;
 using Strongroom.Files;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Time;
@@ -118,9 +117,7 @@ internal sealed class PasswordCheck(ClusterView state, Committer committer, Clus
         );
         if (locks && counted.Cause == Refusals.PinWrong)
         {
-            await journal.RecordAsync(
-                Events.LockUser.Of(AuditSubject.Hsm, Rv.Ok, user.Name, user.Role)
-            );
+            await journal.RecordAsync(Events.LockUser.Of(AuditSubject.Hsm, Rv.Ok, user.Name, user.Role));
         }
 
         if (counted.Cause == Refusals.StoreFull || counted.Cause == Refusals.StoreBusy || counted.Cause == Refusals.CommitUnknown)

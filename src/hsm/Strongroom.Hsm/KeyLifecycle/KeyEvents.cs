@@ -60,8 +60,5 @@ internal sealed class KeyEvents(ClusterView state, Journal journal)
     private static string LabelOf(HsmObject key) => KeyLabel.Of(key.Attributes.Get(AttributeType.Label));
 
     private void Name(CallingInstance caller, in AuditEvent creation, KeyUserEvent kind, HsmObject key, UserRecord user) =>
-        journal.Management(
-            caller,
-            kind.Of(creation.Subject, Rv.Ok, key.Handle, user.Name, user.Role, "at its creation", session: creation.Session)
-        );
+        journal.Management(caller, kind.Of(creation.Subject, Rv.Ok, key.Handle, user.Name, user.Role, "at its creation", session: creation.Session));
 }

@@ -11,12 +11,16 @@ namespace Strongroom.Hsm.KmsKeys;
 internal sealed class PairPool(Func<KeySpec, KeyMaterial> generate) : IDisposable
 {
     private const int Ahead = 4;
+    private const int PauseMilliseconds = 20;
 
     private readonly ConcurrentDictionary<string, ConcurrentQueue<KeyMaterial>> _ready = new();
 
     // 1 while a thread generates pairs. There is at most one such thread, so that other work can continue.
     private int _filling;
     private volatile bool _isClosed;
+
+    // That thread pauses while callers generate their own pairs. Together, they would leave no core to the uses of keys.
+    private int _waitingCallers;
 
     public PairPool()
         : this(spec => spec.Generate()) { }
@@ -30,7 +34,7 @@ internal sealed class PairPool(Func<KeySpec, KeyMaterial> generate) : IDisposabl
         }
 
         ConcurrentQueue<KeyMaterial> ready = _ready.GetOrAdd(spec.Name, _ => new ConcurrentQueue<KeyMaterial>());
-        KeyMaterial pair = ready.TryDequeue(out KeyMaterial? made) ? made : generate(spec);
+        KeyMaterial pair = ready.TryDequeue(out KeyMaterial? made) ? made : GenerateForCaller(spec);
         if (Interlocked.Exchange(ref _filling, 1) == 0)
         {
             new Thread(Fill) { IsBackground = true, Name = "RSA pairs" }.Start();
@@ -54,6 +58,19 @@ internal sealed class PairPool(Func<KeySpec, KeyMaterial> generate) : IDisposabl
         }
     }
 
+    private KeyMaterial GenerateForCaller(KeySpec spec)
+    {
+        Interlocked.Increment(ref _waitingCallers);
+        try
+        {
+            return generate(spec);
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _waitingCallers);
+        }
+    }
+
     private void Fill()
     {
         // If somebody takes a pair while this thread is ending, no new thread is started. So check again.
@@ -63,6 +80,12 @@ internal sealed class PairPool(Func<KeySpec, KeyMaterial> generate) : IDisposabl
             {
                 while (Lacking() is { Value: { } ready, Key: var name })
                 {
+                    Thread.Sleep(PauseMilliseconds);
+                    if (Volatile.Read(ref _waitingCallers) > 0)
+                    {
+                        continue;
+                    }
+
                     ready.Enqueue(generate(KeySpec.Find(name)!));
                     if (_isClosed)
                     {

@@ -1,4 +1,3 @@
-using Strongroom.Audit;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Authorization;
 using Strongroom.Hsm.Sessions;
@@ -120,10 +119,7 @@ internal sealed class AttributeReader(KeyRing ring, Journal journal)
         using KeyLease key = lease.Value;
         using var output = new ClearedWriter();
         Outcome read = key.Material.Read(type, output);
-        journal.Management(
-            caller,
-            Events.ReadSecretValue.Of(caller.Subject, read.Rv, default, mechanism: null, item.Handle, ObjectHandle.None)
-        );
+        journal.Management(caller, Events.ReadSecretValue.Of(caller.Subject, read.Rv, default, mechanism: null, item.Handle, ObjectHandle.None));
         if (!read.IsOk)
         {
             return Refuse(type, read.Rv);

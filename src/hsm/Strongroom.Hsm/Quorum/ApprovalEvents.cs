@@ -32,9 +32,7 @@ internal sealed class ApprovalEvents(Journal journal, UserTable users)
 
     /// <summary>Logs that an admin's password has approved a statement. The act's own event follows.</summary>
     public ValueTask GavePasswordAsync(UserRecord admin, string statement) =>
-        journal.RecordAsync(
-            Events.ApproveWithPassword.Of(AuditSubject.Hsm, Rv.Ok, admin.Name, admin.Role, EventText.Split(statement).FirstOrDefault())
-        );
+        journal.RecordAsync(Events.ApproveWithPassword.Of(AuditSubject.Hsm, Rv.Ok, admin.Name, admin.Role, EventText.Split(statement).FirstOrDefault()));
 
     private static ObjectHandle KeyIn(string acts) => new(ApprovalActs.FindKey(acts) ?? 0);
 }

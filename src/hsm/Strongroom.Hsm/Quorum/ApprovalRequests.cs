@@ -1,4 +1,3 @@
-using Strongroom.Audit;
 using Strongroom.Files;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Membership;

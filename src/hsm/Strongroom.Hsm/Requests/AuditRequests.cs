@@ -64,10 +64,7 @@ public sealed class AuditRequests
     public async ValueTask<Outcome<AuditListing>> ListAsync(CallingInstance caller, uint after, CancellationToken cancel)
     {
         Outcome permitted = MayRead(caller);
-        _journal.Management(
-            caller,
-            Events.AuditRead.Of(caller.Subject, permitted.Rv)
-        );
+        _journal.Management(caller, Events.AuditRead.Of(caller.Subject, permitted.Rv));
         return permitted.IsOk ? await _log!.ListAsync(after, cancel) : permitted.Cause;
     }
 
@@ -77,10 +74,7 @@ public sealed class AuditRequests
         Outcome permitted = MayRead(caller);
         if (!permitted.IsOk)
         {
-            _journal.Management(
-                caller,
-                Events.AuditRead.Of(caller.Subject, permitted.Rv)
-            );
+            _journal.Management(caller, Events.AuditRead.Of(caller.Subject, permitted.Rv));
             return permitted.Cause;
         }
 
@@ -134,7 +128,11 @@ public sealed class AuditRequests
         if (!permitted.IsOk || !answer.IsEmpty)
         {
             await _journal.RecordAsync(
-                Events.AuditRead.Of(new AuditSubject(login.Name, login.Role, instance, ""), permitted.Rv, permitted.IsOk ? ReaderReceipt.TextOf(answer.Span) : ReaderReceipt.Source)
+                Events.AuditRead.Of(
+                    new AuditSubject(login.Name, login.Role, instance, ""),
+                    permitted.Rv,
+                    permitted.IsOk ? ReaderReceipt.TextOf(answer.Span) : ReaderReceipt.Source
+                )
             );
         }
 

@@ -1,4 +1,3 @@
-using Strongroom.Audit;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.KeyLifecycle;
 using Strongroom.Hsm.Sessions;

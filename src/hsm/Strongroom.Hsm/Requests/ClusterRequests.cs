@@ -109,10 +109,7 @@ public sealed class ClusterRequests
                 mandate => _committer.TryAsync(mandate, view => ProposeSettings(view, wanted.Value, Changed(_state.Settings, changes).Value), cancel),
                 act: $"change the cluster's settings: {detail}"
             );
-        _journal.Management(
-            caller,
-            Events.ChangeSetting.Of(who, done.Rv, detail)
-        );
+        _journal.Management(caller, Events.ChangeSetting.Of(who, done.Rv, detail));
         return done;
     }
 
@@ -207,10 +204,7 @@ public sealed class ClusterRequests
     {
         AuditSubject who = caller.Subject;
         Outcome done = await _gate.RunAsync(caller, permission, change, act: act);
-        _journal.Management(
-            caller,
-            Events.RenewCertificate.Of(who, done.Rv, detail)
-        );
+        _journal.Management(caller, Events.RenewCertificate.Of(who, done.Rv, detail));
         return done;
     }
 

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Text;
-using Strongroom.Audit;
 using Strongroom.Files;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Authentication;
@@ -80,7 +79,10 @@ public sealed class DevelopmentRequests
         _state.TokenLabel = label;
         if (gone.Count > 0 || role == Role.Admin)
         {
-            _journal.Management(caller, Events.Activate.Of(caller.Subject, done.Rv, user: null, Role.None, $"emptied in development mode: {gone.Count} records"));
+            _journal.Management(
+                caller,
+                Events.Activate.Of(caller.Subject, done.Rv, user: null, Role.None, $"emptied in development mode: {gone.Count} records")
+            );
         }
 
         return done;

@@ -10,7 +10,7 @@ namespace Strongroom.Hsm.Requests;
 /// <summary>Enrols and withdraws KMS servers and partner clusters. This needs approvals and is logged.</summary>
 internal sealed partial class Enrolments(QuorumGate gate, Journal journal)
 {
-    /// <param name="operation">The operation, for the log.</param>
+    /// <param name="kind">The operation, for the log.</param>
     /// <param name="badName">The refusal for an invalid name.</param>
     /// <param name="detail">Details for the log, if it succeeds.</param>
     /// <param name="key">The public key that is enrolled. The approvals must cover it.</param>
@@ -31,10 +31,7 @@ internal sealed partial class Enrolments(QuorumGate gate, Journal journal)
             async mandate => IsName(name) ? await change(mandate) : badName,
             new NamedOperation(Approved(kind.Operation), name, Role.None) { Key = key }
         );
-        journal.Management(
-            caller,
-            kind.Of(who, done.Rv, done.IsOk ? detail : null)
-        );
+        journal.Management(caller, kind.Of(who, done.Rv, done.IsOk ? detail : null));
         return done;
     }
 

@@ -1,4 +1,3 @@
-using Strongroom.Audit;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.KeyLifecycle;
 using Strongroom.Hsm.Mechanisms;
@@ -178,10 +177,7 @@ public sealed class KeyRequests
         return secret;
 
         void Note(MechanismEvent kind, ObjectHandle source) =>
-            _journal.Management(
-                caller,
-                kind.Of(who, secret.Rv, session, mechanism.Number, secret.IsOk ? name : ObjectHandle.None, source)
-            );
+            _journal.Management(caller, kind.Of(who, secret.Rv, session, mechanism.Number, secret.IsOk ? name : ObjectHandle.None, source));
     }
 
     /// <summary>
@@ -203,11 +199,7 @@ public sealed class KeyRequests
             _maker.EncapsulateAsync(caller, session, creation, mechanism, publicKey, template, cancel)
         );
         ObjectHandle key = made.IsOk ? made.Value.Key : default;
-        _creations.Events.Created(
-            caller,
-            Events.EncapsulateKey.Of(who, made.Rv, session, mechanism.Number, publicKey, key),
-            key
-        );
+        _creations.Events.Created(caller, Events.EncapsulateKey.Of(who, made.Rv, session, mechanism.Number, publicKey, key), key);
         return made;
     }
 
@@ -250,20 +242,14 @@ public sealed class KeyRequests
         Outcome<byte[]> statement = known.IsOk
             ? _statements.Write(caller, handle, new KeyStatements.Setting(_options.Cluster, _options.Hsm, _mode, version, _options.Clock.GetUtcNow()), nonce)
             : known.Cause;
-        _journal.Management(
-            caller,
-            Events.AttestKey.Of(caller.Subject, statement.Rv, handle, session: session)
-        );
+        _journal.Management(caller, Events.AttestKey.Of(caller.Subject, statement.Rv, handle, session: session));
         return statement;
     }
 
     private Outcome NoteShare(CallingInstance caller, AuditSubject who, KeyUserEvent kind, ObjectHandle key, string user, Outcome done)
     {
         string? known = _users.NameForAudit(user, Role.CryptoUser);
-        _journal.Management(
-            caller,
-            kind.Of(who, done.Rv, key, known, Role.CryptoUser)
-        );
+        _journal.Management(caller, kind.Of(who, done.Rv, key, known, Role.CryptoUser));
         return done;
     }
 }

@@ -1,5 +1,5 @@
 using System.Buffers;
-using Strongroom.Audit;
+using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.KmsState;
 using Strongroom.Hsm.Mechanisms;
 using Strongroom.Hsm.Sessions;

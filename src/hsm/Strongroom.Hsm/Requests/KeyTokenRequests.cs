@@ -364,10 +364,7 @@ public sealed partial class KeyTokenRequests
     }
 
     private void NoteManagement(CallingInstance caller, DetailEvent kind, KmsCall? call, Rv result) =>
-        _journal.Management(
-            caller,
-            kind.Of(caller.Subject, result, call?.ToString())
-        );
+        _journal.Management(caller, kind.Of(caller.Subject, result, call?.ToString()));
 
     /// <summary>A use of a token's key, as the audit log and the metrics name it.</summary>
     private readonly record struct TokenUse(AuditOperation Operation, Use Use, string? Algorithm);

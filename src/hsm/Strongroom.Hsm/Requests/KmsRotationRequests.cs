@@ -1,5 +1,4 @@
 using System.Globalization;
-using Strongroom.Audit;
 using Strongroom.Files;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Authorization;

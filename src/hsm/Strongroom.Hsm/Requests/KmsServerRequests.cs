@@ -117,7 +117,7 @@ public sealed class KmsServerRequests
                 : key is null ? await RemoveAsync(permitted.Value, name, replacesKey: true, cancel)
                 : await WriteAsync(permitted.Value, new(name, key.Value), cancel);
             await _journal.RecordAsync(
-                key is null ? Events.WithdrawKmsServer : Events.EnrolKmsServer,
+                key is null ? AuditOperation.WithdrawKmsServer : AuditOperation.EnrolKmsServer,
                 $"{name}, by {_words.NamesForAudit(words, done.IsOk)}",
                 done.Rv
             );

@@ -142,10 +142,7 @@ public sealed class LoginRequests
     {
         AuditSubject who = caller.Subject;
         Outcome done = _loginService.Logout(caller);
-        _journal.Management(
-            caller,
-            Events.Logout.Of(who, done.Rv)
-        );
+        _journal.Management(caller, Events.Logout.Of(who, done.Rv));
         return done;
     }
 
@@ -186,16 +183,10 @@ public sealed class LoginRequests
                 : (who.User, who.Role);
         if (done.Rv is Rv.PinIncorrect or Rv.PinLocked)
         {
-            _journal.Management(
-                caller,
-                Events.Login.Of(who, done.Rv, target is "" ? null : target, role, Journal.PasswordCheck)
-            );
+            _journal.Management(caller, Events.Login.Of(who, done.Rv, target is "" ? null : target, role, Journal.PasswordCheck));
         }
 
-        _journal.Management(
-            caller,
-            Events.ChangePassword.Of(who, done.Rv, target, role, session: session)
-        );
+        _journal.Management(caller, Events.ChangePassword.Of(who, done.Rv, target, role, session: session));
         return done;
     }
 
@@ -219,9 +210,6 @@ public sealed class LoginRequests
         Outcome<(string Name, ReadOnlyMemory<byte> Password)> split = _users.SplitPin(pin, role);
         role = split.IsOk ? _users.RoleOfLogin(role, split.Value.Name) : role;
         string? user = type == LoginType.ContextSpecific || !split.IsOk ? null : _users.NameForAudit(split.Value.Name, role);
-        _journal.Management(
-            caller,
-            Events.Login.Of(caller.Subject, result, user, role)
-        );
+        _journal.Management(caller, Events.Login.Of(caller.Subject, result, user, role));
     }
 }

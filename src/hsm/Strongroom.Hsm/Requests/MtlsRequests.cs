@@ -1,5 +1,4 @@
 using System.Text;
-using Strongroom.Audit;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Authorization;
 using Strongroom.Hsm.Mtls;
@@ -73,10 +72,7 @@ public sealed class MtlsRequests
                 act: $"accept clients of the CA {describe(pem.Value)}"
             )
             : pem.Cause;
-        _journal.Management(
-            caller,
-            Events.RegisterTrustAnchor.Of(who, done.Rv, done.IsOk ? $"anchor {done.Value.Reference}" : null)
-        );
+        _journal.Management(caller, Events.RegisterTrustAnchor.Of(who, done.Rv, done.IsOk ? $"anchor {done.Value.Reference}" : null));
         return done;
     }
 
@@ -95,10 +91,7 @@ public sealed class MtlsRequests
             mandate => _mtls.DeregisterAsync(mandate, reference, cancel),
             act: $"remove the trust anchor {reference}{named}"
         );
-        _journal.Management(
-            caller,
-            Events.DeregisterTrustAnchor.Of(who, done.Rv, done.IsOk ? $"anchor {reference}" : null)
-        );
+        _journal.Management(caller, Events.DeregisterTrustAnchor.Of(who, done.Rv, done.IsOk ? $"anchor {reference}" : null));
         return done;
     }
 
@@ -114,11 +107,15 @@ public sealed class MtlsRequests
         Outcome done = await SetAsync();
         _journal.Management(
             caller,
-            Events.SetMtlsEnforcement.Of(who, done.Rv, done.IsOk
+            Events.SetMtlsEnforcement.Of(
+                who,
+                done.Rv,
+                done.IsOk
                     ? isEnforced
                         ? "cluster"
                         : "none"
-                    : null)
+                    : null
+            )
         );
         return done;
 

@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using Strongroom.Audit;
 using Strongroom.Files;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Authentication;

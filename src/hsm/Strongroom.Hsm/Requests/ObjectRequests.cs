@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Strongroom.Audit;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.KeyLifecycle;
 using Strongroom.Hsm.Lookup;
@@ -59,10 +58,7 @@ public sealed class ObjectRequests
         ObjectHandle source,
         RawAttribute[] template,
         CancellationToken cancel
-    ) =>
-        _creations.MakeAsync(caller, session, Events.CopyObject, null, source, () =>
-            _maker.CopyAsync(caller, session, creation, source, template, cancel)
-        );
+    ) => _creations.MakeAsync(caller, session, Events.CopyObject, null, source, () => _maker.CopyAsync(caller, session, creation, source, template, cancel));
 
     /// <summary>Stops a request from storing token objects.</summary>
     /// <returns>The object that it has already created, or the private key of the pair. <see cref="ObjectHandle.None"/> if there is none.</returns>
@@ -82,11 +78,7 @@ public sealed class ObjectRequests
         HsmObject? before = _events.Find(handle);
         Outcome done = known.IsOk ? await _keeper.DestroyAsync(caller, session, creation, handle, cancel) : known.WithoutValue();
         KeyEvent kind = handle.IsSession ? Events.DestroySessionObject : Events.DestroyObject;
-        _events.Changed(
-            caller,
-            kind.Of(who, done.Rv, handle, session: session),
-            before
-        );
+        _events.Changed(caller, kind.Of(who, done.Rv, handle, session: session), before);
         return done;
     }
 
@@ -125,7 +117,13 @@ public sealed class ObjectRequests
             : decoded.WithoutValue();
         _events.Changed(
             caller,
-            Events.ModifyObject.Of(who, done.Rv, handle, decoded.IsOk ? string.Join(' ', decoded.Value.Types.Select(type => Describe(decoded.Value, type))) : null, session: session),
+            Events.ModifyObject.Of(
+                who,
+                done.Rv,
+                handle,
+                decoded.IsOk ? string.Join(' ', decoded.Value.Types.Select(type => Describe(decoded.Value, type))) : null,
+                session: session
+            ),
             before
         );
         return done;

@@ -1,4 +1,3 @@
-using Strongroom.Audit;
 using Strongroom.Files;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Authentication;
@@ -65,10 +64,7 @@ public sealed class QuorumRequests
             QuorumService.User or QuorumService.Quorum or QuorumService.Cluster => _gate.Generate(caller, service, null),
             _ => Refusals.QuorumServiceWrong,
         };
-        _journal.Management(
-            caller,
-            Events.GetToken.Of(who, done.Rv, key, service.ToString())
-        );
+        _journal.Management(caller, Events.GetToken.Of(who, done.Rv, key, service.ToString()));
         return done;
     }
 
@@ -129,10 +125,7 @@ public sealed class QuorumRequests
             select (name, signature.Role);
         foreach ((string? name, Role role) in signers.Distinct().DefaultIfEmpty())
         {
-            _journal.Management(
-                caller,
-                Events.ApproveToken.Of(who, done.Rv, key, name, role, done.IsOk ? $"by {name}" : null)
-            );
+            _journal.Management(caller, Events.ApproveToken.Of(who, done.Rv, key, name, role, done.IsOk ? $"by {name}" : null));
         }
 
         return done.WithoutValue();
@@ -172,10 +165,7 @@ public sealed class QuorumRequests
             _tokens.Delete(all ? null : login!.User);
         }
 
-        _journal.Management(
-            caller,
-            Events.DeleteToken.Of(who, permitted.Rv, all ? "all" : "own")
-        );
+        _journal.Management(caller, Events.DeleteToken.Of(who, permitted.Rv, all ? "all" : "own"));
         return permitted;
     }
 
@@ -196,10 +186,7 @@ public sealed class QuorumRequests
         Outcome done = _gate.CheckRole(caller, Permission.SetQuorumValues).Cause
             ?? await _quorum.RefuseValueAsync(service, value, cancel)
             ?? await _gate.RunAsync(caller, Permission.SetQuorumValues, mandate => _quorum.SetValueAsync(mandate, service, value, cancel), act: act);
-        _journal.Management(
-            caller,
-            Events.SetQuorum.Of(who, done.Rv, done.IsOk ? DescribeValue(service, value) : null)
-        );
+        _journal.Management(caller, Events.SetQuorum.Of(who, done.Rv, done.IsOk ? DescribeValue(service, value) : null));
         return done;
     }
 
@@ -209,10 +196,7 @@ public sealed class QuorumRequests
         AuditSubject who = caller.Subject;
         Outcome done = await _gate.RunAsync(caller, Permission.SetQuorumTimeouts, mandate => _quorum.SetTimeoutsAsync(mandate, generated, approved, cancel));
         string? detail = done.IsOk ? $"token timeouts {_state.Quorum.GeneratedFor.TotalSeconds} s, {_state.Quorum.ApprovedFor.TotalSeconds} s" : null;
-        _journal.Management(
-            caller,
-            Events.ChangeSetting.Of(who, done.Rv, detail)
-        );
+        _journal.Management(caller, Events.ChangeSetting.Of(who, done.Rv, detail));
         return done;
     }
 
@@ -241,10 +225,7 @@ public sealed class QuorumRequests
     {
         AuditSubject who = caller.Subject;
         Outcome done = await RegisterAsync();
-        _journal.Management(
-            caller,
-            Events.RegisterApprovalKey.Of(who, done.Rv, who.User, who.Role)
-        );
+        _journal.Management(caller, Events.RegisterApprovalKey.Of(who, done.Rv, who.User, who.Role));
         return done;
 
         async ValueTask<Outcome> RegisterAsync()

@@ -1,5 +1,4 @@
 using System.Text;
-using Strongroom.Audit;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Authentication;
 using Strongroom.Hsm.Authorization;
@@ -67,7 +66,14 @@ public sealed class ReplicaRequests
         UserRecord? user = done.IsOk ? read.Value.User : null;
         _events.Created(
             caller,
-            Events.ReceiveReplica.Of(who, done.Rv, done.IsOk ? done.Value : ObjectHandle.None, user?.Name, user?.Role ?? Role.None, done.IsOk ? sent.Path : null),
+            Events.ReceiveReplica.Of(
+                who,
+                done.Rv,
+                done.IsOk ? done.Value : ObjectHandle.None,
+                user?.Name,
+                user?.Role ?? Role.None,
+                done.IsOk ? sent.Path : null
+            ),
             done.IsOk ? done.Value : ObjectHandle.None
         );
         return done;
@@ -79,10 +85,7 @@ public sealed class ReplicaRequests
         Outcome role = _gate.CheckRole(caller, Permission.Replicate);
         Outcome<Export> read = role.IsOk ? export() : role.Cause;
         Outcome<Replica> done = read.IsOk ? await ReleaseAsync(caller, read.Value, cancel) : read.Cause;
-        _journal.Management(
-            caller,
-            Events.SendReplica.Of(who, done.Rv, handle, done.IsOk ? done.Value.Path : null)
-        );
+        _journal.Management(caller, Events.SendReplica.Of(who, done.Rv, handle, done.IsOk ? done.Value.Path : null));
         return done;
     }
 

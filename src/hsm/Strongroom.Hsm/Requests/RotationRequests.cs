@@ -129,8 +129,5 @@ public sealed class RotationRequests
         );
 
     private void Record(CallingInstance caller, AuditSubject who, DetailEvent kind, string? detail, Rv result) =>
-        _journal.Management(
-            caller,
-            kind.Of(who, result, detail)
-        );
+        _journal.Management(caller, kind.Of(who, result, detail));
 }

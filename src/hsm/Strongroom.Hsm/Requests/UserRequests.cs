@@ -1,5 +1,4 @@
 using System.Globalization;
-using Strongroom.Audit;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Authentication;
 using Strongroom.Hsm.Authorization;
@@ -228,10 +227,7 @@ public sealed class UserRequests
 
     private Outcome NoteUser(CallingInstance caller, AuditSubject who, UserEvent kind, string? user, Role role, Outcome done, string? detail = null)
     {
-        _journal.Management(
-            caller,
-            kind.Of(who, done.Rv, user, role, detail)
-        );
+        _journal.Management(caller, kind.Of(who, done.Rv, user, role, detail));
         return done;
     }
 }

@@ -1,4 +1,3 @@
-using Strongroom.Audit;
 using Strongroom.Hsm.Audit;
 using Strongroom.Hsm.Authorization;
 using Strongroom.Hsm.Sessions;
@@ -69,8 +68,5 @@ public sealed class ZeroizationRequests
         _membership.JudgeLeaving(view, _options.Hsm) is null ? Proposal.Refuse(Outcome.Ok) : Proposal.Refuse<Outcome>(Refusals.LastHsmNotZeroized);
 
     private void Record(CallingInstance caller, AuditSubject who, Outcome done) =>
-        _journal.Management(
-            caller,
-            Events.EraseHsm.Of(who, done.Rv, $"request to zeroize {_options.Hsm}")
-        );
+        _journal.Management(caller, Events.EraseHsm.Of(who, done.Rv, $"request to zeroize {_options.Hsm}"));
 }

@@ -15,6 +15,9 @@ namespace Strongroom.HsmHost.Connections;
 /// </summary>
 internal sealed class DataConnection : IAsyncDisposable
 {
+    // A client has only one caller if this many reads in a row had one request.
+    private const int SingleCaller = 32;
+
     private static readonly Cause UnknownFunction = new(Rv.FunctionNotSupported, "this HSM does not serve the function");
 
     private readonly ServingHsm _hsm;
@@ -117,11 +120,13 @@ internal sealed class DataConnection : IAsyncDisposable
     private async Task ReadAsync()
     {
         _deadline.Arm("proof of an instance key", _hsm.Limits.ProofWithin);
-        while (await _socket.WaitAsync())
+        var singleRequests = 0;
+        while (await _socket.WaitAsync(mayPoll: singleRequests == SingleCaller))
         {
             _input.MaxExpected = _replies.Output.MaxExpected = _hsm.Limits.BatchOf(_socket) + Frames.PrefixSize;
             _socket.Read(_input, _memory.ReadLimit);
             var requests = await ServeInputAsync();
+            singleRequests = requests == 1 ? Math.Min(singleRequests + 1, SingleCaller) : 0;
             if (_peer.Ending is not null)
             {
                 return;

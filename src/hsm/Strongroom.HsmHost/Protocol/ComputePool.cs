@@ -10,6 +10,8 @@ namespace Strongroom.HsmHost.Protocol;
 /// </summary>
 internal sealed class ComputePool
 {
+    private static readonly Lazy<ComputePool> LazyKeyPairs = new(() => new(Math.Max(1, Environment.ProcessorCount - 1)));
+
     // Guards the fields below, and wakes idle threads.
     private readonly object _gate = new();
     private readonly Dictionary<(object Owner, ulong Key), Queue<Action>> _queues = [];
@@ -25,6 +27,9 @@ internal sealed class ComputePool
 
     /// <summary>The pool of this process. The number of cores respects the quota of a container.</summary>
     public static ComputePool Shared { get; } = new(Environment.ProcessorCount);
+
+    /// <summary>The pool for RSA key pairs, which take seconds each. It leaves one core to the uses of keys.</summary>
+    public static ComputePool KeyPairs => LazyKeyPairs.Value;
 
     /// <summary>The code after the await runs on a thread of this pool, until it has to wait for something.</summary>
     public Turn TurnOf(object owner, ulong key) => new(this, (owner, key));

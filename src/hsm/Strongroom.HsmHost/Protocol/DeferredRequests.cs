@@ -121,9 +121,21 @@ internal sealed class DeferredRequests(
     private async ValueTask CatchUpAndServeAsync(ServedFunction function, byte[] frame, Exchange exchange)
     {
         exchange.Start(frame);
+        var generatesRsa = function.GeneratesRsa(exchange);
+        if (generatesRsa)
+        {
+            await ComputePool.KeyPairs.TurnOf(exchange.Caller, 0);
+            stopping.ThrowIfCancellationRequested();
+        }
+
+        exchange.Start(frame);
         exchange.HasCaughtUp = true;
         var seen = new Position(exchange.Head.Epoch, exchange.Head.Sequence);
-        if (!await hsm.Module.CatchUpAsync(seen, stopping) && !function.IsFromAnyView && !(function.IsListing && hsm.Module.IsCurrent(seen)))
+        var catchUp = hsm.Module.CatchUpAsync(seen, stopping);
+
+        // An await would leave the thread for key pairs.
+        var hasCaughtUp = generatesRsa ? catchUp.AsTask().GetAwaiter().GetResult() : await catchUp;
+        if (!hasCaughtUp && !function.IsFromAnyView && !(function.IsListing && hsm.Module.IsCurrent(seen)))
         {
             exchange.Refuse(Redirection.Behind);
         }

@@ -1,3 +1,5 @@
+using Strongroom.Hsm.Mechanisms;
+using Strongroom.Hsm.Mechanisms.Rsa;
 using static Strongroom.HsmHost.Protocol.ServedFunction;
 
 namespace Strongroom.HsmHost.Protocol;
@@ -37,8 +39,8 @@ internal static class Functions
         Deferred<SearchKeysRequest, SearchKeysReply>(KeySearches.SearchAsync),
         Immediate<GetObjectSizeRequest, GetObjectSizeReply>(Objects.GetSize, (exchange, request) => exchange.Awaits(request.Handle)),
         Deferred<GenerateKeyRequest, GenerateKeyReply>(Keys.GenerateAsync),
-        Deferred<GenerateKeyPairRequest, GenerateKeyPairReply>(Keys.GeneratePairAsync),
-        Deferred<GenerateUniqueKeyRequest, GenerateUniqueKeyReply>(Keys.GenerateUniqueAsync),
+        Deferred<GenerateKeyPairRequest, GenerateKeyPairReply>(Keys.GeneratePairAsync, request => IsRsa(request.Mechanism)),
+        Deferred<GenerateUniqueKeyRequest, GenerateUniqueKeyReply>(Keys.GenerateUniqueAsync, request => IsRsa(request.Mechanism)),
         Deferred<CancelCreationRequest, CancelCreationReply>(Objects.CancelCreationAsync),
         Immediate<DeriveSecretRequest, DeriveSecretReply>(Keys.DeriveSecret, (exchange, request) =>
             exchange.Awaits(request.BaseKey) || exchange.Computes(request.BaseKey)
@@ -136,15 +138,15 @@ internal static class Functions
         Deferred<FollowKmsRotationRequest, FollowKmsRotationReply>(KmsRotation.FollowAsync),
         Immediate<GetMetadataKeysRequest, GetMetadataKeysReply>(KmsRotation.GetKeys),
         Deferred<ReplaceKmsIdentityRequest, ReplaceKmsIdentityReply>(KmsRotation.ReplaceIdentityAsync),
-        Deferred<MakeKeyTokenRequest, MakeKeyTokenReply>(KeyTokens.MakeAsync),
+        Deferred<MakeKeyTokenRequest, MakeKeyTokenReply>(KeyTokens.MakeAsync, request => IsRsa(request.Spec)),
         Immediate<SealDataRequest, SealDataReply>(KeyTokens.Seal),
-        Deferred<SealKeyPairRequest, SealKeyPairReply>(KeyTokens.SealPairAsync),
+        Deferred<SealKeyPairRequest, SealKeyPairReply>(KeyTokens.SealPairAsync, request => IsRsa(request.Spec)),
         Immediate<OpenDataRequest, OpenDataReply>(KeyTokens.Open),
         Immediate<ResealDataRequest, ResealDataReply>(KeyTokens.Reseal),
         Immediate<UseKeyTokenRequest, UseKeyTokenReply>(KeyTokens.Use, (exchange, request) =>
             !request.Algorithm.StartsWith("HMAC", StringComparison.Ordinal) && exchange.Computes(request.Key)
         ),
-        Deferred<BeginKeyImportRequest, BeginKeyImportReply>(KeyTokens.BeginImportAsync),
+        Deferred<BeginKeyImportRequest, BeginKeyImportReply>(KeyTokens.BeginImportAsync, request => IsRsa(request.WrappingSpec)),
         Deferred<FinishKeyImportRequest, FinishKeyImportReply>(KeyTokens.FinishImportAsync),
         Immediate<RenewKeyTokensRequest, RenewKeyTokensReply>(KeyTokens.Renew),
         Deferred<ScheduleKeyEndRequest, ScheduleKeyEndReply>(KeyTokens.ScheduleEndAsync),
@@ -179,4 +181,8 @@ internal static class Functions
 
         return table;
     }
+
+    private static bool IsRsa(string spec) => spec.StartsWith("RSA_", StringComparison.Ordinal);
+
+    private static bool IsRsa(WireMechanism mechanism) => MechanismCatalog.Find(mechanism.Number) is RsaPkcsKeyPairGen;
 }

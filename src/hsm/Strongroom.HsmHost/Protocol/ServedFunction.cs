@@ -27,6 +27,9 @@ internal abstract class ServedFunction
     /// <exception cref="WireFormatException">The fields do not belong to this function.</exception>
     public virtual int ReplyBytes(Exchange request) => 0;
 
+    /// <summary>Whether the request generates an RSA key pair. The caller must start the exchange again before it serves the request.</summary>
+    public virtual bool GeneratesRsa(Exchange request) => false;
+
     /// <summary>Returns null if the reply is not kept. The caller must start the exchange again before it serves the request.</summary>
     public abstract Keeping? KeepingOf(Exchange exchange);
 
@@ -74,9 +77,12 @@ internal abstract class ServedFunction
         where TReply : IWireFields<TReply> => new RoomyFunction<TRequest, TReply>(handler, replyBytes);
 
     /// <summary>Creates a function that runs outside the reading loop and answers later.</summary>
-    public static ServedFunction Deferred<TRequest, TReply>(Func<Exchange, TRequest, CancellationToken, ValueTask<Outcome<TReply>>> handler)
+    public static ServedFunction Deferred<TRequest, TReply>(
+        Func<Exchange, TRequest, CancellationToken, ValueTask<Outcome<TReply>>> handler,
+        Func<TRequest, bool>? generatesRsa = null
+    )
         where TRequest : IWireRequest<TRequest, TReply>
-        where TReply : IWireFields<TReply> => new DeferredFunction<TRequest, TReply>(handler);
+        where TReply : IWireFields<TReply> => new DeferredFunction<TRequest, TReply>(handler, generatesRsa);
 
     // Handlers log after their work, so none may begin without space for its events.
     private EventRoom? ReserveRoom(Exchange exchange, int textBytes = 0) =>
@@ -159,7 +165,10 @@ internal abstract class ServedFunction
         public override int ReplyBytes(Exchange request) => replyBytes(request.Reader.Fields<TRequest>());
     }
 
-    private sealed class DeferredFunction<TRequest, TReply>(Func<Exchange, TRequest, CancellationToken, ValueTask<Outcome<TReply>>> handler) : ServedFunction
+    private sealed class DeferredFunction<TRequest, TReply>(
+        Func<Exchange, TRequest, CancellationToken, ValueTask<Outcome<TReply>>> handler,
+        Func<TRequest, bool>? generatesRsa
+    ) : ServedFunction
         where TRequest : IWireRequest<TRequest, TReply>
         where TReply : IWireFields<TReply>
     {
@@ -170,6 +179,8 @@ internal abstract class ServedFunction
         public override Keeping? KeepingOf(Exchange exchange) => _keeping?.Invoke(exchange, exchange.Reader.Fields<TRequest>());
 
         public override bool IsDeferred => true;
+
+        public override bool GeneratesRsa(Exchange request) => generatesRsa?.Invoke(request.Reader.Fields<TRequest>()) == true;
 
         public override async ValueTask ServeAsync(Exchange exchange, CancellationToken stopping)
         {

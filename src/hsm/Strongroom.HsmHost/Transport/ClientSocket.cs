@@ -81,16 +81,17 @@ internal sealed class ClientSocket : IDisposable
     }
 
     /// <summary>Waits until <see cref="Read"/> may find data. Returns false if nothing more is read.</summary>
-    public async ValueTask<bool> WaitAsync()
+    /// <inheritdoc cref="SocketWait.InputAsync" path="/param"/>
+    public async ValueTask<bool> WaitAsync(bool mayPoll = false)
     {
         Volatile.Write(ref _waitingSince, Environment.TickCount64);
         if (IsLocal)
         {
-            await _wait.InputAsync();
+            await _wait.InputAsync(mayPoll);
         }
         else if (!_tls.HasReadAhead)
         {
-            await (_tls.NeedsRoom ? _wait.RoomAsync() : _wait.InputAsync());
+            await (_tls.NeedsRoom ? _wait.RoomAsync() : _wait.InputAsync(mayPoll));
         }
         else if (!SocketThreads.MayStayWith(_wait))
         {

@@ -22,6 +22,9 @@ internal static class SocketThreads
     /// <summary>Whether the calling thread may stay with this socket. One thread must remain for all others.</summary>
     public static bool MayStayWith(SocketWait socket) => _served == socket && Volatile.Read(ref _free) > 0;
 
+    /// <summary>Whether each busy connection has a core for itself, and one for its client. The number of cores respects the quota of a container.</summary>
+    public static bool HasSpareCore => 2 * (Volatile.Read(ref _threads) - Volatile.Read(ref _free)) <= Environment.ProcessorCount;
+
     public static long Add(SocketWait socket)
     {
         if (Volatile.Read(ref _threads) == 0)

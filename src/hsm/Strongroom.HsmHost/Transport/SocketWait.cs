@@ -7,6 +7,7 @@ internal sealed class SocketWait : IDisposable
     private const int BusyMilliseconds = 10;
 
     private readonly long _id;
+    private readonly InputPolling _polling = new(TimeProvider.System, socket => Epoll.WaitFor(socket, Epoll.Readable, 0));
 
     // Guards the fields below.
     private readonly Lock _gate = new();
@@ -23,9 +24,10 @@ internal sealed class SocketWait : IDisposable
     public bool HasHungUp() => Epoll.WaitFor(_socket, Epoll.HungUp, 0);
 
     /// <summary>Blocks if the calling thread serves this socket and the input comes soon. Otherwise the caller continues on such a thread.</summary>
-    public Task InputAsync()
+    /// <param name="mayPoll">Whether the client has only one caller. Several callers need the core themselves.</param>
+    public Task InputAsync(bool mayPoll)
     {
-        if (SocketThreads.MayStayWith(this) && Epoll.WaitFor(_socket, Epoll.Readable, BusyMilliseconds))
+        if (SocketThreads.MayStayWith(this) && AwaitsInput(mayPoll))
         {
             return Task.CompletedTask;
         }
@@ -96,6 +98,9 @@ internal sealed class SocketWait : IDisposable
             _input = _room = null;
         }
     }
+
+    private bool AwaitsInput(bool mayPoll) =>
+        (mayPoll && SocketThreads.HasSpareCore && _polling.FindsInput(_socket)) || Epoll.WaitFor(_socket, Epoll.Readable, BusyMilliseconds);
 
     private Task Arm(TaskCompletionSource waiting)
     {

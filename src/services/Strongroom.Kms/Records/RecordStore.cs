@@ -1,4 +1,5 @@
 using Strongroom.Crypto;
+using Strongroom.Files;
 using Strongroom.Store;
 using Strongroom.Store.Anchors;
 using Strongroom.Store.Commits;
@@ -15,27 +16,20 @@ namespace Strongroom.Kms.Records;
 /// </summary>
 internal sealed class RecordStore : IAsyncDisposable
 {
-    private const long Fresh = 1000;
+    private static readonly TimeSpan Fresh = TimeSpan.FromSeconds(1);
 
-    // Calls wait for the records until these have been away this long, which is enough for etcd to elect a leader. Later calls get only a brief attempt.
-    private const long MaxWait = 2000,
-        BriefWait = 250;
+    // Enough for etcd to elect a leader.
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
+    private readonly Freshness _freshness;
     private readonly ClusterKeys _keys;
     private readonly SealedStore _store;
 
     // There are enough turns that changes of different subjects seldom wait for each other.
     private readonly SemaphoreSlim[] _turns = [.. Enumerable.Range(0, 64).Select(_ => new SemaphoreSlim(1, 1))];
 
-    // The time when the newest applied reading began, from Environment.TickCount64.
-    private long _readAt = Environment.TickCount64;
-    private int _isReading;
-
-    // When the first call began to wait for a reading that has not arrived since; 0 if there is none.
-    private long _waitingSince;
-
     private RecordStore(ClusterKeys keys, SealedStore store, KmsState state, bool isShared) =>
-        (_keys, _store, State, IsShared) = (keys, store, state, isShared);
+        (_keys, _store, _freshness, State, IsShared) = (keys, store, new(store, BootClock.System), state, isShared);
 
     public KmsState State { get; }
 
@@ -142,31 +136,16 @@ internal sealed class RecordStore : IAsyncDisposable
     /// <exception cref="AwsException">The records can't be read now.</exception>
     public async ValueTask FollowAsync()
     {
-        var age = Environment.TickCount64 - Volatile.Read(ref _readAt);
-        if (!IsShared || age < Fresh / 2)
-        {
-            return;
-        }
-
-        if (age < Fresh)
-        {
-            if (Interlocked.Exchange(ref _isReading, 1) == 0)
-            {
-                _ = ReadBesideAsync();
-            }
-
-            return;
-        }
-
-        var now = Environment.TickCount64;
-        var waited = Interlocked.CompareExchange(ref _waitingSince, now, 0) is not 0 and var since ? now - since : 0;
         try
         {
-            await LookAsync().WaitAsync(TimeSpan.FromMilliseconds(Math.Max(MaxWait - waited, BriefWait)));
+            if (IsShared && !_freshness.IsWithin(Fresh) && !await _freshness.TryReadAsync(Fresh, Patience, CancellationToken.None))
+            {
+                throw KmsErrors.Unavailable("the store in etcd does not answer");
+            }
         }
-        catch (TimeoutException)
+        catch (StoreException away)
         {
-            throw KmsErrors.Unavailable("the store in etcd does not answer");
+            throw KmsErrors.Unavailable(away.Message);
         }
     }
 
@@ -176,10 +155,7 @@ internal sealed class RecordStore : IAsyncDisposable
     {
         try
         {
-            var began = Environment.TickCount64;
-            await _store.LookAsync();
-            Volatile.Write(ref _readAt, Math.Max(began, Volatile.Read(ref _readAt)));
-            Volatile.Write(ref _waitingSince, 0);
+            await _freshness.ReadAsync();
         }
         catch (StoreException away)
         {
@@ -247,20 +223,6 @@ internal sealed class RecordStore : IAsyncDisposable
         catch (AwsException refusal)
         {
             return Proposal.Refuse<(T, AwsException?)>((default!, refusal));
-        }
-    }
-
-    // Failures are ignored here. When the state is too old, each call reads the records itself and gets the error.
-    private async Task ReadBesideAsync()
-    {
-        try
-        {
-            await LookAsync();
-        }
-        catch (AwsException) { }
-        finally
-        {
-            Volatile.Write(ref _isReading, 0);
         }
     }
 }

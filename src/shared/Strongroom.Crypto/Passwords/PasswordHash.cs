@@ -67,7 +67,11 @@ public static class PasswordHash
         await Turns.WaitAsync(cancel).ConfigureAwait(false);
         try
         {
-            return await Task.Run(() => PasswordDerivation.Derive(password.Span, parameters, length), CancellationToken.None).ConfigureAwait(false);
+            // On the pool's threads, two hashes would delay all other requests on a machine with two cores.
+            const TaskCreationOptions OwnThread = TaskCreationOptions.LongRunning | TaskCreationOptions.RunContinuationsAsynchronously;
+            return await Task
+                .Factory.StartNew(() => PasswordDerivation.Derive(password.Span, parameters, length), CancellationToken.None, OwnThread, TaskScheduler.Default)
+                .ConfigureAwait(false);
         }
         finally
         {

@@ -33,6 +33,7 @@ public sealed class EtcdAdministrator(string ca, string certificate, string key)
             return new(status.Header.MemberId, status.Leader, status.IsLearner, status.RaftAppliedIndex, status.DbSize, status.DbSizeInUse)
             {
                 Revision = status.Header.Revision,
+                Term = status.RaftTerm,
                 KnowsDamage = status.Errors.Any(error => error.Contains("CORRUPT", StringComparison.Ordinal)),
                 Version = Version.TryParse(status.Version.Split('-')[0], out var version) ? version : null,
             };

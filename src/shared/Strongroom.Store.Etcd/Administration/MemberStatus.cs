@@ -10,6 +10,9 @@ public sealed record MemberStatus(ulong Id, ulong Leader, bool IsLearner, ulong 
     /// <summary>The revision of its database. It is the same at all members that have applied the same entries.</summary>
     public long Revision { get; init; }
 
+    /// <summary>Each election raises it by one.</summary>
+    public ulong Term { get; init; }
+
     /// <summary>The version of etcd that it runs. Null if it reports none.</summary>
     public Version? Version { get; init; }
 

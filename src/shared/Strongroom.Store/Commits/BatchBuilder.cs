@@ -13,7 +13,10 @@ internal sealed class BatchBuilder(VerifiedStore state) : ISealedView
     private readonly HashSet<string> _asked = new(StringComparer.Ordinal);
     private int _bytes;
 
-    public HeadPosition Position => state.Current.Position;
+    /// <summary>The head on which the changes are evaluated.</summary>
+    public VerifiedHead Before { get; } = state.Current;
+
+    public HeadPosition Position => Before.Position;
 
     /// <summary>The changes that the batch writes.</summary>
     public List<Change> Changes { get; } = new(StoreLimits.Operations);

@@ -5,7 +5,7 @@ namespace Strongroom.Store.Commits;
 /// <summary>
 /// Makes all changes to a cluster's store. It evaluates changes, encrypts and commits them in batches, and answers a change when its batch
 /// is durable and recorded in the anchor. All of this runs on one thread of its own, because SQLite and fdatasync block. That thread also
-/// applies the commits of other HSMs.
+/// records the commits that <see cref="Follower"/> has applied in the anchor.
 /// </summary>
 public sealed class Committer : IAsyncDisposable
 {
@@ -18,7 +18,6 @@ public sealed class Committer : IAsyncDisposable
     // After this many commits in a row without an answer, the callers are told that the outcome is unknown.
     private const int MaxUnknown = 50;
     private static readonly TimeSpan UnknownPause = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan AwayPause = TimeSpan.FromMilliseconds(200);
 
     private readonly IStore _store;
     private readonly RecordVault _vault;
@@ -27,12 +26,11 @@ public sealed class Committer : IAsyncDisposable
     private readonly VerifiedStore _state;
     private readonly CommitQueue _queue;
     private readonly UnansweredCommits _unanswered = new();
-    private readonly LookRequests _looks = new();
+    private readonly SharedRequests _anchorings = new();
     private readonly SemaphoreSlim _wake = new(0);
     private readonly CancellationTokenSource _stop = new();
     private readonly TaskCompletionSource<StoreException> _stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Thread _thread;
-    private Task _pump = Task.CompletedTask;
     private int _disposed;
 
     internal Committer(IStore store, RecordVault vault, Anchor anchor, IRecordConsumer consumer, VerifiedStore state)
@@ -40,7 +38,8 @@ public sealed class Committer : IAsyncDisposable
         (_store, _vault, _anchor, _consumer, _state) = (store, vault, anchor, consumer, state);
         _queue = new CommitQueue(_stopped.Task);
         state.Seen = head => AnswerLate(head.Head.Commit, head.Position);
-        state.Skipped = GiveUpUnanswered;
+        state.Skipped = () => _unanswered.Skip(state.Current.Position);
+        Follower = new(state, _stopped.Task, () => _wake.Release(), Stop, _stop.Token);
         _thread = new(Run) { IsBackground = true, Name = "committer" };
     }
 
@@ -65,23 +64,20 @@ public sealed class Committer : IAsyncDisposable
 
     internal Task<StoreException> Stopped => _stopped.Task;
 
+    internal Follower Follower { get; }
+
     internal void Start()
     {
         _thread.Start();
-        _pump = Task.Run(PumpAsync);
+        Follower.Start();
     }
 
-    /// <summary>Applies all commits that any HSM made before this call.</summary>
+    /// <summary>Applies all commits that any HSM made before this call, and records them in the anchor.</summary>
     /// <exception cref="StoreException">The store can't be read now, or has stopped.</exception>
     public async Task LookAsync()
     {
-        var look = _looks.Ask();
-        _wake.Release();
-        if (await Task.WhenAny(look, Stopped) == Stopped)
-        {
-            throw new StoreStoppedException(await Stopped);
-        }
-        await look;
+        await Follower.ReadAsync();
+        await _anchorings.AskAsync(_wake, Stopped);
     }
 
     /// <summary>Refuses new changes and finishes those that have started. The store calls this when it closes.</summary>
@@ -93,7 +89,7 @@ public sealed class Committer : IAsyncDisposable
         }
         Stop(new StoreException("it was closed"));
         await _stop.CancelAsync();
-        await _pump;
+        await Follower.DisposeAsync();
         _thread.Join();
         _stop.Dispose();
         _wake.Dispose();
@@ -109,11 +105,11 @@ public sealed class Committer : IAsyncDisposable
                 _wake.Wait(_stop.Token);
                 try
                 {
-                    Look();
+                    AdvanceAnchor();
                     while (!Stopped.IsCompleted && !_queue.IsEmpty)
                     {
                         CommitBatch();
-                        Look();
+                        AdvanceAnchor();
                     }
                 }
                 catch (StoreException passing) when (!passing.Fatal)
@@ -140,67 +136,43 @@ public sealed class Committer : IAsyncDisposable
         _queue.TakeAll().ForEach(pending => pending.Refuse(stopped));
     }
 
-    private void Look()
+    private void AdvanceAnchor()
     {
-        if (_looks.TryBegin() is not { } look)
-        {
-            return;
-        }
-        try
-        {
-            Wait(_state.CatchUpAsync(_stop.Token));
-            _state.AdvanceAnchor();
-            look.SetResult();
-        }
-        catch (StoreException passing) when (!passing.Fatal)
-        {
-            // The store does not answer for now. Callers of LookAsync get the error. Waiting changes are tried anyway.
-            look.SetException(passing);
-        }
+        var asked = _anchorings.TryBegin();
+        _state.AdvanceAnchor();
+        asked?.SetResult();
     }
 
     private void CommitBatch()
     {
-        var turn = Wait(_store.TakeTurnAsync(_stop.Token));
+        var turn = Blocking.Wait(_store.TakeTurnAsync(_stop.Token));
         try
         {
             if (turn.OthersWrote)
             {
-                Wait(_state.CatchUpAsync(_stop.Token));
+                Blocking.Wait(Follower.ReadAsync());
             }
-            for (var unknown = 0; ; unknown++)
+            for (var unknown = 0; TryCommit(turn) is { } failed; unknown++)
             {
-                var batch = _queue.TakeBatch(_state);
-                if (batch.Members.Count == 0)
+                _queue.PutBack(failed.Batch.Members); // before reading the store, which may fail
+                if (failed.Status == CommitStatus.Conflict)
                 {
-                    return;
+                    unknown = 0;
+                    CatchUpAfterConflict(failed.Batch);
+                    continue;
                 }
-                var status = TryCommit(turn, batch);
-                if (status == CommitStatus.Committed)
+
+                Thread.Sleep(unknown == 0 ? TimeSpan.Zero : UnknownPause);
+                Blocking.Wait(Follower.ReadAsync());
+                if (unknown >= MaxUnknown)
                 {
-                    return;
-                }
-                _queue.PutBack(batch.Members); // before reading the store, which may fail
-                switch (status)
-                {
-                    case CommitStatus.Conflict:
-                        unknown = 0;
-                        CatchUpAfterConflict(batch);
-                        break;
-                    default:
-                        Thread.Sleep(unknown == 0 ? TimeSpan.Zero : UnknownPause);
-                        Wait(_state.CatchUpAsync(_stop.Token));
-                        if (unknown >= MaxUnknown)
-                        {
-                            GiveUpUnanswered();
-                        }
-                        break;
+                    GiveUpUnanswered();
                 }
             }
         }
         finally
         {
-            Wait(turn.DisposeAsync());
+            Blocking.Wait(turn.DisposeAsync());
         }
     }
 
@@ -208,65 +180,86 @@ public sealed class Committer : IAsyncDisposable
     // head, which HSMs never do.
     private void CatchUpAfterConflict(BatchBuilder batch)
     {
-        var before = _state.Current;
-        Wait(_state.CatchUpAsync(_stop.Token));
-        if (_state.Current == before && _unanswered.IsEmpty)
+        Blocking.Wait(Follower.ReadAsync());
+        lock (_state.Gate)
         {
-            throw new StoreDamagedException(
-                "the store",
-                $"the head is still at {before.Position}, but the head or one of {string.Join(", ", batch.Changes.Select(change => $"'{change.Path}'"))} was changed without a new head. Or the store was replaced with an older copy"
-            );
+            if (_state.Current == batch.Before && _unanswered.IsEmpty)
+            {
+                throw new StoreDamagedException(
+                    "the store",
+                    $"the head is still at {batch.Position}, but the head or one of {string.Join(", ", batch.Changes.Select(change => $"'{change.Path}'"))} was changed without a new head. Or the store was replaced with an older copy"
+                );
+            }
         }
     }
 
-    private CommitStatus TryCommit(IStoreTurn turn, BatchBuilder builder)
+    // Returns the batch if it must be tried again.
+    private (BatchBuilder Batch, CommitStatus Status)? TryCommit(IStoreTurn turn)
     {
-        var id = CommitId.Draw();
+        BatchBuilder? builder = null;
         try
         {
-            var batch = SealedBatch.Seal(builder.Changes, _state, _vault, _consumer, id);
-            Fault.Point("committer.before-commit");
-            var outcome = Wait(turn.CommitAsync(batch.Transaction, _stop.Token));
-            switch (outcome.Status)
+            SealedBatch batch;
+            lock (_state.Gate)
             {
-                case CommitStatus.Committed:
-                    Fault.Point("committer.before-anchor");
-                    _anchor.Advance(new(batch.Head.Position, batch.HeadHash, batch.Head.Lineage.Term));
-                    Fault.Point("committer.after-anchor");
-                    _state.ApplyOwn(batch, outcome.Revision);
-                    builder.Members.ForEach(member => member.Answer(ChangeStatus.Committed, batch.Head.Position));
-                    _unanswered.Clear(); // Earlier attempts compared a head that is now overwritten, so they can't succeed any more.
-                    break;
-                case CommitStatus.Unknown:
-                    _unanswered.Add(id, builder.Members);
-                    break;
+                builder = _queue.TakeBatch(_state);
+                if (builder.Members.Count == 0)
+                {
+                    return null;
+                }
+
+                batch = SealedBatch.Seal(builder.Changes, _state, _vault, _consumer, CommitId.Draw());
+                _unanswered.Send(batch.Head.Commit);
             }
-            return outcome.Status;
+
+            Fault.Point("committer.before-commit");
+            var outcome = Blocking.Wait(turn.CommitAsync(batch.Transaction, _stop.Token));
+            lock (_state.Gate)
+            {
+                if (!_unanswered.Settle(outcome.Status, builder.Members, _state.Current.Position))
+                {
+                    return (builder, outcome.Status);
+                }
+            }
+
+            Finish(batch, builder.Members, outcome.Status == CommitStatus.Committed ? outcome.Revision : null);
         }
-        catch (StoreFullException) when (builder.Members.Count > 1)
+        catch (StoreFullException) when (builder?.Members.Count > 1)
         {
             // Some changes need no additional space, for example logins. They must not be refused because a new key in the same batch needs
             // space.
             _queue.PutBackSingly(builder.Members);
-            return CommitStatus.Committed;
         }
-        catch (StoreException refusal) when (!refusal.Fatal)
+        catch (StoreException refusal) when (!refusal.Fatal && builder is not null)
         {
             GiveUpUnanswered(); // an earlier attempt may still succeed
             builder.Members.ForEach(member => member.Refuse(refusal));
-            return CommitStatus.Committed; // the batch is finished: all its callers have an answer
         }
-        catch (Exception)
+        catch (Exception) when (builder is not null)
         {
             _queue.PutBack(builder.Members); // so that they are refused with the cause that stops the store
             throw;
         }
+
+        return null;
     }
 
-    // The commit succeeded after all. Its callers get their answer.
+    private void Finish(SealedBatch batch, List<PendingChange> members, Revision? revision)
+    {
+        Fault.Point("committer.before-anchor");
+        _anchor.Advance(new(batch.Head.Position, batch.HeadHash, batch.Head.Lineage.Term));
+        Fault.Point("committer.after-anchor");
+        lock (_state.Gate)
+        {
+            _state.ApplyOwn(batch, revision);
+            members.ForEach(member => member.Answer(ChangeStatus.Committed, batch.Head.Position));
+        }
+    }
+
+    // Runs on the follower's thread. If the commit is one that the store has not answered, its callers get their answer.
     private void AnswerLate(CommitId id, HeadPosition position)
     {
-        if (_unanswered.Contains(id))
+        if (_unanswered.See(id))
         {
             _state.IsAccepting = false;
             _state.AdvanceAnchor();
@@ -274,55 +267,20 @@ public sealed class Committer : IAsyncDisposable
         }
     }
 
-    private void GiveUpUnanswered() => _unanswered.GiveUp(_state.Current.Position);
-
-    // Reads the store when it reports commits of other HSMs. If the store does not answer, waits and tries again.
-    private async Task PumpAsync()
+    private void GiveUpUnanswered()
     {
-        try
+        lock (_state.Gate)
         {
-            while (!Stopped.IsCompleted)
-            {
-                try
-                {
-                    await _state.Watch.WaitAsync(_stop.Token);
-                    await LookAsync();
-                }
-                catch (StoreException passing) when (!passing.Fatal)
-                {
-                    await Task.Delay(AwayPause, _stop.Token);
-                }
-            }
+            _unanswered.GiveUp(_state.Current.Position);
         }
-        catch (StoreStoppedException) { }
-        catch (OperationCanceledException) { }
-        catch (StoreException cause)
-        {
-            Stop(cause);
-            _wake.Release();
-        }
-#pragma warning disable CA1031 // If this loop ended without notice, the HSM would miss the commits of other HSMs.
-        catch (Exception fault)
-        {
-            Stop(new StoreException($"following other HSMs' commits failed: {fault.Message}", fault));
-            _wake.Release();
-        }
-#pragma warning restore CA1031
     }
 
     private void Stop(StoreException cause)
     {
-        _stopped.TrySetResult(cause);
-        _queue.Close();
-    }
-
-    private static void Wait(ValueTask task)
-    {
-        if (!task.IsCompletedSuccessfully)
+        if (_stopped.TrySetResult(cause))
         {
-            task.AsTask().GetAwaiter().GetResult();
+            _queue.Close();
+            _wake.Release();
         }
     }
-
-    private static T Wait<T>(ValueTask<T> task) => task.IsCompletedSuccessfully ? task.Result : task.AsTask().GetAwaiter().GetResult();
 }

@@ -1,17 +1,55 @@
 namespace Strongroom.Store.Commits;
 
 /// <summary>
-/// Commits that the store has not answered. They may still succeed; then they are found by their id. Used only by the committer's thread.
+/// Commits that the store has not answered. They may still succeed; then they are found by their id. <see cref="VerifiedStore.Gate"/> guards this.
 /// </summary>
 internal sealed class UnansweredCommits
 {
     private readonly Dictionary<CommitId, List<PendingChange>> _commits = [];
 
+    // The commit whose answer the committer awaits. The follower can find it first, or skip it in a full scan.
+    private CommitId? _sent;
+    private bool _isSentSeen;
+    private bool _maySentBeSkipped;
+
     public bool IsEmpty => _commits.Count == 0;
 
-    public void Add(CommitId id, List<PendingChange> members) => _commits[id] = members;
+    public void Send(CommitId id) => (_sent, _isSentSeen, _maySentBeSkipped) = (id, false, false);
 
-    public bool Contains(CommitId id) => _commits.ContainsKey(id);
+    /// <summary>Takes the store's answer to the commit that was sent last. Returns whether that commit has succeeded.</summary>
+    public bool Settle(CommitStatus status, List<PendingChange> members, HeadPosition position)
+    {
+        if (status == CommitStatus.Committed || _isSentSeen)
+        {
+            _commits.Clear(); // Earlier attempts compared a head that is now overwritten, so they can't succeed any more.
+            return true;
+        }
+
+        if (status == CommitStatus.Unknown)
+        {
+            _commits[_sent!.Value] = members;
+            if (_maySentBeSkipped)
+            {
+                GiveUp(position);
+            }
+        }
+
+        return false;
+    }
+
+    /// <summary>Notes a commit that the follower has applied. Returns whether callers still wait for it.</summary>
+    public bool See(CommitId id)
+    {
+        _isSentSeen |= id == _sent;
+        return _commits.ContainsKey(id);
+    }
+
+    /// <summary>Notes a full scan, after which commits can't be found by their id.</summary>
+    public void Skip(HeadPosition position)
+    {
+        _maySentBeSkipped = true;
+        GiveUp(position);
+    }
 
     /// <summary>Answers the callers of a commit that has succeeded after all.</summary>
     public void Answer(CommitId id, HeadPosition position)
@@ -31,9 +69,4 @@ internal sealed class UnansweredCommits
         }
         _commits.Clear();
     }
-
-    /// <summary>
-    /// Removes all commits, because they can't succeed any more. Their changes were committed with a later batch, or are still waiting.
-    /// </summary>
-    public void Clear() => _commits.Clear();
 }

@@ -7,8 +7,7 @@ namespace Strongroom.Store.Commits;
 /// <summary>
 /// The part of the store's history that this HSM has verified. It advances by the HSM's own commits, by other HSMs' commits that the watch
 /// reports, and by a full scan if the history is too short. Each change is passed to the consumer.
-/// Only one thread at a time may use this class, except for <see cref="Current"/>: first the thread that opens the store, then the
-/// committer's.
+/// After the store is opened, the follower's thread calls <see cref="CatchUp"/>. The committer's thread holds <see cref="Gate"/> for everything else.
 /// </summary>
 internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anchor, IRecordConsumer consumer)
 {
@@ -18,12 +17,18 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
     private List<RecordChange> _differences = [];
 
     private RecordIndex _index = new();
-    private IStoreWatch? _watch;
+    private volatile IStoreWatch? _watch;
 
-    // Written by that thread, read by every thread.
+    // The follower may have taken this HSM's newest commit from the watch before the committer has applied it.
+    private Revision _ownRevision;
+
+    // Written under the gate, read by every thread.
     private volatile VerifiedHead? _current;
     private volatile StrongBox<HeadPosition>? _shown;
     private volatile KeyValuePair<ulong, int>[] _epochs = [];
+
+    /// <summary>Guards the index and the consumer. Nobody holds it during a commit, a sync or an ordinary read.</summary>
+    public Lock Gate { get; } = new();
 
     public VerifiedHead Current => _current ?? throw new InvalidOperationException("The store has not been scanned yet.");
 
@@ -114,38 +119,50 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
     }
 
     /// <summary>Applies all commits that exist now.</summary>
-    public async ValueTask CatchUpAsync(CancellationToken cancel)
+    public void CatchUp(CancellationToken cancel)
     {
         while (true)
         {
-            var news = await Watch.CatchUpAsync(cancel);
+            var news = Blocking.Wait(Watch.CatchUpAsync(cancel));
             if (news.Changes is null)
             {
-                await ScanAgainAsync(cancel);
+                lock (Gate)
+                {
+                    Blocking.Wait(ScanAgainAsync(cancel));
+                }
+
+                continue;
             }
-            else if (news.Changes.Count == 0)
+
+            foreach (var commit in news.Changes.GroupBy(change => change.Revision))
+            {
+                lock (Gate)
+                {
+                    if (commit.Key > _ownRevision)
+                    {
+                        ApplyForeign(commit, commit.Key);
+                    }
+                }
+            }
+
+            if (news.IsLast || news.Changes.Count == 0)
             {
                 return;
-            }
-            else
-            {
-                for (int start = 0, end; start < news.Changes.Count; start = end)
-                {
-                    var revision = news.Changes[start].Revision;
-                    for (end = start + 1; end < news.Changes.Count && news.Changes[end].Revision == revision; end++) { }
-                    ApplyForeign(news.Changes.Skip(start).Take(end - start), revision);
-                }
-                if (news.IsLast)
-                {
-                    return;
-                }
             }
         }
     }
 
-    /// <summary>Applies a commit of this HSM. It must be durable and recorded in the anchor.</summary>
-    public void ApplyOwn(SealedBatch batch, Revision revision)
+    /// <summary>Applies a commit of this HSM, unless the follower has. It must be durable and recorded in the anchor.</summary>
+    /// <param name="revision">Null if only the follower has seen that the commit has succeeded.</param>
+    public void ApplyOwn(SealedBatch batch, Revision? revision)
     {
+        OwnCommits++;
+        IsAccepting = false;
+        if (revision is not { } at || Current.Position >= batch.Head.Position)
+        {
+            return;
+        }
+
         foreach (var record in batch.Records)
         {
             if (record.Change.Content is null)
@@ -154,14 +171,13 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
             }
             else
             {
-                _index.Put(record.Change.Path, new(revision, record.Change.Version, record.Tag, record.Change.Epoch));
+                _index.Put(record.Change.Path, new(at, record.Change.Version, record.Tag, record.Change.Epoch));
             }
         }
-        Watch.Advance(revision);
+        _ownRevision = at;
+        Watch.Advance(at);
         Show([.. batch.Records.Select(record => record.Change)], batch.Head.Position);
-        Reach(new(batch.Head, batch.HeadHash, revision));
-        OwnCommits++;
-        IsAccepting = false;
+        Reach(new(batch.Head, batch.HeadHash, at));
     }
 
     // A commit of another HSM is verified like everything in the store. Each record must be authentic, the head must follow the current
@@ -235,7 +251,7 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
         }
         await Watch.DisposeAsync();
         _index = scan.Index;
-        _watch = store.Watch("", scan.At);
+        (_watch, _ownRevision) = (store.Watch("", scan.At), Revision.None);
         Show(_differences, scan.Head.Position);
         _differences = [];
         Reach(scan.Head);

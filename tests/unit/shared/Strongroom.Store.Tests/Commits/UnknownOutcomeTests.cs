@@ -66,6 +66,7 @@ public sealed class UnknownOutcomeTests : IAsyncLifetime
     public async Task Outcome_is_unknown_when_the_history_was_compacted_before_the_commit_was_found()
     {
         var times = 0;
+        _shared.Pause(); // Otherwise a read may find the commit first.
         _shared.NoAnswer = _ => times++ == 0 ? true : null;
         _shared.AfterCommit = () => _memory.CompactAsync(new(1000), CancellationToken.None).AsTask().Wait(Cancel);
         var result = await AppendAsync();
@@ -80,6 +81,7 @@ public sealed class UnknownOutcomeTests : IAsyncLifetime
     {
         // Each second change is sent while the committer may still be answering the callers of the failed commit.
         const int Rounds = 100;
+        _shared.Pause();
         for (var round = 0; round < Rounds; round++)
         {
             _shared.NoAnswer = _ =>

@@ -1,0 +1,50 @@
+namespace Strongroom.HsmHost.Transport;
+
+/// <summary>
+/// Polls a socket for a moment before its thread sleeps. A near program that calls in a loop sends its next request sooner than an idle core wakes up.
+/// The rules are those of the library's polling.h: polling becomes rare if it finds nothing, and rests if something else needs the core.
+/// </summary>
+internal sealed class InputPolling(TimeProvider time, Predicate<int> hasInput)
+{
+    private const int MaxMisses = 10,
+        RestFactor = 100;
+
+    private static readonly TimeSpan Limit = TimeSpan.FromMicroseconds(40),
+        LostCore = TimeSpan.FromMilliseconds(1);
+
+    private int _misses;
+    private int _waitsToSkip;
+    private long _restsUntil;
+
+    public bool FindsInput(int socket)
+    {
+        if (_waitsToSkip > 0)
+        {
+            _waitsToSkip--;
+            return false;
+        }
+
+        var began = time.GetTimestamp();
+        if (began < _restsUntil)
+        {
+            return false;
+        }
+
+        bool isFound;
+        long now;
+        do
+        {
+            isFound = hasInput(socket);
+            now = time.GetTimestamp();
+        } while (!isFound && time.GetElapsedTime(began, now) < Limit);
+
+        if (time.GetElapsedTime(began, now) >= LostCore)
+        {
+            _restsUntil = now + ((now - began) * RestFactor);
+        }
+
+        _misses = isFound ? 0 : Math.Min(_misses + 1, MaxMisses);
+        _waitsToSkip = (1 << _misses) - 1;
+        return isFound;
+    }
+}

@@ -1,0 +1,107 @@
+namespace Strongroom.Store.Commits;
+
+/// <summary>
+/// Reads and applies the commits of other HSMs. It has a thread of its own, so a read never waits for this HSM's commits or for its disk.
+/// </summary>
+/// <param name="applied">Called after a read has found new commits.</param>
+/// <param name="fail">Called with the cause for which the store must stop.</param>
+internal sealed class Follower(VerifiedStore state, Task<StoreException> stopped, Action applied, Action<StoreException> fail, CancellationToken stop)
+    : IAsyncDisposable
+{
+    private static readonly TimeSpan AwayPause = TimeSpan.FromMilliseconds(200);
+
+    private readonly SharedRequests _reads = new();
+    private readonly SemaphoreSlim _wake = new(0);
+    private Task _running = Task.CompletedTask;
+
+    /// <summary>Is called when a read begins. Its result is called if the read succeeds.</summary>
+    public Func<Action> Reading { get; set; } = () => () => { };
+
+    public void Start() =>
+        _running = Task.WhenAll(
+            Task.Factory.StartNew(Run, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default),
+            Task.Run(WatchAsync, CancellationToken.None)
+        );
+
+    /// <summary>Applies all commits that any HSM made before this call. They are not in the anchor yet.</summary>
+    /// <exception cref="StoreException">The store can't be read now, or has stopped.</exception>
+    public Task ReadAsync() => _reads.AskAsync(_wake, stopped);
+
+    /// <summary>The token must be cancelled first.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await _running;
+        _wake.Dispose();
+    }
+
+    private void Run()
+    {
+        try
+        {
+            while (!stopped.IsCompleted)
+            {
+                _wake.Wait(stop);
+                if (_reads.TryBegin() is { } read)
+                {
+                    Read(read);
+                }
+            }
+        }
+#pragma warning disable CA1031 // If this loop ended without notice, the HSM would miss the commits of other HSMs.
+        catch (Exception fault)
+#pragma warning restore CA1031
+        {
+            Fail(fault);
+        }
+    }
+
+    private void Read(TaskCompletionSource read)
+    {
+        var before = state.Current;
+        try
+        {
+            var succeeded = Reading();
+            state.CatchUp(stop);
+            succeeded();
+            read.SetResult();
+        }
+        catch (StoreException passing) when (!passing.Fatal)
+        {
+            read.SetException(passing);
+        }
+
+        if (!ReferenceEquals(state.Current, before))
+        {
+            applied();
+        }
+    }
+
+    // Reads the store when it reports commits of other HSMs. If the store does not answer, waits and tries again.
+    private async Task WatchAsync()
+    {
+        try
+        {
+            while (!stopped.IsCompleted)
+            {
+                try
+                {
+                    await state.Watch.WaitAsync(stop);
+                    await ReadAsync();
+                }
+                catch (StoreException passing) when (!passing.Fatal)
+                {
+                    await Task.Delay(AwayPause, stop);
+                }
+            }
+        }
+#pragma warning disable CA1031 // As in Run.
+        catch (Exception fault)
+#pragma warning restore CA1031
+        {
+            Fail(fault);
+        }
+    }
+
+    // The store keeps its first cause, so errors that only follow from its stop change nothing.
+    private void Fail(Exception fault) => fail(fault as StoreException ?? new StoreException($"following other HSMs' commits failed: {fault.Message}", fault));
+}

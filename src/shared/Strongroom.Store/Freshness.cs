@@ -1,0 +1,138 @@
+using Strongroom.Files;
+using Strongroom.Store.Commits;
+
+namespace Strongroom.Store;
+
+/// <summary>
+/// Keeps a server that shares a store from answering from outdated data. It may answer only if it has applied a read that began less than a limit ago. The
+/// clock also counts time in which the process was stopped. So a revocation takes effect everywhere within the limit. An idle server does not read the
+/// store. A busy one reads it before the time is over, so that no call has to wait.
+/// </summary>
+public sealed class Freshness
+{
+    // Callers are sent to another server after this time. A distant store gets longer.
+    private static readonly TimeSpan MinWait = TimeSpan.FromMilliseconds(250),
+        MaxWait = TimeSpan.FromSeconds(2);
+
+    // If a read takes this long, the server also reads between rare calls.
+    private static readonly TimeSpan DistantRead = TimeSpan.FromMilliseconds(20),
+        IdleAfter = TimeSpan.FromSeconds(10);
+
+    private readonly Follower _follower;
+    private readonly BootClock _clock;
+
+    // All times are in ticks since boot. Any thread writes them.
+    private long _readAt;
+    private long _readTakes;
+    private long _askedAt;
+    private long _waitingSince; // 0 unless a caller has begun to wait since the last read
+    private int _isReading;
+
+    /// <param name="store">It must have been opened just now. It can have only one such object.</param>
+    public Freshness(SealedStore store, BootClock clock)
+    {
+        (_follower, _clock, _readAt) = (store.Committer.Follower, clock, clock.Now.Ticks);
+        _follower.Reading = BeginRead;
+    }
+
+    /// <summary>The time since the newest applied read began.</summary>
+    public TimeSpan Age => _clock.Now - new TimeSpan(Volatile.Read(ref _readAt));
+
+    private TimeSpan ReadTakes => new(Volatile.Read(ref _readTakes));
+
+    /// <summary>Whether a call may be answered at once.</summary>
+    public bool IsWithin(TimeSpan limit)
+    {
+        var age = Age;
+        if (ReadTakes > DistantRead)
+        {
+            Volatile.Write(ref _askedAt, _clock.Now.Ticks);
+        }
+
+        if (age > RenewalAge(limit) && age < limit)
+        {
+            ReadBeside(limit);
+        }
+
+        return age < limit;
+    }
+
+    /// <summary>Applies all commits that any server made before this call, unless that takes too long.</summary>
+    /// <param name="patience">How long the store may be away before callers get only a brief attempt. It is longer on an overloaded machine.</param>
+    /// <returns>False if the store has not answered in time.</returns>
+    /// <exception cref="StoreException">The store can't be read now, or has stopped.</exception>
+    public async ValueTask<bool> TryReadAsync(TimeSpan limit, TimeSpan patience, CancellationToken cancel)
+    {
+        var now = _clock.Now.Ticks;
+        var since = Interlocked.CompareExchange(ref _waitingSince, now, 0);
+        var left = patience - new TimeSpan(since == 0 ? 0 : now - since);
+
+        // A caller waits for the read that has begun, and then for its own.
+        var brief = new TimeSpan(Math.Clamp(4 * ReadTakes.Ticks, MinWait.Ticks, MaxWait.Ticks));
+        using var deadline = left > brief ? new AnswerDeadline(left, cancel) : null;
+        try
+        {
+            await (deadline is null ? ReadAsync().WaitAsync(brief, cancel) : ReadAsync().WaitAsync(deadline.Token));
+        }
+        catch (Exception late) when (late is TimeoutException or OperationCanceledException && !cancel.IsCancellationRequested)
+        {
+            return false;
+        }
+
+        if (ReadTakes > DistantRead)
+        {
+            ReadBeside(limit);
+        }
+
+        return true;
+    }
+
+    /// <inheritdoc cref="Follower.ReadAsync"/>
+    public Task ReadAsync() => _follower.ReadAsync();
+
+    // Every read counts, and from its own start. With a distant store, the time in which a caller waits for that start would use up the limit.
+    private Action BeginRead()
+    {
+        var began = _clock.Now.Ticks;
+        return () =>
+        {
+            Volatile.Write(ref _readAt, began);
+            Volatile.Write(ref _waitingSince, 0);
+
+            // One long read, such as that during an election, must not count fully.
+            var took = Math.Min(_clock.Now.Ticks - began, MaxWait.Ticks / 4);
+            Volatile.Write(ref _readTakes, ((3 * ReadTakes.Ticks) + took) / 4);
+        };
+    }
+
+    private TimeSpan RenewalAge(TimeSpan limit) => new(Math.Max(limit.Ticks / 4, (limit.Ticks / 2) - ReadTakes.Ticks));
+
+    private void ReadBeside(TimeSpan limit)
+    {
+        if (Interlocked.Exchange(ref _isReading, 1) == 0)
+        {
+            _ = KeepReadingAsync(limit);
+        }
+    }
+
+    private async Task KeepReadingAsync(TimeSpan limit)
+    {
+        try
+        {
+            do
+            {
+                // The pause is short, because admins can lower the limit.
+                await Task.Delay(new TimeSpan(Math.Clamp((RenewalAge(limit) - Age).Ticks, 0, MinWait.Ticks * 2)));
+                await ReadAsync();
+            } while (ReadTakes > DistantRead && _clock.Now.Ticks - Volatile.Read(ref _askedAt) < IdleAfter.Ticks);
+        }
+        catch (StoreException)
+        {
+            // When the time is over, each call reads the store itself and gets the error.
+        }
+        finally
+        {
+            Volatile.Write(ref _isReading, 0);
+        }
+    }
+}
