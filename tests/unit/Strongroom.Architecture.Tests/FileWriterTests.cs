@@ -21,7 +21,7 @@ public sealed partial class FileWriterTests
         "EarlierFiles HsmSetting InheritedSettings KmipCertificateDates KmsSetting RecordFile RecordOpening RegionFiles SettingFile",
         "ScopeFile ApiRecordFile MergeFiles PriceList WholeFileSetting",
         // This machine's copies of the store, and what it knows of a fork.
-        "MemberData MemberVolume MachineNotes SideBackupFiles Withdrawals",
+        "MemberData MemberVolume MachineNotes SyncProbe SideBackupFiles Withdrawals",
         // Backups, and the steps of a restore.
         "BackupPosition ExpiryRequest BackupFile DownloadFolder FormerLogFiles FormerStoreFiles IdentityCaInBackups RecoveryFiles RegionKeyFile FailedBackupTest FolderRegionStore",
         "RootKeyCopies RestoredKmsFolder ServerFolders TrialHsmFolder SettingsInBackups StoresInBackups Transfers",

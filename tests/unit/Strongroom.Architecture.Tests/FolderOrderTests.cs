@@ -79,6 +79,7 @@ public sealed partial class FolderOrderTests
             "Backups/Uploads",
             "Machines/Clocks",
             "Machines/Etcd",
+            "Machines/Speed",
             "Machines/Etcd/Pods",
             "Machines/LoadBalancer",
             "Backups/Contents",

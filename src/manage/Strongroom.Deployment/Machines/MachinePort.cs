@@ -82,8 +82,13 @@ public sealed class MachinePort(IPAddress address, byte[] pin)
     internal static async Task<PortState> KnockAsync(string address, int port, CancellationToken cancel)
     {
         var place = new IPEndPoint(IPAddress.Parse(address), port);
-        using var deadline = new AnswerDeadline(KnockWithin, cancel);
         using var socket = new Socket(place.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+        return await KnockAsync(socket, place, cancel);
+    }
+
+    internal static async Task<PortState> KnockAsync(Socket socket, IPEndPoint place, CancellationToken cancel)
+    {
+        using var deadline = new AnswerDeadline(KnockWithin, cancel);
         try
         {
             await socket.ConnectAsync(place, deadline.Token);

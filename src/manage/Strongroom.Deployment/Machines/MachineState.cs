@@ -13,7 +13,8 @@ public sealed record MachineState(string Version, string Hsm, string Apis, strin
 {
     public const string Active = "active",
         WithoutStore = "no store",
-        Failing = "failing";
+        Failing = "failing",
+        NoApis = "none";
 
     /// <summary>The hashes of the certificates of the machines that it counts as a part of the cluster.</summary>
     public string[] Trusts { get; init; } = [];
@@ -34,6 +35,9 @@ public sealed record MachineState(string Version, string Hsm, string Apis, strin
 
     /// <summary>Null unless it has seen commits that the cluster's store lacks.</summary>
     public ForkReport? Fork { get; init; }
+
+    /// <summary>Null before release 0.11.</summary>
+    public MachineSpeed? Speed { get; init; }
 
     /// <summary>Whether clients can use its HSM and its servers.</summary>
     internal bool Serves => Hsm == Active && Apis != Failing && !IsHsmUnusable;

@@ -10,6 +10,9 @@ namespace Strongroom.Deployment.Processes;
 public sealed class SupervisorSocket(string path, Func<SupervisorVerb, CancellationToken, Task<ChildReport[]>> answer, ILogger log) : IDisposable
 {
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(5);
+
+    // `strongroom status` must answer within five seconds.
+    private static readonly TimeSpan ReportWithin = TimeSpan.FromSeconds(3.5);
     private static readonly string Start = ResourceName.Draw();
 
     // No other process serves this path: there is only one supervisor, and it starts only one process for the servers.
@@ -24,7 +27,7 @@ public sealed class SupervisorSocket(string path, Func<SupervisorVerb, Cancellat
     /// <summary>Sends a request to the process that listens on a socket. Null if none answers.</summary>
     public static async Task<ChildReport[]?> AskAsync(string path, SupervisorVerb verb, CancellationToken cancel)
     {
-        using var deadline = new AnswerDeadline(AnswerWithin, cancel);
+        using var deadline = new AnswerDeadline(verb == SupervisorVerb.Report ? ReportWithin : AnswerWithin, cancel);
         try
         {
             var json = await UnixSocketClient.AskAsync(path, [(byte)verb], deadline.Token);

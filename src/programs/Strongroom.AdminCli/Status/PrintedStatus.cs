@@ -75,7 +75,7 @@ internal sealed record PrintedStatus(
         )
         {
             ServersVersion = status.ServersVersion,
-            Machines = status.Machines,
+            Machines = status.AgreeingWith(findings).Machines,
             Forks = status.Forks,
             Limits = [.. LimitStatus.All(status)],
             Findings = [.. findings.AtLeast(Severity.Note).Select(PrintedFinding.Of)],

@@ -45,7 +45,7 @@ internal static class StatusCommand
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var facts = await DeploymentHealth.ReaderOf(parsed.Layout()).ReadAsync(cancel);
+        var facts = await DeploymentHealth.ReaderOf(parsed.Layout()).ReadQuicklyAsync(cancel);
         var findings = facts.Diagnose();
         if (parsed.GetValue(CommandLineOptions.Json))
         {

@@ -32,7 +32,7 @@ internal static class StatusTables
         Screen.Table(Service, [.. status.Hsms.Select(ServiceRow)]);
         ShowTable(Content, status.Hsms.Select(ContentRow));
         ShowTable(Etcd, status.Etcd.Select(EtcdRow));
-        MachineTable.Show(status);
+        MachineTable.Show(status.AgreeingWith(findings));
         ShowTable(Elsewhere, status.OtherHsms.Select(ElsewhereRow));
         ClusterKeyStatus.Report(status.Hsms, Screen.Progress);
         foreach (var gap in status.Backups.Select(backups => backups.Gap).OfType<string>())

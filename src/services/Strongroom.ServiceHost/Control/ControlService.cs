@@ -37,7 +37,12 @@ internal sealed class ControlService(Layout layout, ControlAnswers answers, ILog
     private readonly WatchedLoops _loops = new(loggers.CreateLogger("servers"), TimeProvider.System);
     private readonly ClusterApi _api = new(layout, loggers.CreateLogger("cloudhsm"), time);
     private readonly TrailDelivery _trail = new(layout, loggers.CreateLogger("trail"), time);
-    private readonly HealthWatch _health = new(layout, DeploymentHealth.ReaderOf(layout, time), loggers.CreateLogger("health"));
+    private readonly HealthWatch _health = new(
+        layout,
+        DeploymentHealth.ReaderOf(layout, time),
+        new(layout, loggers.CreateLogger("machines")),
+        loggers.CreateLogger("health")
+    );
     private readonly ConsoleLimit _console = new(TimeProvider.System);
 
     /// <summary>Sends a request to the servers. Returns null if they don't answer.</summary>
@@ -55,7 +60,10 @@ internal sealed class ControlService(Layout layout, ControlAnswers answers, ILog
     {
         using var member = new EtcdMemberKeeper(layout, loggers.CreateLogger("machines"));
         var port = new LaunchedPort(layout, ServersFips.Passed, Output, loggers);
-        var machines = new MachineServer(layout, member, port.RunAsync, cancel => askServers(SupervisorVerb.Report, cancel), _health.Diagnose, loggers, time);
+        var machines = new MachineServer(layout, member, port.RunAsync, cancel => askServers(SupervisorVerb.Report, cancel), _health.Diagnose, loggers, time)
+        {
+            ReadSpeed = () => _health.Speed.Speed,
+        };
         using var forks = new ForkService(layout, loggers.CreateLogger("forks"));
         answers.Add(ControlRequests.ListKmsHeads, (_, cancel) => forks.ListKmsHeadsAsync(cancel));
         answers.Add(ControlRequests.ListForkedHsms, (_, _) => Task.FromResult(forks.ListForkedHsms()));
@@ -148,7 +156,11 @@ internal sealed class ControlService(Layout layout, ControlAnswers answers, ILog
         var evidence = new EvidenceSender(layout, DeploymentHealth.ReaderOf(layout, time), time);
         answers.Add(ControlRequests.AnswerReader, new ReaderAnswers(layout, evidence.CollectAsync).AnswerAsync);
         answers.Add(ControlRequests.VerifyTrail, (_, cancel) => activity.VerifyAsync(cancel));
-        answers.Add(ControlRequests.ReadFindingMetrics, async (_, cancel) => DeploymentHealth.ToMetrics(await _health.ReadRecentAsync(cancel), _trail.Machine));
+        answers.Add(ControlRequests.ReadFindingMetrics, async (_, cancel) =>
+        {
+            var speed = _health.Speed.ReadMetricsAsync(cancel);
+            return [.. DeploymentHealth.ToMetrics(await _health.ReadRecentAsync(cancel), _trail.Machine), .. await speed];
+        });
         answers.Add(ControlRequests.ReadBackupMetrics, _ => [.. MetricsServer.Backups(BackupCheck.Run(layout, time.GetUtcNow()))]);
         answers.Add(ControlRequests.ReadCertificateMetrics, (_, cancel) => MetricsServer.ReadCertificatesAsync(new(layout, console.Certificates), cancel));
         answers.Add(ControlRequests.ListBackupRegions, _ =>

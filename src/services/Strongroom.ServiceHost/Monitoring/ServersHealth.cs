@@ -24,7 +24,7 @@ internal sealed class ServersHealth(
     TimeProvider time
 )
 {
-    // Commands wait five seconds for a report, and two commands may ask at the same time.
+    // Commands wait 3.5 seconds for a report.
     private static readonly TimeSpan Within = TimeSpan.FromSeconds(2);
 
     // Checking an external key store sends it a request over the network, which its owner sees in a log. So this is done rarely.

@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using Strongroom.Aws.Serving;
+using Strongroom.Deployment.Machines.Speed;
 using Strongroom.Metrics;
 
 namespace Strongroom.ServiceHost.Monitoring;
@@ -17,6 +18,9 @@ internal static class ServersHelp
         ["strongroom_complete_backup_timestamp_seconds"] =
             "When the newest backup was made that is in the backup repository and contains the KMS, in seconds since 1970; 0 if there is none.",
         [MetricsServer.CertificateMetric] = "When a certificate that the deployment depends on expires, in seconds since 1970. 0 if it can't be read.",
+        [SpeedWatch.SyncMetric] = "How long this machine's disk needs for a small durable write.",
+        [SpeedWatch.RoundTripMetric] = "The round trip to each other machine that answers.",
+        [SpeedWatch.ElectionMetric] = "Elections in etcd, including those in which a leader has handed over.",
         ["strongroom_calls_total"] =
             "Calls by API, operation and result: ok, refused (the client's fault), failed (the server's fault) or left (the client did not wait).",
         ["strongroom_call_errors_total"] = "Refused and failed calls by API, operation and error code.",

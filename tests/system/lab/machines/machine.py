@@ -97,6 +97,11 @@ class Machine:
         return self._unshare is not None
 
     @property
+    def init(self) -> int:
+        """The id of its first process, which stands for its namespaces."""
+        return self._init
+
+    @property
     def has_own_network(self) -> bool:
         """A machine with a loopback address is in the test's network."""
         return not self.address.startswith("127.")

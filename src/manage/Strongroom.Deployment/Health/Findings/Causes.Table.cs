@@ -48,6 +48,9 @@ internal static class Causes
         ([LinkCut], Scope.Deployment, [MemberCutOff, NoLeader, HsmWithoutStore]),
         ([NoMajority, NoLeader], Scope.Deployment, [MemberCutOff, HsmSilent, .. OfStore]),
         (OfMember, Scope.Machine, OfStore),
+        // The steps for these symptoms would restart an HSM, which seals it and repairs nothing.
+        ([DiskSlow, LinkSlow], Scope.Machine, [TooSlow, HsmSilent, ServersSilent, MemberSilent, MemberCutOff, NoMajority, .. OfServers, .. OfStore]),
+        ([DiskSlow, LinkSlow], Scope.Deployment, [NoLeader, MemberCutOff, HsmWithoutStore]),
         ([ReceiverFailing], Scope.Subject, [TrailJobFailing]),
         // A member repairs itself only while its machine is unsealed.
         ([HsmSealed], Scope.Machine, [MemberSilent, MemberDamaged]),

@@ -359,6 +359,28 @@ public sealed partial record FindingKind
     public static FindingKind LinkCut { get; } =
         Fault("link-cut", "Two machines don't reach each other, but a third reaches both.", "Repair the network between them.");
 
+    public static FindingKind DiskSlow { get; } =
+        Fault(
+            "disk-slow",
+            "The machine's disk is slow.",
+            "Find what loads the disk, or replace it. The machine then returns by itself. A restart does not help."
+        );
+    public static FindingKind LinkSlow { get; } =
+        Fault(
+            "link-slow",
+            "The machine's network is slow, or loses packets.",
+            "Repair the machine's network. The machine then returns by itself. A restart does not help."
+        );
+    public static FindingKind TooSlow { get; } =
+        Fault(
+            "too-slow",
+            "The machine is slow, so it leaves the calls to a faster one.",
+            "Repair its disk or its network. It takes calls again if no faster machine serves.",
+            stops: Calls.ToServers
+        );
+    public static FindingKind ClusterSlow { get; } =
+        Warning("cluster-slow", "A disk or a link is slow, and no machine is faster.", "Compare the printed times with the limits in docs/start/planning.md.");
+
     public static FindingKind MachinePortClosed { get; } =
         Fault("machine-port-closed", "No other machine reaches port 2227, 2379 or 2380.", "Open these ports in the firewall.");
 

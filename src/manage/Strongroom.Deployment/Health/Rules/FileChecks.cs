@@ -55,6 +55,7 @@ internal static class FileChecks
             .. Try(() => status.AreServersSilent ? [] : ServersUser.Check(layout)),
             .. Try(() => LaunchedEtcd.Check(layout, status.Machines?.Observed.Any(seen => seen.IsOwn && seen.IsMemberRunning) == true)),
             .. status.Machines is not null || status.Etcd is not [] ? OfEtcd(layout, await EtcdVersion.FindAsync(cancel)) : [],
+            .. await OfDistanceAsync(status, cancel),
         ];
     }
 
@@ -84,6 +85,14 @@ internal static class FileChecks
             ];
         }
     }
+
+    private static async Task<Finding[]> OfDistanceAsync(DeploymentStatus status, CancellationToken cancel) =>
+        await RoundTrip.DescribeAsync(status.Machines?.Observed.Where(seen => !seen.IsOwn).Select(seen => seen.Machine) ?? [], cancel) switch
+        {
+            null => [],
+            (var text, IsTooFar: false) => [Finding.Passed(text)],
+            var (text, _) => [new(FindingKind.HostAdvice, "distance", text, RoundTrip.WhenTooFar)],
+        };
 
     private static Finding[] OfEtcd(Layout layout, Version? version)
     {

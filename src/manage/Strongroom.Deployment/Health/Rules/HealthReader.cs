@@ -6,6 +6,7 @@ using Strongroom.Deployment.Clusters.Certificates;
 using Strongroom.Deployment.Clusters.Settings.Merging;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Health.Status.OfMachines;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Processes.UserSeparation;
 
@@ -18,11 +19,33 @@ public sealed class HealthReader(Layout layout, TimeProvider time, Func<IEnumera
 {
     private static readonly TimeSpan CertificatesWithin = TimeSpan.FromSeconds(3);
 
+    // The rest of the five seconds is for the start of the program and for the files.
+    private static readonly TimeSpan QuickWithin = TimeSpan.FromSeconds(4.1);
+
+    private static readonly IReadOnlyDictionary<string, StartTrial> NoTrials = new Dictionary<string, StartTrial>();
+
     private readonly StatusReader _status = new(layout, time) { MoreSettings = [consoleSettings] };
     private readonly CertificateTable _certificates = new(layout, consoleCertificates);
 
+    private delegate Task<IReadOnlyDictionary<string, StartTrial>> Trials(HsmStatus[] hsms, CancellationToken cancel);
+
     /// <summary>Asks all machines, and tries what this machine's HSMs need at their next start.</summary>
-    public Task<HealthFacts> ReadAsync(CancellationToken cancel) => ReadAsync(isUnattended: true, cancel);
+    public Task<HealthFacts> ReadAsync(CancellationToken cancel) => ReadAsync(TryStarts(isUnattended: true), TimeBudget.Unlimited, cancel);
+
+    /// <summary>Like <see cref="ReadAsync(CancellationToken)"/>, but ends within five seconds whatever hangs. A finding names the checks that were left out.</summary>
+    public async Task<HealthFacts> ReadQuicklyAsync(CancellationToken cancel)
+    {
+        using var deadline = new AnswerDeadline(QuickWithin, CancellationToken.None);
+        using var leftOver = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        try
+        {
+            return await ReadAsync(TryStarts(isUnattended: true), new(deadline.Token), leftOver.Token);
+        }
+        finally
+        {
+            await leftOver.CancelAsync();
+        }
+    }
 
     /// <summary>Asks only this machine's processes. That is enough for <see cref="FindingList.FindObstacle"/>.</summary>
     public async Task<HealthFacts> ReadOwnAsync(CancellationToken cancel)
@@ -46,7 +69,7 @@ public sealed class HealthReader(Layout layout, TimeProvider time, Func<IEnumera
     /// <param name="searchPath">The folders in which programs are searched, in the form of PATH.</param>
     public async Task<FindingList> ExamineAsync(string searchPath, CancellationToken cancel)
     {
-        var facts = await ReadAsync(isUnattended: false, cancel);
+        var facts = await ReadAsync(TryStarts(isUnattended: false), TimeBudget.Unlimited, cancel);
         Finding[] checks = [.. HostChecks.Run(layout, searchPath, isRunning: !facts.Status.IsStopped), .. facts.Checked];
         if (!DeploymentFile.Exists(layout))
         {
@@ -56,28 +79,33 @@ public sealed class HealthReader(Layout layout, TimeProvider time, Func<IEnumera
         return (facts with { Checked = [.. checks, .. await FileChecks.RunSlowAsync(layout, facts.Status, facts.Now, cancel)] }).Diagnose();
     }
 
-    internal async Task<HealthFacts> ReadWithoutTrialsAsync(CancellationToken cancel)
-    {
-        var outdated = new OutdatedProcesses(layout, time).FindAsync(cancel);
-        var status = await _status.ReadAsync(cancel);
-        var (probes, members) = (ProbeAsync(status, cancel), _certificates.AskMembersAsync(cancel));
-        var facts = AddFiles(status);
-        return facts with
-        {
-            Probes = await probes,
-            Certificates = [.. facts.Certificates, .. await members],
-            Outdated = await outdated,
-            MissingStart = MissingStart.Read(layout),
-        };
-    }
+    internal Task<HealthFacts> ReadWithoutTrialsAsync(CancellationToken cancel) => ReadAsync((_, _) => Task.FromResult(NoTrials), TimeBudget.Unlimited, cancel);
 
     internal HealthFacts AddOwnFiles(DeploymentStatus status) =>
         new(status, time.GetUtcNow()) { Host = HostFacts.Read(layout, status), Certificates = _certificates.ReadFiles(status.Hsms) };
 
-    private async Task<HealthFacts> ReadAsync(bool isUnattended, CancellationToken cancel)
+    private Trials TryStarts(bool isUnattended) => (hsms, cancel) => StartTrial.RunAsync(layout, hsms, isUnattended, cancel);
+
+    private async Task<HealthFacts> ReadAsync(Trials tryStarts, TimeBudget budget, CancellationToken cancel)
     {
-        var facts = await ReadWithoutTrialsAsync(cancel);
-        return facts with { Trials = await StartTrial.RunAsync(layout, facts.Status.Hsms, isUnattended, cancel) };
+        var hsms = _status.ReadHsmsAsync(cancel);
+        var whole = _status.ReadAsync(hsms, budget, cancel);
+        var outdated = budget.OrAsync(new OutdatedProcesses(layout, time).FindAsync(cancel), [], "the versions of the processes");
+        var members = budget.OrAsync(_certificates.AskMembersAsync(cancel), [], "etcd's certificates");
+        var own = await hsms;
+        var probes = budget.OrAsync(ProbeAsync(own, cancel), [], "the use of a key");
+        var trials = budget.OrAsync(tryStarts(own.Hsms, cancel), NoTrials, "external keys and FIPS modules");
+        var status = await whole;
+        var facts = await budget.OrAsync(Task.Run(() => AddFiles(status), cancel), null!, "the files and the jobs") ?? AddOwnFiles(status);
+        facts = facts with
+        {
+            Probes = await probes,
+            Trials = await trials,
+            Certificates = [.. facts.Certificates, .. await members],
+            Outdated = await outdated,
+            MissingStart = MissingStart.Read(layout),
+        };
+        return facts with { Checked = [.. facts.Checked, .. budget.Findings] };
     }
 
     private async Task<Dictionary<string, HsmProbe?>> ProbeAsync(DeploymentStatus status, CancellationToken cancel)

@@ -3,11 +3,12 @@ using Microsoft.Extensions.Logging;
 using Strongroom.Client;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Machines.Speed;
 
 namespace Strongroom.Deployment.Health.Rules;
 
 /// <summary>Keeps the list of findings inside the control plane, for the metrics, the console, the health URLs and the other machines.</summary>
-public sealed class HealthWatch(Layout layout, HealthReader reader, ILogger log) : IDisposable
+public sealed class HealthWatch(Layout layout, HealthReader reader, SpeedWatch speed, ILogger log) : IDisposable
 {
     private static readonly TimeProvider Time = TimeProvider.System;
 
@@ -37,10 +38,13 @@ public sealed class HealthWatch(Layout layout, HealthReader reader, ILogger log)
             ("checking the health", stop => Background.RepeatAsync(MinPause, Time, LookWhenDueAsync, stop)),
             ("trying external keys and FIPS modules", stop => Background.RepeatAfterPauseAsync(Interval, Time, TryStartsAsync, stop)),
             ("asking the other machines", _peers.RunAsync),
+            .. speed.Loops,
         ];
 
-    /// <inheritdoc cref="PeerWatch"/>
-    public Finding[] OfPeers => _peers.Findings;
+    /// <summary>The findings of <see cref="PeerWatch"/> and <see cref="SpeedWatch"/>.</summary>
+    public Finding[] OfPeers => [.. _peers.Findings, .. speed.Findings];
+
+    public SpeedWatch Speed => speed;
 
     /// <summary>Returns the findings that make calls fail although the servers work. It does not wait for any process.</summary>
     public IEnumerable<Finding> ListOutages()
@@ -50,7 +54,8 @@ public sealed class HealthWatch(Layout layout, HealthReader reader, ILogger log)
             _certificates = known = new(new(CertificateRules.Find(layout, CertificateTable.OfServers(layout), Time.GetUtcNow())), Time.GetTimestamp());
         }
 
-        return new FindingList([.. OfPeers, .. known.Findings.AtLeast(Severity.Fault)]).AtLeast(Severity.Fault);
+        var findings = new FindingList([.. OfPeers, .. known.Findings.AtLeast(Severity.Fault)]);
+        return findings.AtLeast(Severity.Fault).Union(findings.Of(FindingKind.TooSlow));
     }
 
     /// <summary>Observes the deployment now. Only the trials can be a minute old.</summary>

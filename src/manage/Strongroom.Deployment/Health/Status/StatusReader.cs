@@ -6,6 +6,7 @@ using Strongroom.Deployment.Clusters.Settings.Merging;
 using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Disk.Processes;
 using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Health.Status.OfMachines;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines;
@@ -32,35 +33,50 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
     /// <summary>Shared settings of other projects, which are checked too.</summary>
     public SharedSetting[] MoreSettings { get; init; } = [];
 
-    public async Task<DeploymentStatus> ReadAsync(CancellationToken cancel)
+    public Task<DeploymentStatus> ReadAsync(CancellationToken cancel) => ReadAsync(ReadHsmsAsync(cancel), TimeBudget.Unlimited, cancel);
+
+    /// <param name="hsms">From <see cref="ReadHsmsAsync(CancellationToken)"/>.</param>
+    internal async Task<DeploymentStatus> ReadAsync(Task<DeploymentStatus> hsms, TimeBudget budget, CancellationToken cancel)
     {
         // All questions run at the same time, because each takes several seconds if an HSM does not answer.
-        var (own, elsewhere) = (ReadOwnAsync(cancel), ReadElsewhereAsync(cancel));
+        var (servers, elsewhere) = (_servers.AskAsync(cancel), ReadElsewhereAsync(cancel));
         var list = MachineList.Find(layout);
-        var machines = list is { Member: { Transfer: null, Peers: not null } } ? MachinesReader.ReadAsync(list, cancel) : null;
+        var machines = list is { Member: { Transfer: null, Peers: not null } } ? MachinesReader.ReadAsync(list, budget, cancel) : null;
         var forks = ForkStatus.ReadAsync(layout, machines, cancel);
-        var here = await AddEtcdAsync(AddWorkOfServers(await own), cancel);
-        var backups = here.Backups.Select(async one =>
-        {
-            if (
-                (one.Position, one.LastOfAnyMachine ?? one.Last) is not ({ } position, { } made)
-                || !here.Hsms.Any(hsm => hsm.Cluster == one.Cluster && hsm.State == HsmRunState.Active)
-            )
-            {
-                return one;
-            }
-
-            var gap = await BackupGap.FindAsync(layout, one.Cluster, position, made, TimeSpan.FromSeconds(3), cancel);
-            return one with { NewKeys = gap.Keys, MayLackChanges = gap.Exists };
-        });
+        var own = await hsms;
+        var (etcd, settings) = (AddEtcdAsync(own, cancel), Task.Run(() => CheckSettings(own), cancel));
+        var backups = Task.WhenAll(BackupCheck.Run(layout, _time.GetUtcNow(), own.Hsms).Select(one => budget.OrAsync(AddGapAsync(one, own, cancel), one)));
+        var here = _servers.Add(own, await servers);
+        var late = (
+            Etcd: budget.OrAsync(etcd, own, "etcd"),
+            Settings: budget.OrAsync(settings, [], "the shared settings"),
+            Elsewhere: budget.OrAsync(elsewhere, [], machines is null ? "the HSMs of other machines" : null)
+        );
         return here with
         {
-            Backups = await Task.WhenAll(backups),
-            Elsewhere = await elsewhere,
+            OtherServers = ReadOtherServers(here),
+            Etcd = (await late.Etcd).Etcd,
+            Settings = await late.Settings,
+            Backups = await backups,
+            Elsewhere = await late.Elsewhere,
             Machines = machines is null ? null : await machines,
             Forks = await forks,
-            HasAskedOthers = true,
+            HasAskedOthers = machines is not null || elsewhere.IsCompleted,
         };
+    }
+
+    private async Task<BackupStatus> AddGapAsync(BackupStatus backups, DeploymentStatus status, CancellationToken cancel)
+    {
+        if (
+            (backups.Position, backups.LastOfAnyMachine ?? backups.Last) is not ({ } position, { } made)
+            || !status.Hsms.Any(hsm => hsm.Cluster == backups.Cluster && hsm.State == HsmRunState.Active)
+        )
+        {
+            return backups;
+        }
+
+        var gap = await BackupGap.FindAsync(layout, backups.Cluster, position, made, AnswerWithin, cancel);
+        return backups with { NewKeys = gap.Keys, MayLackChanges = gap.Exists };
     }
 
     /// <summary>Reads only the state of the HSMs. This does not read the configuration files of the servers, so it works even if they are invalid.</summary>
@@ -71,10 +87,10 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
     {
         var deployment = DeploymentFile.Read(layout);
         var supervisor = PidFile.Holder(layout);
-        var children = await ChildrenAsync(supervisor, cancel);
+        var children = ChildrenAsync(supervisor, cancel);
         var clusters = deployment.Clusters.ToDictionary(cluster => cluster.Cluster);
         var asked = deployment.Hsms.Where(hsm => only is null || hsm.Hsm == only);
-        var rows = await Task.WhenAll(asked.Select(hsm => ReadAsync(hsm, children?.GetValueOrDefault(hsm.Hsm), cancel)));
+        var rows = await Task.WhenAll(asked.Select(hsm => ReadAsync(hsm, children, cancel)));
         return new DeploymentStatus(
             layout.Root,
             supervisor ?? 0,
@@ -89,7 +105,7 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
             ]
         )
         {
-            Processes = children,
+            Processes = await children,
             Unfinished = deployment.Clusters.Select(cluster => cluster.Member?.Unfinished).FirstOrDefault(command => command is not null),
         };
     }
@@ -105,18 +121,12 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
     public async Task<DeploymentStatus> AddServersAsync(DeploymentStatus status, CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(status);
-        return AddWorkOfServers(await AskServersAsync(status, cancel));
+        var own = await AskServersAsync(status, cancel);
+        return own with { OtherServers = ReadOtherServers(own), Backups = BackupCheck.Run(layout, _time.GetUtcNow(), own.Hsms), Settings = CheckSettings(own) };
     }
 
-    private DeploymentStatus AddWorkOfServers(DeploymentStatus status) =>
-        status with
-        {
-            OtherServers = status.Kms is { IsServing: true } ? ReadOtherServers(status) : [],
-            Backups = BackupCheck.Run(layout, _time.GetUtcNow(), status.Hsms),
-            Settings = new SharedSettings(layout, MoreSettings).Check(_time.GetUtcNow(), cluster =>
-                status.Hsms.Any(hsm => hsm.Cluster == cluster && hsm.IsServing)
-            ),
-        };
+    private Finding[] CheckSettings(DeploymentStatus status) =>
+        new SharedSettings(layout, MoreSettings).Check(_time.GetUtcNow(), cluster => status.Hsms.Any(hsm => hsm.Cluster == cluster && hsm.IsServing));
 
     /// <summary>Adds the members of etcd.</summary>
     public async Task<DeploymentStatus> AddEtcdAsync(DeploymentStatus status, CancellationToken cancel)
@@ -151,6 +161,11 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
 
     private ServerVersion[] ReadOtherServers(DeploymentStatus status)
     {
+        if (status.Kms is not { IsServing: true })
+        {
+            return [];
+        }
+
         var others = LaggingKmsServers.Enrolled(status).Select(server => server.Name).Except([new KmsFiles(layout).Read()?.Server]).ToArray();
         return others is [] ? [] : [.. new EndpointFiles(layout).Records.Read().All(ServerVersion.Kind).Where(one => others.Contains(one.Server))];
     }
@@ -198,11 +213,13 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
             ? _servers.Add(status, answer)
             : _servers.Add(status with { Processes = await ChildrenAsync(PidFile.Holder(layout), cancel) }, null);
 
-    private async Task<HsmStatus> ReadAsync(HsmRecord hsm, ChildReport? child, CancellationToken cancel)
+    private async Task<HsmStatus> ReadAsync(HsmRecord hsm, Task<Dictionary<string, ChildReport>?> children, CancellationToken cancel)
     {
+        var description = DescribeAsync(hsm, cancel);
+        var child = (await children)?.GetValueOrDefault(hsm.Hsm);
         try
         {
-            var described = await DescribeAsync(hsm, cancel);
+            var described = await description;
             var isStarting =
                 (HsmState)described.State == HsmState.Sealed
                 && (

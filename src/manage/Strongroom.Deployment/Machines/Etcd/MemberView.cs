@@ -9,6 +9,8 @@ namespace Strongroom.Deployment.Machines.Etcd;
 /// <param name="Answers">By the machines' names. Members that don't answer are missing.</param>
 internal sealed record MemberView(string? Voter, ListedMember[] Listed, IReadOnlyDictionary<string, MemberStatus> Answers)
 {
+    private static readonly TimeSpan NextVoterAfter = TimeSpan.FromSeconds(0.4);
+
     public int Voters => Listed.Count(member => !member.IsLearner);
 
     /// <summary>How many more voters can fail before etcd stops. Negative if it has stopped.</summary>
@@ -24,15 +26,21 @@ internal sealed record MemberView(string? Voter, ListedMember[] Listed, IReadOnl
         var trusted = machines.Where(machine => machine.Stage != MachineStage.Leaving);
         var asked = await Task.WhenAll(trusted.Select(async machine => (Machine: machine, Status: await etcd.FindStatusAsync(machine.EtcdAddress, cancel))));
         var answers = asked.Where(one => one.Status is not null).ToDictionary(one => one.Machine.Name, one => one.Status!);
+        List<Task<MemberView?>> views = [];
         foreach (var (voter, _) in asked.Where(one => one.Status is { IsLearner: false, Leader: not 0 }).OrderByDescending(one => one.Status!.IsLeader))
         {
-            try
+            views.Add(TryListAsync(etcd, voter, answers, cancel));
+            if (await Task.WhenAny(views[^1], Task.Delay(NextVoterAfter, cancel)) == views[^1] && await views[^1] is { } quick)
             {
-                return new(voter.EtcdAddress, await etcd.ListAsync(voter.EtcdAddress, cancel), answers);
+                return quick;
             }
-            catch (StoreAwayException)
+        }
+
+        await foreach (var view in Task.WhenEach(views))
+        {
+            if (await view is { } late)
             {
-                // It has just been cut off.
+                return late;
             }
         }
 
@@ -52,13 +60,15 @@ internal sealed record MemberView(string? Voter, ListedMember[] Listed, IReadOnl
         && own.Id == Find(machine)?.Id
         && Answers.Values.Any(other => other.IsLeader && other.Applied <= own.Applied + 1000);
 
+    /// <summary>Returns the first of these machines that can lead at once.</summary>
+    public Machine? FindSuccessor(IEnumerable<Machine> candidates) => candidates.FirstOrDefault(machine => Votes(machine) && HasCaughtUp(machine));
+
     /// <summary>Lets another voter lead if this machine's member does. Without that, writes would wait for an election when the member ends.</summary>
-    public async Task HandOverAsync(EtcdAdministrator etcd, Machine machine, CancellationToken cancel)
+    /// <param name="successor">Null stands for any voter.</param>
+    public async Task HandOverAsync(EtcdAdministrator etcd, Machine machine, CancellationToken cancel, Machine? successor = null)
     {
-        if (
-            Answers.GetValueOrDefault(machine.Name) is { IsLeader: true }
-            && Answers.Values.FirstOrDefault(other => IsWorkingVoter(other) && !other.IsLeader) is { } next
-        )
+        var next = successor is null ? Answers.Values.FirstOrDefault(other => IsWorkingVoter(other) && !other.IsLeader) : Answers[successor.Name];
+        if (Answers.GetValueOrDefault(machine.Name) is { IsLeader: true } && next is not null)
         {
             try
             {
@@ -82,6 +92,23 @@ internal sealed record MemberView(string? Voter, ListedMember[] Listed, IReadOnl
             var other = machines.FirstOrDefault(one => one.Name != machine.Name && Votes(one))
                 ?? throw new StoreAwayException("no other voter of etcd answers");
             await etcd.RemoveAsync(other.EtcdAddress, member.Id, cancel);
+        }
+    }
+
+    private static async Task<MemberView?> TryListAsync(
+        EtcdAdministrator etcd,
+        Machine voter,
+        Dictionary<string, MemberStatus> answers,
+        CancellationToken cancel
+    )
+    {
+        try
+        {
+            return new(voter.EtcdAddress, await etcd.ListAsync(voter.EtcdAddress, cancel), answers);
+        }
+        catch (StoreAwayException)
+        {
+            return null; // It has just been cut off.
         }
     }
 

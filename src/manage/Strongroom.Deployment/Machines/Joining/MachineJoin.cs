@@ -109,7 +109,19 @@ public sealed class MachineJoin(
     // The cluster's mode comes with the admission, and is recorded when the HSM has joined.
     private bool HasClusterKeys() => _stateAtStart != HsmRunState.Blank && Machines.Cluster.Mode != DeployedCluster.UnknownMode;
 
-    private async Task AskInviterAsync(CancellationToken cancel) => _invitation = await _checks.AskInviterAsync(cancel);
+    private async Task AskInviterAsync(CancellationToken cancel)
+    {
+        _invitation = await _checks.AskInviterAsync(cancel);
+        switch (await RoundTrip.DescribeAsync(_invitation.Offer.Machines, cancel))
+        {
+            case (var text, IsTooFar: false):
+                progress.Done(text);
+                break;
+            case var (text, _):
+                progress.Warning($"The machines are far apart: {text}. {RoundTrip.WhenTooFar}");
+                break;
+        }
+    }
 
     private void CreateIdentity()
     {

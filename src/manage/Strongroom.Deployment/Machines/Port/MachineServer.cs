@@ -14,7 +14,7 @@ using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Health.Status;
-using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Health.Status.OfMachines;
 using Strongroom.Deployment.Hsms.Removing;
 using Strongroom.Deployment.Machines.Etcd;
 using Strongroom.Deployment.Machines.Etcd.Configuration;
@@ -51,6 +51,8 @@ public sealed class MachineServer(
 
     /// <summary>Listens until it is stopped, and passes the calls to the answers.</summary>
     public delegate Task Listen(IPEndPoint place, MemberFiles files, ControlAnswers answers, CancellationToken stop);
+
+    public Func<MachineSpeed?> ReadSpeed { get; init; } = () => null;
 
     /// <summary>Empty until the port has been served.</summary>
     public IReadOnlyList<LimitUse> Limits { get; private set; } = [];
@@ -126,6 +128,7 @@ public sealed class MachineServer(
                     {
                         Trust = list.Files.LoadedTrust,
                         IsBusy = keeper.IsBusy,
+                        Speed = ReadSpeed(),
                         IsMemberSuspended = list.Data.IsSuspended,
                         Fork = ForkReport.FindOpen(list),
                         IsAccepting = Machines.Forks.ForkFacts.IsAccepting(layout, list.Cluster),
@@ -249,19 +252,6 @@ public sealed class MachineServer(
         var status = await hsms;
         status = status with { Hsms = Array.FindAll(status.Hsms, one => one.Cluster == cluster), Backups = backups is null ? [] : [backups] };
         var findings = diagnose(new ServersReader(layout).Add(status, reports.IsCompletedSuccessfully ? await reports : null));
-        var isFailing = findings.FindObstacle(Calls.ToServers) is not null || findings.Of(FindingKind.ServerFailing, FindingKind.EndpointOnLoopback).Any();
-        var apis = isFailing ? MachineState.Failing : "ok";
-        return state with
-        {
-            Hsm = status.Hsms.FirstOrDefault(one => !one.IsServing) switch
-            {
-                null => MachineState.Active,
-                { State: HsmRunState.Active } => MachineState.WithoutStore,
-                var other => other.State.ToText(),
-            },
-            Apis = new EndpointFiles(layout).Exist ? apis : "none",
-            IsHsmUnusable = findings.FindObstacle(Calls.Hsm) is not null,
-            Faults = [.. findings.AtLeast(Severity.Fault).Select(finding => finding.Kind.Code).Distinct()],
-        };
+        return OwnState.Of(new EndpointFiles(layout).Exist ? state : state with { Apis = MachineState.NoApis }, status.Hsms, findings);
     }
 }

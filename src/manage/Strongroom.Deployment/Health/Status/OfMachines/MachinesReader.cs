@@ -15,11 +15,14 @@ public static class MachinesReader
     private static readonly TimeSpan KnockAfter = TimeSpan.FromSeconds(1);
 
     /// <summary>Asks a second time if a running part has not answered, because a busy machine can miss one deadline.</summary>
-    public static async Task<MachinesStatus> ReadAsync(MachineList list, CancellationToken cancel)
+    public static Task<MachinesStatus> ReadAsync(MachineList list, CancellationToken cancel) => ReadAsync(list, TimeBudget.Unlimited, cancel);
+
+    internal static async Task<MachinesStatus> ReadAsync(MachineList list, TimeBudget budget, CancellationToken cancel)
     {
         using var etcd = MemberView.Connect(list.Files);
-        var first = await ReadOnceAsync(list, etcd, cancel);
-        return first.Observed.Any(IsLate) || first is { HasLeader: false, IsMajorityRunning: true } ? await ReadOnceAsync(list, etcd, cancel) : first;
+        var first = await ReadOnceAsync(list, etcd, budget, cancel);
+        var isDoubtful = first.Observed.Any(IsLate) || first is { HasLeader: false, IsMajorityRunning: true };
+        return isDoubtful ? await budget.OrAsync(ReadOnceAsync(list, etcd, budget, cancel), first) : first;
     }
 
     /// <summary>Refuses a change of the machines that would fail on one of these. Each must restart its member, and store new keys.</summary>
@@ -40,13 +43,14 @@ public static class MachinesReader
             is { Ports: PortState.Open, State: null or { Hsm: MachineState.WithoutStore } or { Hsm: MachineState.Active, Apis: MachineState.Failing } }
                 or { IsMemberRunning: true, Store: MachineStatus.Silent };
 
-    private static async Task<MachinesStatus> ReadOnceAsync(MachineList list, EtcdAdministrator etcd, CancellationToken cancel)
+    private static async Task<MachinesStatus> ReadOnceAsync(MachineList list, EtcdAdministrator etcd, TimeBudget budget, CancellationToken cancel)
     {
         var machines = list.Known;
         var (clocks, members) = (MachineClocks.ReadAsync(list, cancel), MemberView.ReadAsync(etcd, machines, cancel));
+        var alarm = FindAlarmAsync(etcd, members, cancel);
         var observed = await Task.WhenAll(
             machines.Select(async machine =>
-                await ObserveAsync(machine, members, cancel) with
+                await ObserveAsync(machine, machines.Where(third => third.Name != list.Member.Name), members, budget, cancel) with
                 {
                     IsOwn = machine.Name == list.Member.Name,
                     ClockFault = (await clocks).FaultOf(machine.Name),
@@ -58,41 +62,57 @@ public static class MachinesReader
             return MachinesStatus.OfRemoved(own.Machine);
         }
 
-        var view = await members;
-        return MachinesStatus.Of(
-            await Task.WhenAll(observed.Select(seen => AskThirdAsync(seen, observed, cancel))),
-            view.Spare,
-            await FindAlarmAsync(etcd, view, cancel)
-        );
+        return MachinesStatus.Of(observed, (await members).Spare, await budget.OrAsync(alarm, null));
     }
 
-    private static async Task<ObservedMachine> ObserveAsync(Machine machine, Task<MemberView> members, CancellationToken cancel)
+    private static async Task<ObservedMachine> ObserveAsync(
+        Machine machine,
+        IEnumerable<Machine> others,
+        Task<MemberView> members,
+        TimeBudget budget,
+        CancellationToken cancel
+    )
     {
         var state = MachinePort.FindStateAsync(machine, cancel);
         await Task.WhenAny(state, Task.Delay(KnockAfter, cancel));
-        var ports =
-            state.IsCompletedSuccessfully && await state is not null ? null : await KnockAsync(MemberProgram.ClientPort, MachinePort.Port, HsmAddress.Port);
+        var hasState = state.IsCompletedSuccessfully && await state is not null;
+        if (hasState && StoreOf(machine, await members) != MachineStatus.Silent)
+        {
+            return new(machine, await state, StoreOf(machine, await members));
+        }
+
+        var third = hasState || !others.Contains(machine) ? Task.FromResult<string?>(null) : FindThirdAsync(machine, others, cancel);
+        int[] numbers = hasState ? [MemberProgram.ClientPort, MachinePort.Port] : [MemberProgram.ClientPort, MachinePort.Port, HsmAddress.Port];
+        var ports = await Task.WhenAll(numbers.Select(port => MachinePort.KnockAsync(machine.Address, port, cancel)));
         var seen = new ObservedMachine(machine, await state, StoreOf(machine, await members));
         if (seen.Store != MachineStatus.Silent)
         {
             return seen;
         }
 
-        ports ??= await KnockAsync(MemberProgram.ClientPort, MachinePort.Port);
-        return seen with { Ports = ports.Max(), IsMemberRunning = ports[0] == PortState.Open };
-
-        Task<PortState[]> KnockAsync(params int[] numbers) => Task.WhenAll(numbers.Select(port => MachinePort.KnockAsync(machine.Address, port, cancel)));
+        return seen with
+        {
+            Ports = ports.Max(),
+            IsMemberRunning = ports[0] == PortState.Open,
+            ReachedBy = ports.Max() == PortState.Open ? null : await budget.OrAsync(third, null),
+        };
     }
 
-    private static async Task<ObservedMachine> AskThirdAsync(ObservedMachine seen, ObservedMachine[] all, CancellationToken cancel)
+    // Returns the name of another machine that reaches this one.
+    private static async Task<string?> FindThirdAsync(Machine machine, IEnumerable<Machine> others, CancellationToken cancel)
     {
-        if (seen.IsOwn || seen.Ports == PortState.Open || Array.Find(all, one => one is { IsOwn: false, State: not null }) is not { Machine: var third })
+        var asked = others
+            .Where(third => third != machine)
+            .Select(async third => (third.Name, Closed: await MachinePort.AskForClosedPortsAsync(third, machine.Name, cancel)));
+        await foreach (var answer in Task.WhenEach(asked))
         {
-            return seen;
+            if (await answer is (var name, { } closed))
+            {
+                return closed.Contains(MachinePort.Port) ? null : name;
+            }
         }
 
-        var closed = await MachinePort.AskForClosedPortsAsync(third, seen.Machine.Name, cancel);
-        return closed?.Contains(MachinePort.Port) == false ? seen with { ReachedBy = third.Name } : seen;
+        return null;
     }
 
     private static string StoreOf(Machine machine, MemberView view) =>
@@ -112,8 +132,9 @@ public static class MachinesReader
         return lists is not [] && !lists.Any(trusted => trusted.Contains(MemberFiles.HashOf(own.Certificate)));
     }
 
-    private static async Task<string?> FindAlarmAsync(EtcdAdministrator etcd, MemberView view, CancellationToken cancel)
+    private static async Task<string?> FindAlarmAsync(EtcdAdministrator etcd, Task<MemberView> members, CancellationToken cancel)
     {
+        var view = await members;
         try
         {
             if (view.Voter is null || await etcd.ListAlarmsAsync(view.Voter, cancel) is not [var first, ..])

@@ -1,4 +1,5 @@
 using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Machines.Etcd;
 
@@ -23,6 +24,7 @@ public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines,
             { HasLeader: false, IsMajorityRunning: true } => FindingKind.NoLeader.Meaning,
             { HasLeader: false } => "The service is stopped here: most members of etcd don't answer.",
             { SpareMachines: < 0 } => "No machine has reported an HSM and servers that work.",
+            { SpareMachines: > 0, Slow: { } slow } => $"{slow} is slow, so the loss of another machine would slow the service.",
             { SpareMachines: 1 } => "The service survives the loss of any one machine.",
             { SpareMachines: > 1 } => $"The service survives the loss of any {SpareMachines} machines.",
             { Machines.Length: >= 3 } => "One more failure stops the service.",
@@ -33,6 +35,10 @@ public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines,
         };
 
     internal ObservedMachine[] Observed { get; private init; } = [];
+
+    private string? Slow => Array.Find(Observed, seen => seen.State?.Speed is { IsSlow: true } && !seen.State.Serves)?.Machine.Name;
+
+    private int SpareVoters { get; init; }
 
     /// <summary>Whether a majority of etcd's voters has answered.</summary>
     internal bool HasLeader { get; private init; } = true;
@@ -53,6 +59,7 @@ public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines,
         return new MachinesStatus([], spare, observed.Max(seen => seen.State?.OffSiteBackup), alarm)
         {
             Observed = Array.ConvertAll(observed, seen => seen with { Away = away }),
+            SpareVoters = spareVoters,
             HasLeader = observed is [] || spareVoters >= 0,
         }.Advising(mayRemove: spare >= 0);
     }
@@ -62,6 +69,21 @@ public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines,
         const string Silent = MachineStatus.Silent;
         var row = new MachineStatus(own.Name, own.Zone, own.Address, Silent, Silent, Silent, null, "it was removed from the cluster");
         return new([row with { Remedy = MachineList.HowToBeginAgain }], -1, null, null) { IsRemoved = true };
+    }
+
+    /// <summary>
+    /// Lets this machine's row and the summary follow the findings. Its servers have reported at another moment, and know less. The other machines' rows and
+    /// findings come from the same reports anyway.
+    /// </summary>
+    internal MachinesStatus AgreeingWith(FindingList findings, HsmStatus[] hsms)
+    {
+        if (Array.Find(Observed, seen => seen.IsOwn) is not { State: { } reported } own)
+        {
+            return this;
+        }
+
+        var agreeing = own with { State = OwnState.Of(reported, hsms.Where(hsm => own.Machine.Hsms.Contains(hsm.Hsm)), findings) };
+        return Of(Array.ConvertAll(Observed, seen => seen.IsOwn ? agreeing : seen), SpareVoters, Alarm);
     }
 
     internal MachinesStatus Advising(bool mayRemove) =>

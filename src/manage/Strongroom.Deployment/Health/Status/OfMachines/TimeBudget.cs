@@ -1,0 +1,45 @@
+using System.Collections.Concurrent;
+using Strongroom.Deployment.Health.Findings;
+
+namespace Strongroom.Deployment.Health.Status.OfMachines;
+
+/// <summary>
+/// The time for one look at a deployment. Each first question has a deadline of about three seconds, and all are asked at once. Questions that need an
+/// earlier answer get what is left. Like those deadlines, the budget lasts longer on an overloaded machine.
+/// </summary>
+/// <param name="over">Is cancelled when the time is over.</param>
+internal sealed class TimeBudget(CancellationToken over)
+{
+    // Enough for a part that does not hang, even if an earlier one has used up the budget.
+    private static readonly TimeSpan Grace = TimeSpan.FromSeconds(0.3);
+
+    private readonly ConcurrentQueue<string> _late = new();
+
+    public static TimeBudget Unlimited { get; } = new(CancellationToken.None);
+
+    /// <summary>Names the checks that were left out.</summary>
+    public Finding[] Findings =>
+        _late.IsEmpty
+            ? []
+            : [new(FindingKind.CheckFailed, "time", $"there was no time to check {string.Join(", ", _late.Distinct())}", "`strongroom doctor` waits longer.")];
+
+    /// <summary>Returns a part's result, or the fallback if the time is over first.</summary>
+    /// <param name="name">What is then unchecked. Null if the part only adds details.</param>
+    public async Task<T> OrAsync<T>(Task<T> part, T fallback, string? name = null)
+    {
+        using var grace = new AnswerDeadline(Grace, CancellationToken.None);
+        await ((Task)part).WaitAsync(grace.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await ((Task)part).WaitAsync(over).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (part.IsCompleted)
+        {
+            return await part;
+        }
+
+        if (name is not null)
+        {
+            _late.Enqueue(name);
+        }
+
+        return fallback;
+    }
+}

@@ -1,0 +1,30 @@
+namespace Strongroom.Deployment.Machines.Speed;
+
+/// <summary>Judges a disk by its last syncs. It becomes slow within seconds, but recovers only after half a minute, so that the verdict does not flap.</summary>
+internal sealed class DiskHistory
+{
+    private const int SlowRounds = 4,
+        QuickRounds = 15;
+
+    private static readonly TimeSpan Slow = TimeSpan.FromMilliseconds(150),
+        Quick = TimeSpan.FromMilliseconds(100);
+
+    private readonly Queue<TimeSpan> _times = new();
+
+    public bool IsSlow { get; private set; }
+
+    /// <summary>The median of the last syncs.</summary>
+    public TimeSpan Sync => _times.TakeLast(SlowRounds).Order().ElementAtOrDefault(Math.Min(_times.Count, SlowRounds) / 2);
+
+    public void Add(TimeSpan time)
+    {
+        _times.Enqueue(time);
+        if (_times.Count > QuickRounds)
+        {
+            _times.Dequeue();
+        }
+
+        // A healthy disk has outliers too.
+        IsSlow = IsSlow ? _times.Count(one => one >= Quick) > 1 : _times.TakeLast(SlowRounds).Count(one => one >= Slow) == SlowRounds;
+    }
+}

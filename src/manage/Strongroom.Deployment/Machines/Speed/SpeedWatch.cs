@@ -1,0 +1,139 @@
+using System.Security.Cryptography;
+using Microsoft.Extensions.Logging;
+using Strongroom.Deployment.Disk.Machines;
+using Strongroom.Deployment.Health.Findings;
+using Strongroom.Deployment.Machines.Etcd;
+using Strongroom.Deployment.Machines.Etcd.Configuration;
+using Strongroom.Metrics;
+
+namespace Strongroom.Deployment.Machines.Speed;
+
+/// <summary>
+/// Measures this machine's disk and its links to the other machines. A slow leader of etcd slows all machines, so it also hands the lead over. It writes no
+/// file, because the disk may hang.
+/// </summary>
+public sealed class SpeedWatch(Layout layout, ILogger log)
+{
+    public const string SyncMetric = "strongroom_disk_sync_microseconds",
+        RoundTripMetric = "strongroom_round_trip_microseconds",
+        ElectionMetric = "strongroom_etcd_elections_total";
+
+    private static readonly TimeProvider Time = TimeProvider.System;
+
+    // A lossy link also loses some reports.
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2),
+        ReportLasts = TimeSpan.FromSeconds(20);
+
+    // Only the loop that measures uses these.
+    private readonly SyncProbe _probe = new(layout.Root);
+    private readonly DiskHistory _disk = new();
+    private readonly Dictionary<string, LinkHistory> _links = [];
+
+    // Only the loop that reacts uses this.
+    private readonly Dictionary<string, (MachineState State, long At)> _reports = [];
+
+    // Each of these is replaced as a whole.
+    private volatile SpeedFacts? _measured;
+    private volatile IReadOnlyDictionary<string, MachineState> _others = new Dictionary<string, MachineState>();
+
+    /// <summary>The loops, for <see cref="Aws.Serving.WatchedLoops"/>. The other machines' answers can take seconds, and must not delay the measurements.</summary>
+    public (string Name, Func<CancellationToken, Task> Run)[] Loops =>
+        [
+            ("measuring the disk and the links", stop => Background.RepeatAsync(Interval, Time, MeasureAsync, IsUnreadable, _ => _measured = null, stop)),
+            ("reacting to a slow disk or link", stop => Background.RepeatAsync(Interval, Time, ReactAsync, IsUnreadable, _ => { }, stop)),
+        ];
+
+    /// <summary>Null unless the deployment has a list of machines.</summary>
+    public MachineSpeed? Speed => _measured?.Speed;
+
+    public IEnumerable<Finding> Findings => _measured is { } facts ? (facts with { Others = _others }).Diagnose() : [];
+
+    public async Task<Counter[]> ReadMetricsAsync(CancellationToken cancel)
+    {
+        if (_measured is not { } facts || MachineList.Find(layout) is not { } list)
+        {
+            return [];
+        }
+
+        using var etcd = MemberView.Connect(list.Files);
+        var member = await etcd.FindStatusAsync(MemberProgram.ClientAddress(list.Member.Address), cancel);
+        return
+        [
+            new(SyncMetric, (ulong)facts.Sync.TotalMicroseconds, IsGauge: true),
+            .. from link in facts.Links
+            where link.Time is not null
+            select new Counter($"{RoundTripMetric}{{to=\"{link.Machine}\"}}", (ulong)link.Time!.Value.TotalMicroseconds, IsGauge: true),
+            .. member is null ? [] : new Counter[] { new(ElectionMetric, member.Term, IsGauge: false) },
+        ];
+    }
+
+    // Other findings name the file.
+    private static bool IsUnreadable(Exception failed) => failed is RefusalException or IOException or UnauthorizedAccessException or CryptographicException;
+
+    private static Machine[] OthersOf(MachineList list) =>
+        Array.FindAll(list.Known, machine => machine.Stage == MachineStage.Member && machine.Name != list.Member.Name);
+
+    private async Task MeasureAsync(CancellationToken cancel)
+    {
+        if (MachineList.Find(layout) is not { Member.Peers: not null } list)
+        {
+            _measured = null;
+            return;
+        }
+
+        if (_probe.Next() is { } sync)
+        {
+            _disk.Add(sync);
+        }
+
+        var others = OthersOf(list);
+        Array.ForEach(others, other => _links.TryAdd(other.Name, new()));
+        await Task.WhenAll(others.Select(other => MeasureAsync(_links[other.Name], other, cancel)));
+        var links =
+            from other in others
+            let link = _links[other.Name]
+            where link.IsAnswering
+            select new SpeedFacts.Link(other.Name, link.Time, link.IsSlow ? link.Describe(other.Name) : null);
+        _measured = new(_disk.Sync, _disk.IsSlow, [.. links]);
+    }
+
+    private static async Task MeasureAsync(LinkHistory link, Machine other, CancellationToken cancel) =>
+        link.Add(await Task.WhenAll(Enumerable.Range(0, link.Handshakes).Select(_ => RoundTrip.MeasureAsync(other.Address, cancel))));
+
+    private async Task ReactAsync(CancellationToken cancel)
+    {
+        if (_measured is not { Speed.IsSlow: true } facts || MachineList.Find(layout) is not { } list)
+        {
+            _others = new Dictionary<string, MachineState>();
+            return;
+        }
+
+        foreach (var (name, state) in await Task.WhenAll(OthersOf(list).Select(async one => (one.Name, await MachinePort.FindStateAsync(one, cancel)))))
+        {
+            if (state is not null)
+            {
+                _reports[name] = (state, Time.GetTimestamp());
+            }
+        }
+
+        _others = _reports.Where(report => Time.GetElapsedTime(report.Value.At) < ReportLasts).ToDictionary(report => report.Key, report => report.Value.State);
+        await HandOverAsync(list, [.. (facts with { Others = _others }).Faster], cancel);
+    }
+
+    private async Task HandOverAsync(MachineList list, string[] faster, CancellationToken cancel)
+    {
+        using var etcd = MemberView.Connect(list.Files);
+        if (faster is [] || await etcd.FindStatusAsync(MemberProgram.ClientAddress(list.Member.Address), cancel) is not { IsLeader: true })
+        {
+            return;
+        }
+
+        var machines = list.Known;
+        var view = await MemberView.ReadAsync(etcd, machines, cancel);
+        if (view.FindSuccessor(faster.SelectMany(name => machines.Where(machine => machine.Name == name))) is { } next)
+        {
+            log.MachineStep($"this machine is slow, so it hands the lead of etcd to {next.Name}");
+            await view.HandOverAsync(etcd, machines.First(machine => machine.Name == list.Member.Name), cancel, next);
+        }
+    }
+}
