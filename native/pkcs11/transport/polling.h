@@ -1,5 +1,5 @@
 // Decides whether a single caller polls for its reply, instead of sleeping. An idle core needs longer to wake up than a
-// near HSM needs for a signature. Polling only pays while a core is spare, and the clock alone shows that:
+// near HSM needs for a signature. Polling only pays while a core is spare, and the clock shows whether one is:
 // - If the reply comes late, the HSM is far away, or waits for this core. Fewer and fewer calls then poll.
 // - If the thread has lost its core while it polled, another program or a CPU quota needs it. Polling then rests for a
 //   hundred times as long.

@@ -95,8 +95,12 @@ def creating_keys(scene: Scene, names: str) -> Iterator[None]:
 
 def test_neighbours(scene: Scene, record_property: Record) -> None:
     lab, busy = scene.lab, kms_at(scene, "a", Config(max_pool_connections=16))
+
+    def generate_pair(_: int) -> None:
+        busy.generate_data_key_pair(KeyId=caller.key, KeyPairSpec="RSA_4096")
+
     with closing(Caller(scene, "a")) as caller, ThreadPoolExecutor(12) as pool:
-        caller.report_beside(record_property, "12 RSA-4096 key pairs", lambda: list(pool.map(lambda _: busy.generate_data_key_pair(KeyId=caller.key, KeyPairSpec="RSA_4096"), range(12))))
+        caller.report_beside(record_property, "12 RSA-4096 key pairs", lambda: list(pool.map(generate_pair, range(12))))
         login = f"pkcs11-tool --module $STRONGROOM_PKCS11_MODULE --login --pin {scene.promises.logins['web']} --generate-random 1"
         caller.report_beside(record_property, "60 logins", lambda: lab.client.run(f"seq 60 | xargs -P 60 -I NUMBER {login} >/dev/null 2>&1"))
         at_once(lambda _: [busy.create_key() and None for _ in range(2500)], range(8))

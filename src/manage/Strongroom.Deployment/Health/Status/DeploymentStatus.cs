@@ -91,7 +91,7 @@ public sealed record DeploymentStatus(string Directory, int SupervisorPid, HsmSt
     // Whether the disk of a machine that is away may have keys that the store lacks.
     private bool MayLackKeys => Forks is not [] || Backups.SelectMany(backups => backups.Problems).Any(problem => problem.Kind == BackupProblemKind.Outranked);
 
-    /// <summary>Returns the status for a table that stands beside these findings.</summary>
+    /// <summary>Returns the status for a table that is printed with these findings.</summary>
     public DeploymentStatus AgreeingWith(FindingList findings) => this with { Machines = Machines?.AgreeingWith(findings, Hsms) };
 
     /// <summary>How many commits an HSM is behind the newest commit that any HSM of its cluster has. Null if the HSM does not report it.</summary>

@@ -24,7 +24,7 @@ internal sealed class TimeBudget(CancellationToken over)
             : [new(FindingKind.CheckFailed, "time", $"there was no time to check {string.Join(", ", _late.Distinct())}", "`strongroom doctor` waits longer.")];
 
     /// <summary>Returns a part's result, or the fallback if the time is over first.</summary>
-    /// <param name="name">What is then unchecked. Null if the part only adds details.</param>
+    /// <param name="name">The check that the warning then names. Null if the part only adds details.</param>
     public async Task<T> OrAsync<T>(Task<T> part, T fallback, string? name = null)
     {
         using var grace = new AnswerDeadline(Grace, CancellationToken.None);
