@@ -7,7 +7,7 @@ import pytest
 from checks import traces
 from checks.findings import Findings
 from commands.clusters import BACKUPS, DISASTERS, HSMS, MACHINES, RETIREMENT, TRUST
-from commands.examples import PAGES, read_blocks, read_examples
+from commands.examples import PAGES, read_blocks, read_examples, shown_status
 from commands.identities import CONTROL, IAM, USERS
 from commands.jobs import ADDRESS, ROUTINE
 from commands.keys import KMS, TRANSFERS, VOLUMES
@@ -53,9 +53,9 @@ def test_rows_show_what_the_table_of_persons_leaves_to_the_lab() -> None:
 def test_pages_show_only_output_that_a_test_compares() -> None:
     assert EXAMPLES
     sources = "".join(file.read_text() for file in (ROOT / "tests/system/lab").rglob("*.py"))
+    compared = [shown_status(page, code) for page, code in re.findall(r'shown_status\("([\w-]+\.md)"(?:, "([\w-]+)")?\)', sources)]
     for example, row in EXAMPLES:
-        is_compared_status = example.line == "strongroom status" and f'shown_status("{example.page}")' in sources
-        assert row or is_compared_status, f"{example.page}: no test compares the output of `{example.line}`"
+        assert row or example in compared, f"{example.page}: no test compares the output of `{example.line}`"
 
     for page in PAGES:
         advice = f"{page.name}: put output below its command, in a `console` block"

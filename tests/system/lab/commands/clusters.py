@@ -48,7 +48,7 @@ def name_hsm(scene: Scene, name: str) -> None:
 
 
 def wait_for_documented_fault(scene: Scene) -> None:
-    shown = shown_status("monitoring.md").output
+    shown = shown_status("monitoring.md", "hsm-sealed").output
     wait_for(f"status to print {shown}", lambda: first_missing(shown, scene.lab["a"].attempt("strongroom status").text) is None)
 
 

@@ -52,7 +52,7 @@ def read_examples(page: Path) -> Iterator[Example]:
                 yield Example(page.name, line, output.splitlines())
 
 
-def shown_status(page: str) -> Example:
-    """`status` has no row, so a test that causes the page's fault compares this example."""
-    [example] = [example for example in read_examples(FOLDER / page) if example.line == "strongroom status"]
+def shown_status(page: str, code: str = "") -> Example:
+    """`status` has no row, so a test that causes the page's fault compares this example. The finding's code chooses among several."""
+    [example] = [example for example in read_examples(FOLDER / page) if example.line == "strongroom status" and code in example.output[0]]
     return example

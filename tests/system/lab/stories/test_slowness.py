@@ -3,6 +3,7 @@
 import re
 import time
 
+from commands.examples import shown_status
 from machines import etcd
 from machines.lab import Lab
 from machines.machine import HSM
@@ -32,6 +33,7 @@ def test_leader_with_a_slow_disk_hands_over_and_returns(scene: Scene) -> None:
     lab.elect("c")
     disk.sync_takes(0.3)
     wait_until_only_fault(lab, "disk-slow")
+    shown_status("monitoring.md", "disk-slow").assert_matches(lab["c"].attempt("strongroom status").text)
     assert_kept(lab, scene.promises, "ab", starting=30)
     metrics = lab["c"].run(f"curl -s http://{lab['c'].address}:9224/metrics")
     assert re.search(r"^strongroom_disk_sync_microseconds [3-9]\d{5}$", metrics, re.MULTILINE)
