@@ -103,7 +103,12 @@ def test_neighbours(scene: Scene, record_property: Record) -> None:
         caller.report_beside(record_property, "12 RSA-4096 key pairs", lambda: list(pool.map(generate_pair, range(12))))
         login = f"pkcs11-tool --module $STRONGROOM_PKCS11_MODULE --login --pin {scene.promises.logins['web']} --generate-random 1"
         caller.report_beside(record_property, "60 logins", lambda: lab.client.run(f"seq 60 | xargs -P 60 -I NUMBER {login} >/dev/null 2>&1"))
-        at_once(lambda _: [busy.create_key() and None for _ in range(2500)], range(8))
+
+
+def test_backup(scene: Scene, record_property: Record) -> None:
+    lab, busy = scene.lab, kms_at(scene, "a")
+    at_once(lambda _: [busy.create_key() and None for _ in range(2500)], range(8))
+    with closing(Caller(scene, "a")) as caller:
         caller.report_beside(record_property, "a backup of 20,000 keys", lambda: lab["a"].run(BACK_UP))
 
 
