@@ -108,7 +108,7 @@ def test_revocation_ends_all_credentials_and_keeps_the_keys(operator: Operator) 
     assert [bool(one["ends"]) for one in shown["credentials"]] == [False, True, True, False] and shown["credentials"][0]["last_used"]
     assert [key["label"] for key in shown["hsm_keys"]] == ["leaky"]
 
-    assert "password of leaky and its logins still work" in operator.refusal("app", "revoke", "leaky")
+    assert "password of leaky and its logins may still work" in operator.refusal("app", "revoke", "leaky")
     for bundle in (first, second):
         operator.as_user(bundle, "key list")
         with pytest.raises(ClientError, match="UnrecognizedClient"):

@@ -37,7 +37,7 @@ def test_every_credential_of_a_revoked_application_fails_on_every_machine(lab: L
     scene.settle()
 
     first = b.attempt(f"strongroom app revoke shop {ALICE}")
-    assert first.code == 1 and REQUEST.search(first.text) and "password of shop and its logins still work" in first.text, first.text
+    assert first.code == 1 and REQUEST.search(first.text) and "password of shop and its logins may still work" in first.text, first.text
     promises.withdrawn += without_approvals
     assert_kept(lab, promises)
 
