@@ -70,6 +70,12 @@ public sealed class CallerRights
             ? Decide(action, resource)
             : Policy.Decide([Policy.For(_policies, outlook)], new PolicyRequest(action, resource, Context));
 
+    /// <inheritdoc cref="Forecast(string, string, Outlook)"/>
+    /// <param name="request">Has the values of <see cref="Context"/>, if <see cref="NeedsValues"/>.</param>
+    /// <param name="outlook">The facts about the call.</param>
+    public Decision Forecast(PolicyRequest request, Outlook outlook) =>
+        NeedsValues ? Policy.Decide([Policy.For(_policies, outlook)], request) : Forecast(request.Action, request.Resource, outlook);
+
     /// <summary>Prepares the forecasts for many requests with one outlook. They do not authorise a call.</summary>
     public Func<PolicyRequest, Decision> PrepareForecasts(Outlook outlook)
     {

@@ -143,7 +143,11 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
     /// <summary>Returns why a call would be refused with this outlook, or else null. This does not authorise a call.</summary>
     /// <param name="alias">The alias by which the call names the key.</param>
     /// <param name="context">The call's encryption context, if the outlook knows it.</param>
-    public string? Forecast(AwsCall call, string operation, KeyView view, string? alias, Outlook outlook, EncryptionContext? context = null)
+    public string? Forecast(AwsCall call, string operation, KeyView view, string? alias, Outlook outlook, EncryptionContext? context = null) =>
+        PrepareForecasts(call, operation, view, alias, context)(view.Grants, outlook);
+
+    /// <summary>Prepares the forecasts of one call with several grants and outlooks. They are valid until the call gets other values.</summary>
+    public Func<KeyGrants, Outlook, string?> PrepareForecasts(AwsCall call, string operation, KeyView view, string? alias, EncryptionContext? context = null)
     {
         var (key, rule) = (view.Key, OperationRule.Of(operation));
         var request = PolicyRequest.WithoutValues(rule.Action, key.Arn);
@@ -153,10 +157,13 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
             request = new PolicyRequest(request.Action, key.Arn, call.Rights.Context);
         }
 
-        // An empty encryption context meets no constraint of a grant. Without a context, constraints have no effect.
-        context ??= outlook.IsWorst && rule.Usage == KeyKinds.EncryptDecrypt ? EncryptionContext.None : null;
-        var decisions = (call.Rights.Forecast(request.Action, key.Arn, outlook), key.Policy.For(outlook).Decide(call.Caller, request));
-        return Combine(call, operation, key, context, decisions, view.Grants);
+        return (grants, outlook) =>
+        {
+            // An empty encryption context meets no constraint of a grant. Without a context, constraints have no effect.
+            var assumed = context ?? (outlook.IsWorst && rule.Usage == KeyKinds.EncryptDecrypt ? EncryptionContext.None : null);
+            var decisions = (call.Rights.Forecast(request, outlook), key.Policy.For(outlook).Decide(call.Caller, request));
+            return Combine(call, operation, key, assumed, decisions, grants);
+        };
     }
 
     /// <summary>

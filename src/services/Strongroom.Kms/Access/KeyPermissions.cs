@@ -13,15 +13,14 @@ internal sealed class KeyPermissions
     private readonly KeyAccess _access;
     private readonly GrantSummary _grants;
     private readonly OperationRule[] _rules;
-    private readonly KeyView _view,
-        _withoutGrants;
+    private readonly KeyView _view;
 
     /// <param name="asking">The call that asks. Its time and region apply.</param>
     public KeyPermissions(AwsCall asking, KeyAccess access, KeyView view)
     {
         (_asking, _access, _grants) = (asking, access, GrantSummary.Of(view.Grants));
         _rules = OperationRule.For(view.Key.Record);
-        (_view, _withoutGrants) = (view with { Grants = _grants.Grants }, view with { Grants = KeyGrants.None });
+        _view = view with { Grants = _grants.Grants };
     }
 
     /// <summary>The principals that the key's policy and grants name.</summary>
@@ -169,20 +168,21 @@ internal sealed class KeyPermissions
     private KeyPermission? Find(AwsCall call, OperationRule rule, string? alias, Known known)
     {
         var (best, worst) = (new Outlook(known, rule.Action), new Outlook(known, rule.Action, IsWorst: true));
-        var isCertain = Allows(_view, worst);
-        if (!isCertain && !Allows(_view, best))
+        var forecast = _access.PrepareForecasts(call, rule.Operation, _view, alias);
+        var isCertain = Allows(_view.Grants, worst);
+        if (!isCertain && !Allows(_view.Grants, best))
         {
             return null;
         }
 
-        var through = Allows(_withoutGrants, isCertain ? worst : best) ? ByPolicies : ByGrant;
+        var through = Allows(KeyGrants.None, isCertain ? worst : best) ? ByPolicies : ByGrant;
         if (isCertain)
         {
             return new("", through, rule.Operation, "", "");
         }
 
         // If something allows the call without a condition, only the denials matter.
-        var needsCondition = !Allows(_view, worst with { IgnoresOpenDenials = true });
+        var needsCondition = !Allows(_view.Grants, worst with { IgnoresOpenDenials = true });
         var grants = ((string[])[call.Caller.Arn, call.Caller.PrincipalArn, $"arn:aws:iam::{Key.Account}:root"])
             .SelectMany(_view.Grants.Of)
             .Where(grant => needsCondition && rule.Usage is not null && grant.Operations[0] == rule.Operation && GrantRules.IsFor(grant, call.Caller))
@@ -202,7 +202,7 @@ internal sealed class KeyPermissions
         var basis = open.Select(source => string.Join(';', source)).Concat(grants.Select(grant => grant.Hash)).Concat(decisions);
         return new("", through, rule.Operation, string.Join("; ", shown), string.Join('|', basis));
 
-        bool Allows(KeyView seen, Outlook outlook) => _access.Forecast(call, rule.Operation, seen, alias, outlook) is null;
+        bool Allows(KeyGrants seen, Outlook outlook) => forecast(seen, outlook) is null;
     }
 
     // Null stands for the key's id. A key's names differ only under conditions.

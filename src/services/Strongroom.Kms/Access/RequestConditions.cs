@@ -7,6 +7,8 @@ namespace Strongroom.Kms.Access;
 /// <summary>Sets the values of KMS's condition keys for policies.</summary>
 internal static class RequestConditions
 {
+    private const string TagOfKey = "aws:ResourceTag/",
+        EntryOfContext = "kms:EncryptionContext:";
     private static readonly string[] False = ["false"];
     private static readonly string[] Principals = ["kms:GranteePrincipal", "kms:RetiringPrincipal"];
 
@@ -51,7 +53,7 @@ internal static class RequestConditions
         ["ReplicateKey"] = ("kms:BypassPolicyLockoutSafetyCheck", ConditionKeys.OmittedFalse),
     }.ToFrozenDictionary(StringComparer.Ordinal);
 
-    // Condition keys whose values belong to one KMS key and its data. Some entries are only the beginning of such names.
+    // Condition keys whose values belong to one KMS key and its data.
     private static readonly string[] OfOneKey =
     [
         "kms:RequestAlias",
@@ -59,8 +61,6 @@ internal static class RequestConditions
         "kms:MultiRegionKeyType",
         "kms:EncryptionAlgorithm",
         "kms:EncryptionContextKeys",
-        "kms:EncryptionContext:",
-        "aws:ResourceTag/",
     ];
 
     /// <summary>
@@ -70,9 +70,19 @@ internal static class RequestConditions
     public static void ForgetKey(AwsCall call)
     {
         var context = call.Rights.Context;
-        if (context.ContainsKey("kms:KeySpec"))
+        if (!context.ContainsKey("kms:KeySpec"))
         {
-            foreach (var name in context.Keys.Where(name => Array.Exists(OfOneKey, one => name.StartsWith(one, StringComparison.OrdinalIgnoreCase))).ToArray())
+            return;
+        }
+
+        foreach (var name in OfOneKey)
+        {
+            context.Remove(name);
+        }
+
+        foreach (var name in context.Keys)
+        {
+            if (name.StartsWith(TagOfKey, StringComparison.Ordinal) || name.StartsWith(EntryOfContext, StringComparison.Ordinal))
             {
                 context.Remove(name);
             }
@@ -166,7 +176,7 @@ internal static class RequestConditions
 
         foreach (var tag in key.Tags)
         {
-            call.Rights.AddNamed($"aws:ResourceTag/{tag.Key}", tag.Value);
+            call.Rights.AddNamed(TagOfKey + tag.Key, tag.Value);
         }
     }
 
@@ -181,7 +191,7 @@ internal static class RequestConditions
         call.Rights.Context["kms:EncryptionContextKeys"] = [.. entries.Select(entry => entry.Key)];
         foreach (var (name, value) in entries)
         {
-            call.Rights.AddNamed($"kms:EncryptionContext:{name}", value);
+            call.Rights.AddNamed(EntryOfContext + name, value);
         }
     }
 
