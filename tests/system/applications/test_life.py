@@ -225,6 +225,13 @@ def test_new_owner_keeps_the_keys_that_are_shared_with_it(operator: Operator) ->
     assert "same label or id" in operator.refusal("app", "delete", "giver", "--new-owner", "borrower", *operator.admin)
 
 
+def test_refusals_name_a_missing_folder_and_an_unfit_new_owner(operator: Operator) -> None:
+    assert "There is no folder" in operator.refusal("app", "create", "homeless", "--out", "missing/homeless.bundle", *operator.admin)
+    operator.issue("create", "leaving", *operator.admin)
+    operator.issue("create", "keyless", "--kms-only")
+    assert "there is no crypto-user keyless" in operator.refusal("app", "delete", "leaving", "--new-owner", "keyless", *operator.admin)
+
+
 def test_show_finds_keys_through_a_key_policy_or_a_grant(operator: Operator) -> None:
     operator.issue("create", "guest", "--kms-only")
     by_policy, by_grant = operator.create_key("host/policy"), operator.create_key("host/grant")

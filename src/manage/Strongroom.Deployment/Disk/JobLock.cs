@@ -1,19 +1,11 @@
 namespace Strongroom.Deployment.Disk;
 
-/// <summary>Decides who does this machine's part of a job: a command that waits for it, or else the servers.</summary>
+/// <summary>The locks for this machine's parts of jobs. Each method returns null if another process has the lock.</summary>
 internal static class JobLock
 {
-    /// <returns>Null if another process has the lock.</returns>
-    public static FileStream? TryTake(Layout layout)
-    {
-        var path = Path.Combine(layout.Root, "jobs.lock");
-        try
-        {
-            return new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
-        }
-        catch (IOException) when (File.Exists(path))
-        {
-            return null;
-        }
-    }
+    /// <summary>Decides who does the parts of one job: a command that waits for that job, or else the servers.</summary>
+    public static IDisposable? TryClaim(Layout layout, string cluster, string job) => FileLock.TryTake(Path.Combine(layout.Root, $"job-{cluster}-{job}.lock"));
+
+    /// <summary>Lets only one part run at a time. Nobody may keep it while waiting for another machine, or two jobs would block each other.</summary>
+    public static IDisposable? TryWork(Layout layout) => FileLock.TryTake(Path.Combine(layout.Root, "jobs.lock"));
 }

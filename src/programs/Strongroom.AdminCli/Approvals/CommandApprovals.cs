@@ -273,7 +273,7 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
 
             var request = await OpenAsync(login.Service, change, cancel);
             await (waits ? AwaitAsync(request, cancel) : SendPasswordsAsync(request, [.. _credentials], answer: "", cancel));
-            await operation();
+            await RunApprovedAsync(request, operation);
         }
     }
 
@@ -304,6 +304,22 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
             "the approvals were complete",
             take
         );
+
+    private static async Task RunApprovedAsync(WirePendingRequest request, Func<Task> operation)
+    {
+        try
+        {
+            await operation();
+        }
+        catch (HsmRefusedException refused) when (refused.Reason is RefusalReason.ApprovalNeeded && !PendingRequests.IsWaiting(refused))
+        {
+            throw new RefusalException(
+                $"Request {request.Number} no longer permits this change. Another command has used it, or an admin has rejected it.",
+                "If the change is still needed, repeat the command.",
+                refused
+            );
+        }
+    }
 
     // An act can need several requests, one after the other. Each is approved only once, so the loop ends.
     private async Task RepeatAsync(Func<Task> act, Func<WirePendingRequest, Task> approve, CancellationToken cancel)

@@ -82,14 +82,15 @@ internal static partial class AppCommand
 
         var cluster = AppOptions.ClusterOf(parsed);
         var hasPassword = !parsed.GetValue(KmsOnly) && !name.Contains('-', StringComparison.Ordinal);
+        var list = new ApplicationList(layout, cluster);
         if (overlap is not null)
         {
-            var list = new ApplicationList(layout, cluster);
             var application = await list.RequireAsync(name, cancel);
             (name, hasPassword) = (application.Name, application.CryptoUser is not null);
-
-            // The former password still works if the revocation's approvals are missing.
-            overlap = list.FindRevocation(name) is { IsInForce: true } ? TimeSpan.FromSeconds(1) : overlap;
+        }
+        else if (await list.HasPersonAsync(name, cancel))
+        {
+            Screen.Warning($"An admin or an auditor is also named {name}. When that person leaves, don't delete this application's IAM user.");
         }
 
         using var approvals = new CommandApprovals(parsed);

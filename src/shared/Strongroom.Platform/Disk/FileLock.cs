@@ -12,6 +12,19 @@ public static class FileLock
     /// <exception cref="IOException">The lock can't be acquired.</exception>
     public static IDisposable Take(string path) => WhenUnlocked(() => new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None));
 
+    /// <summary>Does not wait, and returns null if another has the lock. Disposing the result deletes the lock's file.</summary>
+    public static IDisposable? TryTake(string path)
+    {
+        try
+        {
+            return new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, bufferSize: 0, FileOptions.DeleteOnClose);
+        }
+        catch (IOException failed) when (failed.HResult == WouldBlock)
+        {
+            return null;
+        }
+    }
+
     /// <summary>Calls a function that opens a file, and repeats it for up to 30 seconds while the file is locked. In .NET, even a read takes a lock.</summary>
     /// <exception cref="IOException">The file is still locked, or the function has failed for another reason.</exception>
     public static T WhenUnlocked<T>(Func<T> open)

@@ -4,6 +4,8 @@ import json
 import time
 from datetime import datetime
 
+import pytest
+
 from machines.admins import ALICE, REQUEST
 from machines.lab import ANSWERS, Lab, find
 from machines.waiting import wait_for
@@ -55,6 +57,10 @@ def test_repeated_init_does_not_bring_a_deleted_application_back(scene: Scene) -
     assert "web" not in a.run("strongroom app list")
 
 
+def test_application_with_the_name_of_an_admin_gets_a_warning(scene: Scene) -> None:
+    assert "is also named bob" in scene.lab.admins.run(scene.lab["a"], "strongroom app create bob --kms-only --out /media/bob.bundle")
+
+
 def test_overlap_begins_with_the_approval(scene: Scene) -> None:
     lab = scene.lab
     rotation = lab["a"].begin(f"strongroom app rotate web --overlap 1h --out /media/late.bundle {ALICE} --wait")
@@ -65,3 +71,27 @@ def test_overlap_begins_with_the_approval(scene: Scene) -> None:
     printed = find(r"former ones end at (.*)Z", rotation.wait().text)
     assert datetime.fromisoformat(f"{printed}+00:00").timestamp() >= approved + 3599
     assert printed in lab["a"].run(f"strongroom app show web {ALICE}")
+
+
+@pytest.mark.parametrize("signal", ["TERM", "KILL"])
+def test_interrupted_waits_for_a_rotation_do_not_lock_the_application(scene: Scene, signal: str) -> None:
+    lab, line = scene.lab, f"strongroom app rotate web --out /media/late.bundle {ALICE}"
+    for _ in range(6):
+        lab["a"].run(f": >said; {line} --wait >said 2>&1 & until grep -q 'waits for' said; do kill -0 $! || exit; sleep 0.2; done; kill -{signal} $!; wait")
+    assert "CKR_PIN_INCORRECT" not in lab["a"].run(f"strongroom audit list --user web {ALICE}")
+
+    lab.admins.run(lab["a"], line)
+    assert_kept(lab, scene.promises)
+
+
+def test_rotation_that_waits_during_a_revocation_gets_no_overlap(scene: Scene) -> None:
+    lab, line = scene.lab, f"strongroom app rotate web --out /media/late.bundle {ALICE}"
+    rotation = lab["a"].begin(f"{line} --wait")
+    wait_for("the request", lambda: REQUEST.search(rotation.text))
+    lab["b"].assert_refuses(f"strongroom app revoke web {ALICE}", "may still work")
+    assert lab.admins.approve(rotation.text, lab["a"])
+    refusal = rotation.wait()
+    assert refusal.code == 1 and "web was revoked meanwhile" in refusal.text, refusal.text
+
+    printed = find(r"former ones end at (.*)Z", lab.admins.run(lab["a"], line))
+    assert datetime.fromisoformat(f"{printed}+00:00").timestamp() < time.time() + 60

@@ -47,6 +47,46 @@ def test_upgrade_waits_for_a_machine_that_is_down(scene: Scene) -> None:
     scene.settle()
 
 
+@pytest.mark.parametrize("job", [job for job in jobs.JOBS if job is not jobs.UPGRADE], ids=lambda job: str(job.name))
+def test_waiting_command_holds_up_no_other_job(scene: Scene, job: jobs.Job) -> None:
+    lab = scene.lab
+    job.before(scene)
+    lab.cut_power("c")
+    upgrade = lab["a"].begin("strongroom upgrade </dev/null")
+    wait_for("the upgrade to wait", lambda: "a restarts when c serves" in upgrade.text)
+
+    assert "stays open, because c does not serve" in lab.admins.attempt(lab["b"], f"strongroom {job.line}").text
+    wait_for("the parts of a and b", lambda: all(job.effect(scene, lab[name]) for name in "ab"))
+
+    lab.start("c")
+    assert (result := upgrade.wait()).code == 0, result.text
+    wait_for("the part of c", lambda: job.effect(scene, lab["c"]))
+
+
+@pytest.mark.parametrize(
+    ("job", "other"),
+    [
+        (jobs.CERTIFICATES, f"{jobs.CERTIFICATES.line} --keep-cluster-certificate"),
+        (jobs.REPOSITORY, "backup move --store /media/offsite --no-wait"),
+        (jobs.RECEIVER, jobs.RECEIVER.line.replace("siem", "other")),
+        (jobs.SHARES, f"shares replace --share-set {VAULT}/shares --no-wait"),
+    ],
+    ids=["certificates", "repository", "receiver", "shares"],
+)
+def test_command_does_not_take_an_open_job_with_other_arguments_for_its_own(scene: Scene, job: jobs.Job, other: str) -> None:
+    lab = scene.lab
+    job.before(scene)
+    lab.cut_power("c")
+    assert "stays open" in lab.admins.attempt(lab["a"], f"strongroom {job.line}").text
+    lab["b"].assert_refuses(f"strongroom {other}", "still open, with other arguments")
+
+
+def test_other_name_of_the_repository_is_not_called_the_former_one(scene: Scene) -> None:
+    (scene.lab.media / "link").symlink_to("offsite")
+    for name in ("offsite/", "link"):
+        assert "no new backups" not in scene.lab.admins.run(scene.lab["a"], f"strongroom backup move --store /media/{name} --no-wait")
+
+
 def test_upgrade_needs_the_holders_on_each_machine_if_the_hand_over_is_forbidden(scene: Scene) -> None:
     lab = scene.lab
     lab.admins.run(lab["a"], f"strongroom setting set restart-unsealed off {ALICE}")

@@ -101,6 +101,9 @@ public sealed record RenewalRequest(string[] Hsms, bool WithCluster)
         };
     }
 
+    /// <summary>Whether a job with these arguments renews the same kinds of certificates.</summary>
+    internal bool IsFor(JsonNode arguments) => (bool?)arguments["with_cluster"] == WithCluster;
+
     private static string Pack(IEnumerable<string> certificates, int maxLength)
     {
         var packed = PackedCertificates.Pack(certificates);

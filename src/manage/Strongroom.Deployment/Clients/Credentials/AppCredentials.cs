@@ -18,11 +18,13 @@ namespace Strongroom.Deployment.Clients.Credentials;
 
 /// <summary>
 /// Creates and replaces an application's password and access key, and writes them into its <see cref="Bundle"/>. No machine keeps the password. FILE.new has
-/// both before they are set, so an interrupted run can continue with them.
+/// both while they are being set, so an interrupted run can continue with them.
 /// </summary>
 /// <param name="admin">Null if the application has no crypto-user.</param>
 public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAdmin? admin, TimeProvider time)
 {
+    private static readonly TimeSpan NoOverlap = TimeSpan.FromSeconds(1);
+
     private readonly EndpointFiles _endpoint = new(layout);
     private readonly ApplicationList _list = new(layout, cluster);
 
@@ -32,6 +34,8 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
     /// <returns>When the first of the former credentials ends.</returns>
     public async Task<DateTimeOffset> RotateAsync(string name, string file, TimeSpan overlap, CancellationToken cancel)
     {
+        // The former password still works if the revocation's approvals are missing.
+        overlap = IsRevoked(name) ? NoOverlap : overlap;
         await RunAsync(name, file, overlap, cancel);
 
         // The password and the access key can need different approvals, and each overlap begins with its own change.
@@ -84,10 +88,13 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
             AccessKeyId = hasKey ? begun?.AccessKeyId ?? key.Id : null,
             SecretAccessKey = hasKey ? begun?.SecretAccessKey ?? key.Secret : null,
         };
-        BundleFiles.WriteDraft(file, bundle);
-        if (bundle.Pin is { } pin && !isSet)
+        if (bundle.Pin is not null && !isSet)
         {
-            await SetPasswordAsync(name, Encoding.UTF8.GetBytes(pin[(name.Length + 1)..]), overlap, file, cancel);
+            await SetPasswordAsync(name, bundle, overlap, file, cancel);
+        }
+        else
+        {
+            BundleFiles.WriteDraft(file, bundle);
         }
 
         if (bundle.AccessKeyId is { } id)
@@ -109,13 +116,15 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
             }
         }
 
-        if (_list.FindRevocation(name) is { IsInForce: true })
+        if (IsRevoked(name))
         {
             _list.ChangeRecords(all => RevocationMark.Renew(all, name));
         }
 
         BundleFiles.FinishDraft(file);
     }
+
+    private bool IsRevoked(string name) => _list.FindRevocation(name) is { IsInForce: true };
 
     // Returns the credentials of an earlier run, and whether their first part is set. Withdrawn ones are never used again, because they may have leaked.
     private async Task<(Bundle? Begun, bool IsSet)> FindDraftAsync(string name, string file, bool isUser, User? iamUser, CancellationToken cancel)
@@ -138,6 +147,7 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
         // A password that does not work may have been set and withdrawn. One that works may be the former one of a later rotation.
         if (!isUser || !await WorksAsync(draft, cancel))
         {
+            BundleFiles.DeleteDraft(file);
             return (null, false);
         }
 
@@ -158,26 +168,41 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
         }
     }
 
-    private async Task SetPasswordAsync(string name, byte[] password, TimeSpan? overlap, string file, CancellationToken cancel)
+    private Task SetPasswordAsync(string name, Bundle bundle, TimeSpan? overlap, string file, CancellationToken cancel)
     {
-        var (client, approve) = admin!;
-        try
+        var ((client, approve), password) = (admin!, Encoding.UTF8.GetBytes(bundle.Pin![(name.Length + 1)..]));
+        if (overlap is not { TotalSeconds: var seconds })
         {
-            if (overlap is not { TotalSeconds: var seconds })
-            {
-                await approve(new(ApprovedOperation.CreateUser, name, Role.CryptoUser), () => client.CreateUserAsync(name, Role.CryptoUser, password, cancel));
-                return;
-            }
-
-            await approve(new ApprovedChange(ApprovedOperation.ReplacePassword, $"{name} {(ulong)seconds}", Role.CryptoUser), () =>
-                client.CallAsync<ReplacePasswordRequest, ReplacePasswordReply>(new(name, password, (ulong)seconds), cancel)
+            return approve(new(ApprovedOperation.CreateUser, name, Role.CryptoUser), () =>
+                SendAsync(() => client.CreateUserAsync(name, Role.CryptoUser, password, cancel))
             );
         }
-        catch (Exception refused) when (refused is RefusalException or HsmRefusedException { Rv: Ckr.FunctionRejected or Ckr.ArgumentsBad })
+
+        return approve(new ApprovedChange(ApprovedOperation.ReplacePassword, $"{name} {(ulong)seconds}", Role.CryptoUser), () =>
+            SendAsync(() => client.CallAsync<ReplacePasswordRequest, ReplacePasswordReply>(new(name, password, (ulong)seconds), cancel))
+        );
+
+        // The next run tries a draft's password, and wrong passwords lock the application. So no draft exists while the command waits for admins.
+        async Task SendAsync(Func<Task> send)
         {
-            // The next run would try this password, and wrong passwords lock the application.
-            BundleFiles.DeleteDraft(file);
-            throw;
+            if (overlap > NoOverlap && IsRevoked(name))
+            {
+                throw new RefusalException(
+                    $"Nothing was changed, because {name} was revoked meanwhile. The overlap would keep its former password working.",
+                    "Repeat the command. It then has no overlap."
+                );
+            }
+
+            BundleFiles.WriteDraft(file, bundle);
+            try
+            {
+                await send();
+            }
+            catch (HsmRefusedException refused) when (refused.Rv is Ckr.FunctionRejected or Ckr.ArgumentsBad)
+            {
+                BundleFiles.DeleteDraft(file);
+                throw;
+            }
         }
     }
 
@@ -198,7 +223,7 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
         {
             throw new RefusalException(
                 $"{name} already has {User.MaxKeys} access keys, which is the maximum.",
-                "Delete the one that is not used with `strongroom iam key delete`."
+                "If another command has just added one, repeat this command. Otherwise delete the unused one with `strongroom iam key delete`."
             );
         }
     }
@@ -212,7 +237,7 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
             await client.LoginAsync(UserType.User, pin[0], Encoding.UTF8.GetBytes(pin[1]), cancel);
             return true;
         }
-        catch (HsmRefusedException refusal) when (refusal.Rv == Ckr.PinIncorrect)
+        catch (HsmRefusedException refusal) when (refusal.Rv is Ckr.PinIncorrect or Ckr.PinLocked)
         {
             return false;
         }

@@ -72,11 +72,20 @@ public sealed class AppDeletion(Layout layout, IProgress<ProgressReport> progres
         {
             RequireNoObjects(name, await AppDescription.AskHsmAsync(admin.Client, name, cancel));
         }
+        else if (!(await admin.Client.ListUsersAsync(cancel)).Any(IsNewOwner))
+        {
+            throw new RefusalException(
+                $"Nothing was deleted: there is no crypto-user {Printable.Text(NewOwner)}. Only a crypto-user can own keys. To list the users, run:",
+                OwnCommand.In(layout, "user list")
+            );
+        }
         else if (await KeyInheritance.FindConflictAsync(admin.Client, name, NewOwner, cancel) is { } conflict)
         {
             throw new RefusalException($"Nothing was deleted: {conflict}", "Choose another new owner, such as a new crypto-user. Or first rename the objects.");
         }
     }
+
+    private bool IsNewOwner(WireUser user) => user.Role == (ulong)Role.CryptoUser && user.Name.Equals(NewOwner, StringComparison.OrdinalIgnoreCase);
 
     private async Task ConfirmOrphansAsync(User user, CancellationToken cancel)
     {

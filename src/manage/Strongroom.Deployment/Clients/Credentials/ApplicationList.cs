@@ -51,6 +51,10 @@ public sealed class ApplicationList(Layout layout, DeployedCluster cluster)
         return await client.ListUsersAsync(cancel);
     }
 
+    /// <summary>Whether an admin or an auditor has this name.</summary>
+    public async Task<bool> HasPersonAsync(string name, CancellationToken cancel) =>
+        (await ListUsersAsync(cancel)).Any(user => user.Name == name && user.Role != (ulong)Role.CryptoUser);
+
     /// <summary>Returns null if the application was never revoked or deleted, or if the cluster has no KMS, whose records keep this.</summary>
     public RevocationMark? FindRevocation(string name) => ReadRecords() is { } records ? RevocationMark.Read(records, name) : null;
 

@@ -60,6 +60,11 @@ internal static class BundleFiles
     /// <exception cref="IOException">Another command still has the lock after 30 seconds.</exception>
     public static IDisposable LockDraft(string file)
     {
+        if (Path.GetDirectoryName(file) is { Length: > 0 } folder && !Directory.Exists(folder))
+        {
+            throw new RefusalException($"There is no folder {folder} for {Path.GetFileName(file)}. Nothing was changed.");
+        }
+
         var turn = FileLock.WhenUnlocked(() =>
             new FileStream($"{DraftOf(file)}.lock", FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, bufferSize: 0, FileOptions.DeleteOnClose)
         );

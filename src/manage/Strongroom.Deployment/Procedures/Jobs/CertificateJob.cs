@@ -44,26 +44,16 @@ public sealed class CertificateJob(JobRun run, bool withCluster)
     /// <exception cref="RefusalException">Admins must still approve it.</exception>
     public async Task RunAsync(CancellationToken cancel)
     {
-        if (run.FindOpen(JobNames.Certificates) is { } open)
-        {
-            await run.FollowAsync(open, cancel);
-        }
-        else
-        {
-            var question = await ReadQuestionAsync(cancel);
-            var approved = await new PendingRequests(run.Layout, run.Cluster).AwaitAsync(
-                _request.Act,
-                waits: false,
-                run.Progress,
-                TimeProvider.System,
-                cancel,
-                question
-            );
-            await run.RunAsync(JobNames.Certificates, _request.ToArguments(approved.Answer), cancel);
-        }
-
+        await run.RunAsync(JobNames.Certificates, () => ReadApprovedAsync(cancel), open => _request.IsFor(open.ParseArguments()), cancel);
         run.Progress.Done($"the HSMs of {run.Cluster.Cluster}{(withCluster ? ", the cluster" : "")} and the endpoints have new certificates");
         run.Progress.Line("Clients without a bundle need the CAs' new certificates before the old ones expire: docs/operate/certificates.md");
+    }
+
+    private async Task<JsonNode> ReadApprovedAsync(CancellationToken cancel)
+    {
+        var (requests, question) = (new PendingRequests(run.Layout, run.Cluster), await ReadQuestionAsync(cancel));
+        var approved = await requests.AwaitAsync(_request.Act, waits: false, run.Progress, TimeProvider.System, cancel, question);
+        return _request.ToArguments(approved.Answer);
     }
 
     internal static ProcedureStep[] Install(JobTurn turn) =>

@@ -14,7 +14,10 @@ internal sealed record JobKind(string Name, string Command, params Func<JobTurn,
         {
             UntilDone = "Once one machine uses the new repository, all follow it. Keep the former one until every machine has copied its backups.",
         },
-        new(JobNames.Receiver, "audit add-receiver", ReceiverJob.Probe, ReceiverJob.Add),
+        new(JobNames.Receiver, "audit add-receiver", ReceiverJob.Probe, ReceiverJob.Add)
+        {
+            UntilDone = "An HSM sends nothing to the receiver before its part or its next start.",
+        },
     ];
 
     /// <summary>A sentence for people who see the job unfinished; or empty.</summary>

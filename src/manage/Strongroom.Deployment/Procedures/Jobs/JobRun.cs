@@ -56,17 +56,22 @@ public sealed class JobRun(Layout layout, DeployedCluster cluster, IHsmCommands 
 
     /// <summary>Opens a job, or continues the open one if it has these arguments. Returns when all machines have done their parts.</summary>
     /// <exception cref="RefusalException">Admins must still approve it, a part has failed, or a machine is away.</exception>
-    internal async Task RunAsync(string name, JsonNode arguments, CancellationToken cancel)
+    internal Task RunAsync(string name, JsonNode arguments, CancellationToken cancel) =>
+        RunAsync(name, () => Task.FromResult(arguments), open => open.Arguments == arguments.ToJsonString(), cancel);
+
+    /// <inheritdoc cref="RunAsync(string, JsonNode, CancellationToken)"/>
+    /// <param name="prepare">Returns the arguments. It is called only if no such job is open.</param>
+    /// <param name="isWanted">Whether an open job does what the command was asked for.</param>
+    internal async Task RunAsync(string name, Func<Task<JsonNode>> prepare, Predicate<Job> isWanted, CancellationToken cancel)
     {
-        var json = arguments.ToJsonString();
         var job = FindOpen(name);
         if (job is null)
         {
             await (name == JobNames.Restart ? Task.CompletedTask : RequireUpgradedAsync(cancel));
-            job = Records.Open(new(name, ResourceName.Draw(), Records.OwnHsms[0].Hsm, json));
+            job = Records.Open(new(name, ResourceName.Draw(), Records.OwnHsms[0].Hsm, (await prepare()).ToJsonString()));
         }
 
-        if (job.Arguments != json)
+        if (!isWanted(job))
         {
             throw new RefusalException(
                 $"The job {name} is still open, with other arguments.",
@@ -88,11 +93,11 @@ public sealed class JobRun(Layout layout, DeployedCluster cluster, IHsmCommands 
         }
     }
 
-    internal async Task FollowAsync(Job job, CancellationToken cancel)
+    private async Task FollowAsync(Job job, CancellationToken cancel)
     {
         Records.Resume(job);
         var (worker, view) = (new JobWorker(layout, cluster, Records, commands, progress), new JobView(layout, progress));
-        FileStream? held = null;
+        IDisposable? claim = null;
 
         // If a part needs a person after this command has asked for the secrets, they were wrong. A pipe has no others.
         var mayAsk = commands.Source != SecretSource.None;
@@ -100,10 +105,10 @@ public sealed class JobRun(Layout layout, DeployedCluster cluster, IHsmCommands 
         {
             for (var idle = new PollTimer(AwayAfter) { Interval = Interval }; await ObserveAsync(job, cancel) is { } seen; )
             {
-                held ??= JobLock.TryTake(layout);
+                claim ??= worker.TryClaim(job);
                 view.Show(seen);
                 view.RequireProgress(seen, mayAskHere: mayAsk, isPatienceOver: idle.IsOver);
-                var hasWorked = held is not null && await worker.StepAsync(seen, cancel);
+                var hasWorked = claim is not null && await worker.StepAsync(seen, cancel);
                 mayAsk &= !hasWorked;
                 await (hasWorked ? Task.CompletedTask : idle.PauseAsync(cancel));
                 idle = hasWorked || seen.Next is { Serves: true } ? new(AwayAfter) { Interval = Interval } : idle;
@@ -113,7 +118,7 @@ public sealed class JobRun(Layout layout, DeployedCluster cluster, IHsmCommands 
         }
         finally
         {
-            await (held?.DisposeAsync() ?? ValueTask.CompletedTask);
+            claim?.Dispose();
         }
     }
 

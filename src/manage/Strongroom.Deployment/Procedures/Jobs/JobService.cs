@@ -44,12 +44,13 @@ public sealed class JobService(Layout layout, ILogger log) : IProgress<ProgressR
     {
         foreach (var open in records.ListOpen().Where(job => job.Failed is null && (job.Unfinished is [] || job.Unfinished.Any(member => member.IsHere))))
         {
-            // A machine that is away makes this take seconds. A command must be able to get the lock meanwhile.
+            // A machine that is away makes this take seconds. A command must be able to claim the job meanwhile.
             var seen = open with { Members = await records.ObserveAsync(open.Members, cancel) };
-            using var held = seen.Unfinished is [] || seen.FindOwnTurn(isAttended: false) is not null ? JobLock.TryTake(layout) : null;
-            if (held is not null)
+            var worker = new JobWorker(layout, cluster, records, person: null, this);
+            using var claim = seen.Unfinished is [] || seen.FindOwnTurn(isAttended: false) is not null ? worker.TryClaim(seen.Job) : null;
+            if (claim is not null)
             {
-                await new JobWorker(layout, cluster, records, person: null, this).StepAsync(seen, cancel);
+                await worker.StepAsync(seen, cancel);
             }
         }
     }

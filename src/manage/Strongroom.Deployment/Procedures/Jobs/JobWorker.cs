@@ -14,7 +14,10 @@ internal sealed class JobWorker(Layout layout, DeployedCluster cluster, JobRecor
     private const int MaxAttempts = 5,
         MaxCauseLength = 2000;
 
-    /// <summary>Runs one round of one HSM if it is that HSM's turn, or finishes the job. The caller must hold the <see cref="JobLock"/>.</summary>
+    /// <summary>Keeps other processes of this machine from a job. Returns null if one of them has claimed it.</summary>
+    public IDisposable? TryClaim(Job job) => JobLock.TryClaim(layout, cluster.Cluster, JobKind.Find(job.Name)?.Name ?? "unknown");
+
+    /// <summary>Runs one round of one HSM if it is that HSM's turn, or finishes the job. The caller must have claimed the job.</summary>
     /// <returns>Whether it has done anything.</returns>
     public async Task<bool> StepAsync(JobProgress seen, CancellationToken cancel)
     {
@@ -29,8 +32,12 @@ internal sealed class JobWorker(Layout layout, DeployedCluster cluster, JobRecor
             return false;
         }
 
+        using var working = JobLock.TryWork(layout);
         var part = member.Part with { State = PartState.Working, Attempts = member.Part.Attempts + 1, Cause = "" };
-        if (!records.TryWrite(seen.Job, part, now => now.Members.Select(one => one.Part).SequenceEqual(seen.Members.Select(one => one.Part))))
+        if (
+            working is null
+            || !records.TryWrite(seen.Job, part, now => now.Members.Select(one => one.Part).SequenceEqual(seen.Members.Select(one => one.Part)))
+        )
         {
             return false;
         }

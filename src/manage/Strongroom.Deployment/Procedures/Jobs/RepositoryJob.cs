@@ -24,6 +24,11 @@ public static class RepositoryJob
                 $"{region} has no backup repository that could be moved.",
                 $"{OwnCommand.In(run.Layout, "backup region store")} --store STORE --key FILE"
             );
+        if (store.Store.TrimEnd('/') == former.Store.TrimEnd('/'))
+        {
+            store = store with { Store = former.Store };
+        }
+
         if ($"{store.Store}/".StartsWith($"{run.Layout.Root}/", StringComparison.Ordinal))
         {
             throw new RefusalException(
@@ -43,8 +48,12 @@ public static class RepositoryJob
         await new ManualBackups(run.Layout).StoreAsync(run.Cluster, run.Progress, TimeProvider.System, cancel);
         if (former.Store != store.Store)
         {
-            run.Progress.Line($"Correct your checklist: a restore now needs --from {store.Store}. The former repository gets no new backups.");
-            run.Progress.Line($"Backups of lost or removed machines are not copied. Keep {former.Store} while you need those.");
+            run.Progress.Line($"Correct your checklist: a restore now needs --from {store.Store}.");
+        }
+
+        if (former.Store != store.Store && !IsSameFolder(run, former))
+        {
+            run.Progress.Line($"{former.Store} gets no new backups. Those of lost or removed machines are not copied. Keep it while you need them.");
         }
     }
 
@@ -75,6 +84,12 @@ public static class RepositoryJob
             }
         }
     }
+
+    // A link or a second mount gives the new folder another name. Then the job's sign is there too.
+    private static bool IsSameFolder(JobRun run, RegionRecord former) =>
+        former.Bucket is null
+        && JobRecords.Find(run.Records.Read(), Job.Kind, JobNames.Repository) is { } job
+        && new FolderRegionStore(former.Store).HasSign(job.Id);
 
     // An empty mount point passes the probe. So the job's first machine leaves a sign, which each machine must find.
     private static ProcedureStep RequireSameFolder(JobTurn turn, RegionRecord store) => Check("check that all machines have the same folder", _ =>
