@@ -208,7 +208,8 @@ def test_rotation_after_an_unfinished_revocation_has_no_overlap(operator: Operat
     operator.run("iam", "key", "create", "--user", "hasty")
     assert "did not finish" in operator.run("app", "show", "hasty", *operator.admin)
 
-    printed = operator.run("app", "rotate", "hasty", "--overlap", "30d", "--out", "hasty.bundle", *operator.admin)
+    assert "Give --overlap 1s" in operator.refusal("app", "rotate", "hasty", "--out", "hasty.bundle", *operator.admin)
+    printed = operator.run("app", "rotate", "hasty", "--overlap", "1s", "--out", "hasty.bundle", *operator.admin)
 
     [end] = re.findall(r"end at (.*)Z", printed)
     assert datetime.fromisoformat(f"{end}Z") < datetime.now(UTC) + timedelta(hours=1)

@@ -106,7 +106,9 @@ internal static partial class AppCommand
                     return;
                 }
 
-                former = $". The former ones end at {await credentials.RotateAsync(name, file, time, cancel):u}";
+                var (first, last) = await credentials.RotateAsync(name, file, time, cancel);
+                former =
+                    last - first < TimeSpan.FromMinutes(1) ? $". The former ones end at {first:u}" : $". The former ones end between {first:u} and {last:u}";
             },
             cancel
         );

@@ -12,17 +12,21 @@ public static class FileLock
     /// <exception cref="IOException">The lock can't be acquired.</exception>
     public static IDisposable Take(string path) => WhenUnlocked(() => new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None));
 
-    /// <summary>Does not wait, and returns null if another has the lock. Disposing the result deletes the lock's file.</summary>
-    public static IDisposable? TryTake(string path)
+    /// <summary>Returns null if the lock is taken. Disposing the result deletes the lock's file.</summary>
+    /// <param name="path">a separate file for the lock</param>
+    /// <param name="waits">whether to wait for up to 30 seconds</param>
+    public static IDisposable? TryTake(string path, bool waits = false)
     {
         try
         {
-            return new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, bufferSize: 0, FileOptions.DeleteOnClose);
+            return waits ? WhenUnlocked(Open) : Open();
         }
         catch (IOException failed) when (failed.HResult == WouldBlock)
         {
             return null;
         }
+
+        FileStream Open() => new(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, bufferSize: 0, FileOptions.DeleteOnClose);
     }
 
     /// <summary>Calls a function that opens a file, and repeats it for up to 30 seconds while the file is locked. In .NET, even a read takes a lock.</summary>

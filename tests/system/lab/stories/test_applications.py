@@ -91,7 +91,20 @@ def test_rotation_that_waits_during_a_revocation_gets_no_overlap(scene: Scene) -
     lab["b"].assert_refuses(f"strongroom app revoke web {ALICE}", "may still work")
     assert lab.admins.approve(rotation.text, lab["a"])
     refusal = rotation.wait()
-    assert refusal.code == 1 and "web was revoked meanwhile" in refusal.text, refusal.text
+    assert refusal.code == 1 and "The revocation of web has not finished" in refusal.text, refusal.text
 
-    printed = find(r"former ones end at (.*)Z", lab.admins.run(lab["a"], line))
-    assert datetime.fromisoformat(f"{printed}+00:00").timestamp() < time.time() + 60
+
+def test_revocation_also_ends_what_was_created_while_it_waited(scene: Scene) -> None:
+    lab, promises, b = scene.lab, scene.promises, scene.lab["b"]
+    lab.admins.run(b, f"strongroom app create shop --out /media/shop.bundle {ALICE}")
+    revocation = lab["a"].begin(f"strongroom app revoke shop {ALICE} --wait")
+    wait_for("the request", lambda: REQUEST.search(revocation.text))
+    lab.admins.run(b, f"strongroom app rotate shop --overlap 1s --out /media/late.bundle {ALICE}")
+    bundle = json.loads((lab.media / "late.bundle").read_text())
+    promises.access_keys["late"] = f"{bundle['access_key_id']}:{bundle['secret_access_key']}"
+    promises.vault_tokens["late"] = b.run("strongroom vault create-token --user shop --name late 2>/dev/null").strip()
+
+    assert lab.admins.approve(revocation.text, lab["a"])
+    assert "no credential of shop works any more" in revocation.wait().text
+    promises.withdrawn.append("late")
+    assert_kept(lab, promises)

@@ -6,7 +6,7 @@ from checks.load import no_call_fails
 from commands import jobs
 from commands.clusters import follow_machines
 from machines import etcd
-from machines.admins import ADMINS, ALICE, ROOTS, VAULT
+from machines.admins import ADMINS, ALICE, REQUEST, ROOTS, VAULT
 from machines.lab import BACK_UP, STATUS, Lab, page
 from machines.waiting import wait_for
 from snapshots import Scene, Snapshots
@@ -26,6 +26,8 @@ def test_machine_that_was_down_does_its_part_when_it_returns(scene: Scene, job: 
 
     lab.start("c")
     wait_for("the part of c", lambda: job.effect(scene, lab["c"]) and "job-open" not in lab["b"].attempt(STATUS).text)
+    if job is not jobs.CERTIFICATES:
+        lab["a"].run(f"strongroom {job.line}")  # needs no new approvals
     job.after(scene)
     lab.restart("abc")
     scene.settle()
@@ -68,17 +70,18 @@ def test_waiting_command_holds_up_no_other_job(scene: Scene, job: jobs.Job) -> N
     [
         (jobs.CERTIFICATES, f"{jobs.CERTIFICATES.line} --keep-cluster-certificate"),
         (jobs.REPOSITORY, "backup move --store /media/offsite --no-wait"),
+        (jobs.REPOSITORY, f"backup region store --store /media/offsite --key {VAULT}/backups.key"),
         (jobs.RECEIVER, jobs.RECEIVER.line.replace("siem", "other")),
         (jobs.SHARES, f"shares replace --share-set {VAULT}/shares --no-wait"),
     ],
-    ids=["certificates", "repository", "receiver", "shares"],
+    ids=["certificates", "repository", "region-store", "receiver", "shares"],
 )
 def test_command_does_not_take_an_open_job_with_other_arguments_for_its_own(scene: Scene, job: jobs.Job, other: str) -> None:
     lab = scene.lab
     job.before(scene)
     lab.cut_power("c")
     assert "stays open" in lab.admins.attempt(lab["a"], f"strongroom {job.line}").text
-    lab["b"].assert_refuses(f"strongroom {other}", "still open, with other arguments")
+    lab["b"].assert_refuses(f"strongroom {other}", "is still open")
 
 
 def test_other_name_of_the_repository_is_not_called_the_former_one(scene: Scene) -> None:
@@ -97,6 +100,15 @@ def test_upgrade_needs_the_holders_on_each_machine_if_the_hand_over_is_forbidden
     lab["c"].run("strongroom job continue", lab.shares)
     assert all(jobs.runs_installed_code(scene, lab[name]) for name in "abc")
     scene.settle()
+
+
+def test_upgrade_that_continues_a_job_also_covers_later_patches(scene: Scene) -> None:
+    lab = scene.lab
+    lab.admins.run(lab["a"], f"strongroom setting set restart-unsealed off {ALICE}")
+    lab["c"].patch()
+    lab["a"].assert_refuses("strongroom upgrade </dev/null", "needs a person on c")
+    lab["a"].patch()
+    lab["c"].assert_refuses("strongroom upgrade", "needs a person on a", lab.shares)
 
 
 def test_shares_are_replaced_after_wrong_shares_and_a_cancelled_job(scene: Scene) -> None:
@@ -120,6 +132,18 @@ def test_machine_serves_at_its_old_address_until_admins_approve_the_new_one(scen
     c = scene.lab["c"]
     jobs.add_address(scene)
     c.assert_refuses(f"strongroom {jobs.SET_ADDRESS}", "waits for 2 admins")
+    assert jobs.NEW_ADDRESS not in c.run("ss --listening --tcp --numeric")
+
+
+def test_machine_keeps_its_address_if_another_one_fails_while_the_admins_decide(scene: Scene) -> None:
+    lab, c = scene.lab, scene.lab["c"]
+    jobs.add_address(scene)
+    move = c.begin(f"strongroom machine set-address --address {jobs.NEW_ADDRESS}")
+    wait_for("the request", lambda: REQUEST.search(move.text))
+    lab.cut_power("b")
+    lab["a"].wait_until_succeeds("strongroom ready")
+    assert lab.admins.approve(move.text, lab["a"])
+    assert "only while all other machines serve" in move.wait().text
     assert jobs.NEW_ADDRESS not in c.run("ss --listening --tcp --numeric")
 
 

@@ -31,11 +31,10 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
     public Task CreateAsync(string name, string file, CancellationToken cancel) => RunAsync(name, file, overlap: null, cancel);
 
     /// <param name="overlap">How long the present password and access keys stay valid.</param>
-    /// <returns>When the first of the former credentials ends.</returns>
-    public async Task<DateTimeOffset> RotateAsync(string name, string file, TimeSpan overlap, CancellationToken cancel)
+    /// <returns>When the first and the last of the former credentials end.</returns>
+    public async Task<(DateTimeOffset First, DateTimeOffset Last)> RotateAsync(string name, string file, TimeSpan overlap, CancellationToken cancel)
     {
-        // The former password still works if the revocation's approvals are missing.
-        overlap = IsRevoked(name) ? NoOverlap : overlap;
+        RefuseOverlapDuringRevocation(name, overlap);
         await RunAsync(name, file, overlap, cancel);
 
         // The password and the access key can need different approvals, and each overlap begins with its own change.
@@ -47,7 +46,7 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
             ends.Add(seconds == 0 ? time.GetUtcNow() : DateTimeOffset.FromUnixTimeSeconds((long)seconds));
         }
 
-        return ends.Min()!.Value;
+        return (ends.Min()!.Value, ends.Skip(1).Max() ?? ends[0]!.Value);
     }
 
     private async Task RunAsync(string name, string file, TimeSpan? overlap, CancellationToken cancel)
@@ -116,7 +115,7 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
             }
         }
 
-        if (IsRevoked(name))
+        if (_list.FindRevocation(name) is { IsInForce: true })
         {
             _list.ChangeRecords(all => RevocationMark.Renew(all, name));
         }
@@ -124,7 +123,16 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
         BundleFiles.FinishDraft(file);
     }
 
-    private bool IsRevoked(string name) => _list.FindRevocation(name) is { IsInForce: true };
+    private void RefuseOverlapDuringRevocation(string name, TimeSpan? overlap)
+    {
+        if (overlap > NoOverlap && _list.FindRevocation(name) is { Stage: RevocationMark.Begun })
+        {
+            throw new RefusalException(
+                $"The revocation of {name} has not finished, so an overlap would keep its leaked credentials working.",
+                "Give --overlap 1s, or first finish `strongroom app revoke`."
+            );
+        }
+    }
 
     // Returns the credentials of an earlier run, and whether their first part is set. Withdrawn ones are never used again, because they may have leaked.
     private async Task<(Bundle? Begun, bool IsSet)> FindDraftAsync(string name, string file, bool isUser, User? iamUser, CancellationToken cancel)
@@ -185,14 +193,7 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
         // The next run tries a draft's password, and wrong passwords lock the application. So no draft exists while the command waits for admins.
         async Task SendAsync(Func<Task> send)
         {
-            if (overlap > NoOverlap && IsRevoked(name))
-            {
-                throw new RefusalException(
-                    $"Nothing was changed, because {name} was revoked meanwhile. The overlap would keep its former password working.",
-                    "Repeat the command. It then has no overlap."
-                );
-            }
-
+            RefuseOverlapDuringRevocation(name, overlap);
             BundleFiles.WriteDraft(file, bundle);
             try
             {

@@ -59,15 +59,13 @@ public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgr
             await TryAsync("Credentials in unfinished bundles", () => MarkAsync(name, RevocationMark.Begun, cancel));
         }
 
-        if (application?.IamUser is { } iamUser)
-        {
-            await TryAsync("Its access keys and Vault tokens", () => Task.Run(() => EndInRecords(iamUser), cancel));
-            await TryAsync("Its KMIP clients", () => EndClientsAsync(iamUser, cancel));
-        }
-
+        await EndOfIamUserAsync(application?.IamUser, isFirst: true, cancel);
         if (application?.CryptoUser is { } cryptoUser)
         {
             await EndPasswordAsync(cryptoUser, login, cancel);
+
+            // The application may have got new credentials while the password waited for admins.
+            await EndOfIamUserAsync(_left is [] ? application.IamUser : null, isFirst: false, cancel);
         }
 
         if (_left is [])
@@ -97,7 +95,16 @@ public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgr
     private Task MarkAsync(string name, string stage, CancellationToken cancel) =>
         Task.Run(() => _list.ChangeRecords(all => RevocationMark.Write(all, name, time.GetUtcNow(), stage)), cancel);
 
-    private void EndInRecords(User user)
+    private async Task EndOfIamUserAsync(User? user, bool isFirst, CancellationToken cancel)
+    {
+        if (user is not null)
+        {
+            await TryAsync("Its access keys and Vault tokens", () => Task.Run(() => EndInRecords(user, isFirst), cancel));
+            await TryAsync("Its KMIP clients", () => EndClientsAsync(user, cancel));
+        }
+    }
+
+    private void EndInRecords(User user, bool isFirst)
     {
         Credential[] ended = [];
         _endpoint.Records.Change(all =>
@@ -106,7 +113,14 @@ public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgr
             ended = present is null ? [] : _description.OfIamUser(present, all);
             return present is null ? all : ConsoleAccess.Revoke(WithoutCredentials(all, user.Id), user.Id, time.GetUtcNow());
         });
-        progress.Done(ended is [] ? $"{user.Name} has no access key or Vault token" : $"deleted {Credential.Describe(ended)}; their sessions have ended");
+        if (ended is not [])
+        {
+            progress.Done($"deleted {Credential.Describe(ended)}; their sessions have ended");
+        }
+        else if (isFirst)
+        {
+            progress.Done($"{user.Name} has no access key or Vault token");
+        }
     }
 
     private async Task EndClientsAsync(User user, CancellationToken cancel)

@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using Strongroom.Deployment.Backups.Catalog;
 using Strongroom.Deployment.Backups.Repositories;
 using Strongroom.Deployment.Backups.Uploads;
+using Strongroom.Deployment.Clusters.Settings.Merging;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Procedures.Reporting;
 
@@ -21,6 +22,7 @@ public sealed class RegionStoreChange(Layout layout)
     public async Task RunAsync(string region, RegionRecord record, string keyFile, CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(record);
+        RefuseDuringMove();
         var file = new RegionKeyFile(keyFile);
         var isNew = !file.Exists;
         if (isNew && !file.HasFolder)
@@ -49,6 +51,18 @@ public sealed class RegionStoreChange(Layout layout)
 
         // The store has changed since the servers saw the new record.
         _files.RequestCheck(region);
+    }
+
+    // A machine that has not done its part would later set the job's repository again.
+    private void RefuseDuringMove()
+    {
+        if (new SharedSettings(layout).FindMainCluster()?.Read()?.Records is { } records && ClusterRecords.HasOpenJob(records, JobNames.Repository))
+        {
+            throw new RefusalException(
+                "Nothing was changed, because a job of `strongroom backup move` is still open. Let it finish, or cancel it:",
+                OwnCommand.In(layout, "job cancel", JobNames.Repository)
+            );
+        }
     }
 
     // A single machine otherwise uses the new store at once, and commits it later. During a restore, the admins' acceptance covers that.

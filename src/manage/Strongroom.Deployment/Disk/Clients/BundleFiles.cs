@@ -56,8 +56,7 @@ internal static class BundleFiles
     }
 
     /// <summary>Without this lock, two commands could set different passwords, and the file could get the earlier one.</summary>
-    /// <exception cref="RefusalException">Another command has written the file meanwhile.</exception>
-    /// <exception cref="IOException">Another command still has the lock after 30 seconds.</exception>
+    /// <exception cref="RefusalException">Another command has written the file meanwhile, or still has the lock after 30 seconds.</exception>
     public static IDisposable LockDraft(string file)
     {
         if (Path.GetDirectoryName(file) is { Length: > 0 } folder && !Directory.Exists(folder))
@@ -65,9 +64,8 @@ internal static class BundleFiles
             throw new RefusalException($"There is no folder {folder} for {Path.GetFileName(file)}. Nothing was changed.");
         }
 
-        var turn = FileLock.WhenUnlocked(() =>
-            new FileStream($"{DraftOf(file)}.lock", FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None, bufferSize: 0, FileOptions.DeleteOnClose)
-        );
+        var turn = FileLock.TryTake($"{DraftOf(file)}.lock", waits: true)
+            ?? throw new RefusalException($"Another command is about to write {file}. It may wait for admins.", "End that command, or choose another --out.");
         if (File.Exists(file))
         {
             turn.Dispose();

@@ -70,6 +70,7 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
             Prepare("create a certificate for the new address", () => _next.Create(List.Member, address))
                 .Unless(() => _next.Addresses?.To == address.ToString()),
             Ensure("wait for the admins at the old address", AwaitApprovalsAsync).Unless(HasLeftOldAddress).WithoutTurn(),
+            Ensure("check the address again", CheckAfterWaitAsync),
             .. Others is [] ? alone : withOthers,
         ];
         ProcedureStep[] steps =
@@ -150,6 +151,21 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
                 HsmAddress.Check(address, DeploymentFile.Read(layout).Hsms.Select(one => one.Address).ToHashSet());
             }
 
+            await RequireOthersAsync(cancel);
+        }
+    }
+
+    // The admins may approve hours later, and the next steps take this machine out of service.
+    private async Task CheckAfterWaitAsync(CancellationToken cancel)
+    {
+        if (_next.Addresses?.To != address.ToString())
+        {
+            throw new RefusalException("Another command has chosen another address for this machine meanwhile.", OwnCommand.In(layout, "status"));
+        }
+
+        if (!HasLeftOldAddress())
+        {
+            ListenAddress.RequireOwn(address);
             await RequireOthersAsync(cancel);
         }
     }

@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization;
 using Strongroom.Aws.Records;
@@ -14,6 +16,13 @@ internal sealed record Job(string Name, string Id, string First, string? Argumen
     public static RecordKind<Job> Kind { get; } = new("jobs", JobJson.Default.Job, job => job.Name);
 
     public bool IsDone { get; init; }
+
+    /// <summary>Takes the place of the arguments when the job is done, so that a repeated command recognises it.</summary>
+    public string? ArgumentsHash { get; init; }
+
+    public static string HashOf(string arguments) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(arguments)));
+
+    public Job AsDone() => this with { IsDone = true, Arguments = null, ArgumentsHash = HashOf(Arguments ?? "{}") };
 
     public JsonNode ParseArguments() => JsonNode.Parse(Arguments ?? "{}")!;
 

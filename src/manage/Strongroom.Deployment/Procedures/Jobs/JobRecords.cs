@@ -100,8 +100,7 @@ internal sealed class JobRecords(Layout layout, DeployedCluster cluster)
     }
 
     /// <summary>Marks a job as done. That also removes its arguments, which may have a credential.</summary>
-    public void Finish(Job job) =>
-        Shared.Change(records => Find(records, Job.Kind, job.Name) == job ? records.With(Job.Kind, job with { IsDone = true, Arguments = null }) : records);
+    public void Finish(Job job) => Shared.Change(records => Find(records, Job.Kind, job.Name) == job ? records.With(Job.Kind, job.AsDone()) : records);
 
     /// <summary>Lets the parts that have failed begin again.</summary>
     public void Resume(Job job) =>

@@ -50,7 +50,7 @@ public sealed class JobRun(Layout layout, DeployedCluster cluster, IHsmCommands 
 
     /// <summary>Whether all machines have done the last job of this name, and it had these arguments.</summary>
     internal bool IsDone(string name, JsonNode arguments) =>
-        JobRecords.Find(Records.Read(), Job.Kind, name) is { IsDone: true } job && job.Arguments == arguments.ToJsonString();
+        JobRecords.Find(Records.Read(), Job.Kind, name) is { IsDone: true } job && job.ArgumentsHash == Job.HashOf(arguments.ToJsonString());
 
     internal Job? FindOpen(string name) => JobRecords.Find(Records.Read(), Job.Kind, name) is { IsDone: false } job ? job : null;
 

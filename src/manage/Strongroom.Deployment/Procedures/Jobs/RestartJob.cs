@@ -11,9 +11,15 @@ public static class RestartJob
     public static async Task RunAsync(JobRun run, CancellationToken cancel)
     {
         DevelopmentMode.Refuse(run.Layout);
-        if (run.FindOpen(JobNames.Restart) is null)
+        if (run.FindOpen(JobNames.Restart) is not { } open)
         {
             await BackUpAsync(run, cancel);
+        }
+        else if (run.Records.ProgressOf(open, run.Records.Read()).Members.Any(member => member.Part.State == PartState.Finished))
+        {
+            // Machines that have done their parts may have got other updates since. So a new job follows this one.
+            await run.RunAsync(JobNames.Restart, new JsonObject(), cancel);
+            run.Progress.Note("Each machine now looks for updates that were installed meanwhile.");
         }
 
         await run.RunAsync(JobNames.Restart, new JsonObject(), cancel);

@@ -55,6 +55,9 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
     /// <summary>Whether admins must approve changes that keep fewer logs or backups. The HSM adds this record to those that it returns.</summary>
     public static bool HasQuorum(RecordSet records) => records.ContentOf("cluster/quorum") is not null;
 
+    public static bool HasOpenJob(RecordSet records, string name) =>
+        records.ContentOf($"jobs/{name}") is { } job && (bool?)JsonNode.Parse(job)?["is_done"] != true;
+
     /// <summary>Uses up the admins' approval of a deletion outside the store, or opens a request. The HSM commits this record only with that approval.</summary>
     /// <param name="subject">Completes the sentence "give up".</param>
     public void PermitDeletion(string subject)
