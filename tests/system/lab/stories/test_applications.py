@@ -108,3 +108,21 @@ def test_revocation_also_ends_what_was_created_while_it_waited(scene: Scene) -> 
     assert "no credential of shop works any more" in revocation.wait().text
     promises.withdrawn.append("late")
     assert_kept(lab, promises)
+
+
+def test_deletion_checks_the_new_owner_again_after_its_wait(scene: Scene) -> None:
+    lab = scene.lab
+
+    def generate(name: str) -> None:
+        pin = json.loads((lab.media / f"{name}.bundle").read_text())["pin"]
+        lab["a"].run(f"CLOUDHSM_ROLE=crypto-user CLOUDHSM_PIN='{pin}' cloudhsm-cli key generate-symmetric aes --label data --key-length-bytes 32")
+
+    for name in ("shop", "heir"):
+        lab.admins.run(lab["a"], f"strongroom app create {name} --out /media/{name}.bundle {ALICE}")
+    generate("shop")
+    deletion = lab["a"].begin(f"strongroom app delete shop --new-owner heir --yes {ALICE} --wait")
+    wait_for("the request", lambda: REQUEST.search(deletion.text))
+    generate("heir")
+
+    assert lab.admins.approve(deletion.text, lab["a"])
+    assert "same label or id" in deletion.wait().text

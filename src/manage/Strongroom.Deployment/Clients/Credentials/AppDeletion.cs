@@ -110,8 +110,11 @@ public sealed class AppDeletion(Layout layout, IProgress<ProgressReport> progres
 
         var given = 0L;
         await admin.Approve(new ApprovedChange(ApprovedOperation.DeleteKeyOwner, $"{name} {NewOwner}", Role.CryptoUser), async () =>
-            given = await admin.Client.DeleteUserAsync(name, NewOwner, cancel)
-        );
+        {
+            // The new owner may have got such a key while the command waited for admins.
+            await CheckObjectsAsync(name, admin, cancel);
+            given = await admin.Client.DeleteUserAsync(name, NewOwner, cancel);
+        });
         progress.Done($"deleted the crypto-user {name}; {NewOwner} has got {given} of the cluster's keys and other objects");
     }
 
