@@ -60,6 +60,7 @@ class Run:
         assert result.code == KILLED, result.text
         self._machine.cut_power()
         self._machine.boot()
+        self._procedure.after_boot(self.scene)
 
     def begin_rival(self) -> Running:
         return self._lab[self._procedure.rival_on or self._procedure.on].begin(self._line, self._lab.shares * 3)
@@ -143,7 +144,13 @@ def test_steps(snapshots: Snapshots, findings: Findings, chance: random.Random, 
     findings.assert_as_expected()
 
 
-LAST_STEPS = {"recover": "make a backup", "restore": "let the admins accept", "store-move": "delete the SQLite", "join": "copy the settings"}
+LAST_STEPS = {
+    "recover": "make a backup",
+    "restore": "let the admins accept",
+    "store-move": "delete the SQLite",
+    "join": "copy the settings",
+    "new-address": "install the new certificate",
+}
 
 
 @pytest.mark.parametrize("state", ["stopped", "sealed"])

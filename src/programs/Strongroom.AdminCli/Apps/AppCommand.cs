@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using Strongroom.AdminCli.Approvals;
 using Strongroom.AdminCli.Clusters;
+using Strongroom.Aws.Identities;
 using Strongroom.Deployment.Clients.Bundles;
 using Strongroom.Deployment.Clients.Credentials;
 using Strongroom.Deployment.Disk.Setup;
@@ -97,21 +98,16 @@ internal static partial class AppCommand
         await using var admin = await AppOptions.LoginIfAsync(hasPassword, approvals, cancel);
         var credentials = new AppCredentials(layout, cluster, admin, TimeProvider.System);
         var former = "";
-        await approvals.RunWithRequestsAsync(
-            async () =>
-            {
-                if (overlap is not { } time)
-                {
-                    await credentials.CreateAsync(name, file, cancel);
-                    return;
-                }
+        try
+        {
+            await approvals.RunWithRequestsAsync(async () => former = await IssueAsync(credentials, name, file, overlap, cancel), cancel);
+        }
+        catch (Exception failed) when (failed.InnerException is not IdentityException && credentials.IsHalfDone(file))
+        {
+            Screen.Warning($"{name} may already have its new password, which only {file}.new contains. Repeat this command soon.");
+            throw;
+        }
 
-                var (first, last) = await credentials.RotateAsync(name, file, time, cancel);
-                former =
-                    last - first < TimeSpan.FromMinutes(1) ? $". The former ones end at {first:u}" : $". The former ones end between {first:u} and {last:u}";
-            },
-            cancel
-        );
         Screen.Done($"{file} has the credentials of {name}{former}");
         if (!hasPassword)
         {
@@ -132,6 +128,19 @@ internal static partial class AppCommand
         Screen.Line("Move that file to the application's machine, and run there:");
         Screen.Command($"strongroom connect {ShellWord.Quote(Path.GetFileName(file))}");
         return 0;
+    }
+
+    // Returns the end of the message of success.
+    private static async Task<string> IssueAsync(AppCredentials credentials, string name, string file, TimeSpan? overlap, CancellationToken cancel)
+    {
+        if (overlap is not { } time)
+        {
+            await credentials.CreateAsync(name, file, cancel);
+            return "";
+        }
+
+        var (first, last) = await credentials.RotateAsync(name, file, time, cancel);
+        return last - first < TimeSpan.FromMinutes(1) ? $". The former ones end at {first:u}" : $". The former ones end between {first:u} and {last:u}";
     }
 
     private static void RequireName(string name)

@@ -57,8 +57,8 @@ internal static class AppEndCommands
 
     private static async Task<int> DeleteAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var layout = parsed.Layout();
-        var application = await new ApplicationList(layout, AppOptions.ClusterOf(parsed)).RequireAsync(parsed.GetValue(AppOptions.Name)!, cancel);
+        var (layout, cluster) = (parsed.Layout(), AppOptions.ClusterOf(parsed));
+        var application = await new ApplicationList(layout, cluster).RequireAsync(parsed.GetValue(AppOptions.Name)!, cancel);
         Trail.CommandLog.Current?.Concern(application.Name);
         if (application.CryptoUser is null && parsed.GetValue(NewOwner) is not null)
         {
@@ -67,7 +67,7 @@ internal static class AppEndCommands
 
         using var approvals = new CommandApprovals(parsed) { WaitsOnTerminal = true };
         await using var admin = await AppOptions.LoginIfAsync(application.CryptoUser is not null, approvals, cancel);
-        var deletion = new AppDeletion(layout, Screen.Progress, TimeProvider.System)
+        var deletion = new AppDeletion(layout, cluster, Screen.Progress, TimeProvider.System)
         {
             NewOwner = parsed.GetValue(NewOwner),
             Confirm = (keys, others) => Confirm(application.Name, keys, others, parsed.GetValue(Yes)),

@@ -126,3 +126,52 @@ def test_deletion_checks_the_new_owner_again_after_its_wait(scene: Scene) -> Non
 
     assert lab.admins.approve(deletion.text, lab["a"])
     assert "same label or id" in deletion.wait().text
+
+
+# What happens while a command waits for admins, and the words with which the command must then stop.
+REPLACEMENT = [f"app delete shop --new-owner web --yes {ALICE}", f"app create shop --out /media/again.bundle {ALICE}"]
+NEW_KEY = "kms create-alias --alias-name alias/shop --target-key-id $(aws kms create-key --query KeyMetadata.KeyId --output text)"
+MEANWHILE = {
+    "replaced": ("delete shop --yes", [f"strongroom {line}" for line in REPLACEMENT], "created or deleted meanwhile"),
+    "new-key": ("delete shop", [f"aws {NEW_KEY}"], "Add --yes"),
+    "written-file": ("rotate shop --out /media/late.bundle", ["touch /media/late.bundle"], "has written /media/late.bundle meanwhile"),
+    "taken-name": ("create other --out /media/late.bundle", ["strongroom app create other --kms-only --out /media/first.bundle"], "already a user"),
+}
+
+
+@pytest.mark.parametrize(("line", "changes", "cause"), MEANWHILE.values(), ids=MEANWHILE.keys())
+def test_command_checks_again_after_its_wait(scene: Scene, line: str, changes: list[str], cause: str) -> None:
+    lab, a = scene.lab, scene.lab["a"]
+    lab.admins.run(a, f"strongroom app create shop --out /media/shop.bundle {ALICE}")
+    command = a.begin(f"strongroom app {line} {ALICE} --wait")
+    wait_for("the request", lambda: REQUEST.search(command.text))
+    for change in changes:
+        lab.admins.run(a, change)
+    users = a.run("strongroom user list")
+
+    assert lab.admins.approve(command.text, a)
+    assert (result := command.wait()).code == 1 and cause in result.text, result.text
+    assert a.run("strongroom user list") == users and not (lab.media / "late.bundle.new").exists()
+
+
+def test_revocation_ends_the_credentials_of_an_iam_user_from_the_time_of_its_wait(scene: Scene) -> None:
+    lab, a = scene.lab, scene.lab["a"]
+    lab.admins.run(a, f"strongroom app create shop --out /media/shop.bundle {ALICE}")
+    revocation = a.begin(f"strongroom app revoke shop {ALICE} --wait")
+    wait_for("the request", lambda: REQUEST.search(revocation.text))
+    for line in REPLACEMENT:
+        lab.admins.run(lab["b"], f"strongroom {line}")
+
+    assert lab.admins.approve(revocation.text, a)
+    assert json.loads((lab.media / "again.bundle").read_text())["access_key_id"] in revocation.wait().text
+
+
+def test_command_waits_through_an_upgrade(scene: Scene) -> None:
+    lab, a = scene.lab, scene.lab["a"]
+    rotation = a.begin(f"strongroom app rotate web --out /media/late.bundle {ALICE} --wait")
+    wait_for("the request", lambda: REQUEST.search(rotation.text))
+    a.patch()
+    lab["b"].run("strongroom upgrade </dev/null")
+
+    assert lab.admins.approve(rotation.text, a)
+    assert (result := rotation.wait()).code == 0, result.text

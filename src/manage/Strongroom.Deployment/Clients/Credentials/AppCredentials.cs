@@ -49,6 +49,9 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
         return (ends.Min()!.Value, ends.Skip(1).Max() ?? ends[0]!.Value);
     }
 
+    /// <summary>Whether a command has stopped after it sent a new password. Only FILE.new has that password.</summary>
+    public bool IsHalfDone(string file) => admin is not null && BundleFiles.HasDraft(file);
+
     private async Task RunAsync(string name, string file, TimeSpan? overlap, CancellationToken cancel)
     {
         if (admin is null && !_list.HasKms)
@@ -191,9 +194,16 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
         );
 
         // The next run tries a draft's password, and wrong passwords lock the application. So no draft exists while the command waits for admins.
+        // This runs again after that wait, so it repeats the checks.
         async Task SendAsync(Func<Task> send)
         {
             RefuseOverlapDuringRevocation(name, overlap);
+            BundleFiles.RequireUnwritten(file);
+            if (overlap is null && _list.FindIamUser(name) is not null)
+            {
+                throw Exists(name);
+            }
+
             BundleFiles.WriteDraft(file, bundle);
             try
             {

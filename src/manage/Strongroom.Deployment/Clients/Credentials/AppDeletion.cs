@@ -11,9 +11,11 @@ using Role = Strongroom.Wire.Role;
 namespace Strongroom.Deployment.Clients.Credentials;
 
 /// <summary>Deletes an application's users and credentials, but never a key. The crypto-user is first, so nothing is deleted while approvals are missing.</summary>
-public sealed class AppDeletion(Layout layout, IProgress<ProgressReport> progress, TimeProvider time)
+public sealed class AppDeletion(Layout layout, DeployedCluster cluster, IProgress<ProgressReport> progress, TimeProvider time)
 {
     private readonly AppDescription _description = new(layout);
+    private readonly ApplicationList _list = new(layout, cluster);
+    private readonly HashSet<string> _confirmed = [];
 
     /// <summary>The crypto-user who gets the application's keys and other objects in the HSMs. Null if the application must have none.</summary>
     public string? NewOwner { get; init; }
@@ -27,19 +29,10 @@ public sealed class AppDeletion(Layout layout, IProgress<ProgressReport> progres
     /// <param name="admin">Null if the application has no crypto-user.</param>
     public async Task RunAsync(Application application, AppAdmin? admin, CancellationToken cancel)
     {
+        await CheckAsync(application, admin, cancel);
         if (application.CryptoUser is not null)
         {
-            await CheckObjectsAsync(application.Name, admin!, cancel);
-        }
-
-        if (application.IamUser is { } iamUser)
-        {
-            await ConfirmOrphansAsync(iamUser, cancel);
-        }
-
-        if (application.CryptoUser is not null)
-        {
-            await DeleteCryptoUserAsync(application.Name, admin!, cancel);
+            await DeleteCryptoUserAsync(application, admin!, cancel);
         }
 
         new Applications(layout).DeleteFiles(application.Name);
@@ -64,6 +57,27 @@ public sealed class AppDeletion(Layout layout, IProgress<ProgressReport> progres
             $"Nothing was deleted: {name} owns {details.Owned} of the cluster's keys and other objects.{lost}",
             $"Add --new-owner USER to give them to another crypto-user. Or first delete them as {name}."
         );
+    }
+
+    private async Task CheckAsync(Application application, AppAdmin? admin, CancellationToken cancel)
+    {
+        if ((await _list.RequireAsync(application.Name, cancel)).IamUser?.Id != application.IamUser?.Id)
+        {
+            throw new RefusalException(
+                $"Nothing was deleted, because the IAM user of {application.Name} was created or deleted meanwhile.",
+                "If you still want to delete the application, repeat the command."
+            );
+        }
+
+        if (application.CryptoUser is not null)
+        {
+            await CheckObjectsAsync(application.Name, admin!, cancel);
+        }
+
+        if (application.IamUser is { } iamUser)
+        {
+            await ConfirmOrphansAsync(iamUser, cancel);
+        }
     }
 
     private async Task CheckObjectsAsync(string name, AppAdmin admin, CancellationToken cancel)
@@ -93,17 +107,25 @@ public sealed class AppDeletion(Layout layout, IProgress<ProgressReport> progres
         var keys = Array.FindAll(report.Keys, key => key.HasOtherUsers != true);
         var roles = new EndpointFiles(layout).Identities.Read().Record.AllRoles().Where(role => role.TrustedIds?.ContainsValue(user.Id) == true);
         string[] others = [.. report.Clients.Select(client => $"the KMIP scope {client.Scope}").Distinct(), .. roles.Select(role => $"the role {role.Name}")];
-        if (keys is not [] || others is not [])
+        string[] names = [.. keys.Select(key => key.Arn), .. others];
+        if (!_confirmed.IsSupersetOf(names))
         {
             Confirm(keys, others);
+            _confirmed.UnionWith(names);
         }
     }
 
-    private async Task DeleteCryptoUserAsync(string name, AppAdmin admin, CancellationToken cancel)
+    // The admins may approve hours later, so each attempt repeats the checks.
+    private async Task DeleteCryptoUserAsync(Application application, AppAdmin admin, CancellationToken cancel)
     {
+        var name = application.Name;
         if (NewOwner is null)
         {
-            await admin.Approve(new(ApprovedOperation.DeleteUser, name, Role.CryptoUser), () => admin.Client.DeleteUserAsync(name, Role.CryptoUser, cancel));
+            await admin.Approve(new(ApprovedOperation.DeleteUser, name, Role.CryptoUser), async () =>
+            {
+                await CheckAsync(application, admin, cancel);
+                await admin.Client.DeleteUserAsync(name, Role.CryptoUser, cancel);
+            });
             progress.Done($"deleted the crypto-user {name}");
             return;
         }
@@ -111,8 +133,7 @@ public sealed class AppDeletion(Layout layout, IProgress<ProgressReport> progres
         var given = 0L;
         await admin.Approve(new ApprovedChange(ApprovedOperation.DeleteKeyOwner, $"{name} {NewOwner}", Role.CryptoUser), async () =>
         {
-            // The new owner may have got such a key while the command waited for admins.
-            await CheckObjectsAsync(name, admin, cancel);
+            await CheckAsync(application, admin, cancel);
             given = await admin.Client.DeleteUserAsync(name, NewOwner, cancel);
         });
         progress.Done($"deleted the crypto-user {name}; {NewOwner} has got {given} of the cluster's keys and other objects");

@@ -64,8 +64,11 @@ public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgr
         {
             await EndPasswordAsync(cryptoUser, login, cancel);
 
-            // The application may have got new credentials while the password waited for admins.
-            await EndOfIamUserAsync(_left is [] ? application.IamUser : null, isFirst: false, cancel);
+            // The application may have got new credentials, or another IAM user, while the password waited for admins.
+            if (_left is [])
+            {
+                await TryAsync("Its newest credentials", () => EndOfIamUserAsync(_list.FindIamUser(name), isFirst: false, cancel));
+            }
         }
 
         if (_left is [])

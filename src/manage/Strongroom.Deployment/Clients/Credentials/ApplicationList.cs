@@ -51,6 +51,9 @@ public sealed class ApplicationList(Layout layout, DeployedCluster cluster)
         return await client.ListUsersAsync(cancel);
     }
 
+    /// <summary>Returns the IAM user that has this name now, or null.</summary>
+    internal User? FindIamUser(string name) => ReadRecords()?.Identities() is { } identities ? ApplicationPolicy.FindUser(identities, name) : null;
+
     /// <summary>Whether an admin or an auditor has this name.</summary>
     public async Task<bool> HasPersonAsync(string name, CancellationToken cancel) =>
         (await ListUsersAsync(cancel)).Any(user => user.Name == name && user.Role != (ulong)Role.CryptoUser);

@@ -14,6 +14,7 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
     internal const string OpenAgain = "To open a new request, repeat the command.";
 
     private const string RequestKey = "request";
+    private static readonly TimeSpan RestartsWithin = TimeSpan.FromMinutes(1);
     private readonly ClusterControl _clusters = new(layout);
 
     /// <summary>Makes an HSM use the approvals of a request in place of passwords.</summary>
@@ -71,7 +72,7 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
             }
 
             await poll.PauseAsync(cancel);
-            request = await RereadAsync(request, cancel)
+            request = await RereadPatientlyAsync(request, time, cancel)
                 ?? throw new RefusalException($"Request {request.Number} was rejected or used, or has expired.", OpenAgain);
         }
 
@@ -153,6 +154,22 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
         }
 
         return request;
+    }
+
+    // An upgrade may restart this machine's HSM while a command waits.
+    private async Task<WirePendingRequest?> RereadPatientlyAsync(WirePendingRequest request, TimeProvider time, CancellationToken cancel)
+    {
+        for (var poll = new PollTimer(RestartsWithin, time) { Interval = TimeSpan.FromSeconds(1) }; ; await poll.PauseAsync(cancel))
+        {
+            try
+            {
+                return await RereadAsync(request, cancel);
+            }
+            catch (Exception away) when (away is HsmUnreachableException or HsmRefusedException or RefusalException && !poll.IsOver)
+            {
+                // The next attempt follows.
+            }
+        }
     }
 
     // An HSM finds a request by its acts and its service, but does not report the service.

@@ -75,7 +75,17 @@ internal static class BundleFiles
         return turn;
     }
 
-    public static Bundle? ReadDraft(string file) => File.Exists(DraftOf(file)) ? Read(DraftOf(file)) : null;
+    public static void RequireUnwritten(string file)
+    {
+        if (File.Exists(file))
+        {
+            throw new RefusalException($"Nothing was changed, because another command has written {file} meanwhile.", "Choose another --out.");
+        }
+    }
+
+    public static bool HasDraft(string file) => File.Exists(DraftOf(file));
+
+    public static Bundle? ReadDraft(string file) => HasDraft(file) ? Read(DraftOf(file)) : null;
 
     public static void WriteDraft(string file, Bundle bundle) => Write(DraftOf(file), bundle);
 

@@ -5,6 +5,7 @@ using Strongroom.Deployment.Clusters.Settings.Merging;
 using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Disk.Machines;
 using Strongroom.Deployment.Disk.Servers;
+using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Hsms.Restarting;
 using Strongroom.Deployment.Machines.Etcd;
@@ -58,7 +59,8 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
         ];
         ProcedureStep[] withOthers =
         [
-            .. MoveServices(),
+            // After the commit, the HSM can't serve before it has the new certificate.
+            .. MoveServices().Select(step => step.Unless(IsCommittedAsync)),
             .. Approve(),
             Ensure("check the other machines", RequireOthersAsync).Unless(() => _next.IsInUse),
             Change("take the member out of etcd", member.LeaveAsync).Unless(IsCommittedAsync),
@@ -79,6 +81,7 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
             Change("undo an earlier change of the address", UndoEarlierAsync).Unless(() => (_next.Addresses?.To ?? address.ToString()) == address.ToString()),
             .. changes.Select(UnlessMoved),
             Change("finish the change", _next.Delete).Unless(() => _next.Addresses is null),
+            Ensure("unseal the HSM", UnsealAsync),
             Ensure("wait until this machine serves", AwaitServingAsync).WithoutTurn(),
         ];
         await new ProcedureRunner(layout, progress, Time).RunAsync(
@@ -224,16 +227,30 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
                 HsmSettings.WriteAddress(layout, hsm.Id, to);
             }
 
-            if (
-                !onlyWrites
-                && (await new Health.Status.StatusReader(layout, Time).ReadHsmsAsync(hsm.Hsm, cancel)).Hsms.Single()
-                    is not { IsServing: true, NextAddress: null }
-            )
+            if (!onlyWrites && await ReadAsync(hsm, cancel) is not { IsServing: true, NextAddress: null })
             {
-                await new HsmRestart(layout, commands, progress, Time, showStatus: _ => { }).RestartAsync(hsm, cancel);
+                await RestartAsync(hsm, cancel);
             }
         }
     }
+
+    // The machine may have restarted since an earlier run of the command.
+    private async Task UnsealAsync(CancellationToken cancel)
+    {
+        foreach (var hsm in new ClusterControl(layout).Hsms(List.Cluster))
+        {
+            if ((await ReadAsync(hsm, cancel)).State is HsmRunState.Sealed or HsmRunState.Down)
+            {
+                await RestartAsync(hsm, cancel);
+            }
+        }
+    }
+
+    private async Task<HsmStatus> ReadAsync(HsmRecord hsm, CancellationToken cancel) =>
+        (await new StatusReader(layout, Time).ReadHsmsAsync(hsm.Hsm, cancel)).Hsms.Single();
+
+    private Task RestartAsync(HsmRecord hsm, CancellationToken cancel) =>
+        new HsmRestart(layout, commands, progress, Time, showStatus: _ => { }).RestartAsync(hsm, cancel);
 
     private async Task AwaitApprovalsAsync(CancellationToken cancel)
     {
