@@ -28,7 +28,9 @@ class Procedure:
 
     # Checks what must be true after a kill, even if nobody repeats the command.
     after_kill: Act = lambda _: None
-    after_boot: Callable[[Scene], object] = lambda _: None
+
+    # Sets up again what the machine has lost in a power cut.
+    after_boot: Act = lambda _: None
 
     # Checks the purpose, and tells the lab which machines serve now.
     after: Act = lambda _: None
