@@ -60,7 +60,6 @@ class Run:
         assert result.code == KILLED, result.text
         self._machine.cut_power()
         self._machine.boot()
-        self._procedure.after_boot(self.scene)
 
     def begin_rival(self) -> Running:
         return self._lab[self._procedure.rival_on or self._procedure.on].begin(self._line, self._lab.shares * 3)

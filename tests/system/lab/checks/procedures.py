@@ -29,9 +29,6 @@ class Procedure:
     # Checks what must be true after a kill, even if nobody repeats the command.
     after_kill: Act = lambda _: None
 
-    # Sets up again what the machine has lost in a power cut.
-    after_boot: Act = lambda _: None
-
     # Checks the purpose, and tells the lab which machines serve now.
     after: Act = lambda _: None
 
@@ -76,15 +73,7 @@ def of_job(job: jobs.Job) -> Procedure:
 
 PROCEDURES = [
     *map(of_job, jobs.JOBS),
-    Procedure(
-        "new-address",
-        jobs.SET_ADDRESS,
-        "c",
-        before=jobs.add_address,
-        after_boot=jobs.add_address,
-        after=lambda scene: follow_machines(scene, "abc"),
-        makes_another=True,
-    ),
+    Procedure("new-address", jobs.SET_ADDRESS, "c", before=jobs.add_address, after=lambda scene: follow_machines(scene, "abc"), makes_another=True),
     Procedure("init", "init --answers answers.json --yes", "y", "single", before=write_other_answers, after=check("y", "strongroom status")),
     Procedure("store-move", "store move", start="single", after=check("a", "strongroom status | grep leader"), makes_another=True),
     Procedure("join", "join 10.0.0.11 --zone d --token $TOKEN --no-wait", "d", before=invite, after=lambda scene: follow_machines(scene, "abcd")),
