@@ -118,21 +118,32 @@ internal static class UserCommands
             throw new RefusalException("--new-owner is for crypto-users: admins own no keys.");
         }
 
-        if (await users.FindConflictAsync(name, newOwner, cancel) is { } conflict)
-        {
-            Screen.Warning(conflict);
-        }
-
+        string? shown = null;
+        await WarnOfConflictAsync();
         var given = 0L;
         await approvals.RunInLoginAsync(
             users.Approvals,
             new ApprovedChange(ApprovedOperation.DeleteKeyOwner, $"{name} {newOwner}", Role.CryptoUser),
-            async () => given = await users.DeleteAsync(name, newOwner, cancel),
+            async () =>
+            {
+                await WarnOfConflictAsync();
+                given = await users.DeleteAsync(name, newOwner, cancel);
+            },
             cancel
         );
         Screen.Done($"deleted the {role} {name}; {newOwner} has got {given} {(given == 1 ? "key or other object" : "keys and other objects")}");
         await NameOtherCredentialsAsync(parsed, "delete", cancel);
         return 0;
+
+        // Both users can create keys while the command waits for admins.
+        async Task WarnOfConflictAsync()
+        {
+            if (await users.FindConflictAsync(name, newOwner, cancel) is { } conflict && conflict != shown)
+            {
+                Screen.Warning(conflict);
+                shown = conflict;
+            }
+        }
     }
 
     private static async Task<int> ChangePasswordAsync(ParseResult parsed, CancellationToken cancel)

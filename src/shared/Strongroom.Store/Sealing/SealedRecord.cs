@@ -15,12 +15,17 @@ internal readonly record struct SealedRecord(ulong Epoch, WriterId Writer, ulong
     /// <summary>Maximum number of bytes that encryption adds: array, numbers, writer, nonce, tag and their headers.</summary>
     public const int Overhead = 1 + 1 + 9 + 17 + 9 + 13 + 5 + Aead.TagSize;
 
+    // A start parses every record, and a new reader is larger than many of them.
+    [ThreadStatic]
+    private static CborReader? _reader;
+
     /// <exception cref="FormatException">The data has an unknown format.</exception>
     public static SealedRecord Parse(ReadOnlyMemory<byte> encoded)
     {
         try
         {
-            var reader = new CborReader(encoded, CborConformanceMode.Canonical);
+            var reader = _reader ??= new CborReader(default, CborConformanceMode.Canonical);
+            reader.Reset(encoded);
             if (reader.ReadStartArray() != 6)
             {
                 throw new FormatException("a sealed record has 6 parts");

@@ -15,10 +15,10 @@ SETTINGS = 30
 
 
 @functools.cache
-def read_commands() -> list[str]:
-    """The suite "command-reference" checks that this page has every command of the built program."""
+def read_commands() -> dict[str, str]:
+    """Returns each command's help. The suite "command-reference" checks that this page has every command of the built program."""
     sections = re.split(r"^#+ strongroom ", (ROOT / "docs/reference/commands-strongroom.md").read_text(), flags=re.MULTILINE)
-    return [section.splitlines()[0] for section in sections[1:] if "\nUsage: " in section]
+    return {section.splitlines()[0]: section for section in sections[1:] if "\nUsage: " in section}
 
 
 def command_of(line: str) -> str:
@@ -65,6 +65,13 @@ class Row:
     @property
     def command(self) -> str:
         return command_of(self.line)
+
+    @property
+    def waiting_line(self) -> str:
+        """The same arguments, but the command waits for its approvals. Empty if it can't wait."""
+        if " --no-wait" in self.line:
+            return self.line.replace(" --no-wait", "")
+        return self.line.replace(self.command, f"{self.command} --wait", 1) if "`--wait`" in read_commands()[self.command] else ""
 
     @property
     def bad_line(self) -> str:

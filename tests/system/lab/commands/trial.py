@@ -19,6 +19,9 @@ STRANGER = 'setpriv --reuid nobody --regid nogroup --clear-groups env -i PATH="$
 
 # These records count the attempts to log in.
 FAILED_LOGINS = ("/users/admin/alice", "/users/admin/bob")
+
+# The locks of a command's own event, of its own bundle, and of its own job.
+OWN_LOCK = re.compile(r"/commands/|\.new\.lock$|/job-[^/]+\.lock$")
 CRASH = re.compile(r"Unhandled exception|^ +at Strongroom\.|unexpected error", re.MULTILINE | re.IGNORECASE)
 
 
@@ -75,8 +78,24 @@ class Trial:
         with self._findings.rule(f"{self._row.command} with one approval"):
             self._assert_refused(self._attempt(self._line), before, self._row.keeps)
             assert not any(self._ask().values())
+        if self._row.waiting_line:
+            with self._findings.rule(f"{self._row.command} while it waits"):
+                self._interrupt_wait(before)
         assert self._lab.admins.approve(result.text, member, ["bob"])
         return result.text, self._lab.admins.attempt(self._machine, self._line, self._lab.shares * 2, member)
+
+    def _interrupt_wait(self, before: dict[str, str]) -> None:
+        """Admins can take hours. Meanwhile the command must block no other, and must have written nothing that a kill would leave behind."""
+        process = f"^strongroom {self._row.command} "
+        waiting = self._machine.begin(f"strongroom {self._row.waiting_line}", self._lab.shares * 2)
+        wait_for("the wait", lambda: waiting.has_ended or "waits for" in waiting.text)
+        locks = self._machine.attempt(f"cd /proc/$(pgrep -f '{process}')/fd && readlink $(cd ../fdinfo && grep -l 'FLOCK.*WRITE' *) /dev/null").text
+        had_ended = waiting.has_ended
+        self._machine.attempt(f"pkill -KILL -f '{process}'")
+        text = waiting.wait().text
+        assert not had_ended, f"it has not waited: {text}"
+        assert not (shared := [lock for lock in locks.split() if not OWN_LOCK.search(lock)]), f"it keeps {shared}"
+        self._assert_unchanged(before, self._row.keeps, text)
 
     def _repeat(self) -> None:
         before, records = self._read_state(), traces.read_records(self._lab)
@@ -105,12 +124,15 @@ class Trial:
 
     def _assert_refused(self, result: Result, before: dict[str, str], kept: str = "") -> None:
         assert result.code in (1, 2) and result.text and not CRASH.search(result.text), f"exit code {result.code}: {result.text}"
+        self._assert_unchanged(before, kept, result.text)
+
+    def _assert_unchanged(self, before: dict[str, str], kept: str, printed: str) -> None:
         changed = [name for name in traces.changes(before, self._read_state()) if not name.startswith(tuple(kept.split())) and not name.endswith(FAILED_LOGINS)]
 
         # Some seconds after a rotation, the KMS encrypts all its keys again. No command changes several keys.
         if len(keys := [name for name in changed if "-kms/records/keys/" in name and name in before]) > 1:
             changed = [name for name in changed if name not in keys]
-        assert not changed, f"the refusal has changed {changed[:8]}: {result.text}"
+        assert not changed, f"the refusal has changed {changed[:8]}: {printed}"
 
     def _read_state(self) -> dict[str, str]:
         """Reads twice, so that a server's temporary file does not count."""

@@ -39,7 +39,7 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
 
         // The password and the access key can need different approvals, and each overlap begins with its own change.
         var records = _list.ReadRecords();
-        var keys = records?.Identities() is { } identities ? ApplicationPolicy.FindUser(identities, name)?.Keys : null;
+        var keys = _list.FindIamUser(name)?.Keys;
         List<DateTimeOffset?> ends = [time.GetUtcNow() + overlap, .. (keys ?? []).Select(key => ReplacedKeys.EndOf(records!, key.Id))];
         if (admin is not null && await FindFormerEndAsync(name, cancel) is { } seconds)
         {

@@ -66,18 +66,40 @@ public sealed class KmsEnrolment(
     {
         var files = new KmsFiles(layout);
         var cluster = new ClusterControl(layout).Find(clusterId ?? kms.Cluster);
-        var exists = $"{layout.Root} already has a KMS; its keys are made in {kms.Cluster}.";
         if (cluster.Cluster != kms.Cluster)
         {
-            throw new RefusalException(exists);
+            throw new RefusalException(HasKms(kms));
         }
 
         await using var admin = await login();
-        using var turn = files.TakeTurn();
+        ApprovedChange enrolment;
+        using (files.TakeTurn())
+        {
+            await RequireWithdrawnAsync(admin, kms, cancel);
+            enrolment = files.EnrolmentAs(await files.ServerNameAsync(cluster, admin, cancel));
+        }
+
+        await approve(admin, enrolment, async () =>
+        {
+            using var turn = files.TakeTurn();
+            await RequireWithdrawnAsync(admin, kms, cancel);
+            await files.ReplaceIdentityAsync(cluster, admin, cancel);
+        });
+        progress.Line($"The admins of {kms.Cluster} now know this server as {enrolment.Target}.");
+        var enrolled = await admin.ListKmsServersAsync(cancel);
+        if (enrolled.Select(server => server.Name).Except([enrolment.Target]).ToArray() is { Length: > 0 } others)
+        {
+            progress.Line($"Also enrolled: {string.Join(", ", others)}. If one of these is an earlier identity of this server, withdraw it.");
+        }
+    }
+
+    private async Task RequireWithdrawnAsync(HsmClient admin, KmsRecord kms, CancellationToken cancel)
+    {
+        var files = new KmsFiles(layout);
         var enrolled = await admin.ListKmsServersAsync(cancel);
         if (files.IsAmong(enrolled))
         {
-            throw new RefusalException($"{exists} To give its server a new identity, run:", OwnCommand.In(layout, "kms rotate-key"));
+            throw new RefusalException($"{HasKms(kms)} To give its server a new identity, run:", OwnCommand.In(layout, "kms rotate-key"));
         }
 
         if (enrolled.Count == 0 && (await admin.ListTokenEpochsAsync(cancel)).Count == 0)
@@ -87,15 +109,9 @@ public sealed class KmsEnrolment(
                 $"Put a newer store back, or restore a newer backup. To give up all KMS keys instead, move {files.Folder} away and repeat this command."
             );
         }
-
-        var name = await files.ServerNameAsync(cluster, admin, cancel);
-        await approve(admin, files.EnrolmentAs(name), () => files.ReplaceIdentityAsync(cluster, admin, cancel));
-        progress.Line($"The admins of {kms.Cluster} now know this server as {name}.");
-        if (enrolled.Where(server => server.Name != name).Select(server => server.Name).ToArray() is { Length: > 0 } others)
-        {
-            progress.Line($"Also enrolled: {string.Join(", ", others)}. If one of these is an earlier identity of this server, withdraw it.");
-        }
     }
+
+    private string HasKms(KmsRecord kms) => $"{layout.Root} already has a KMS; its keys are made in {kms.Cluster}.";
 
     // Waits until this server has received the accounts and the CA of the other servers, because DIR/env and the endpoint's certificate change then.
     private async Task AwaitOthersAsync(CancellationToken cancel)
