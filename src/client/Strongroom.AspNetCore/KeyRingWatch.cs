@@ -40,7 +40,8 @@ internal sealed class KeyRingWatch : IDisposable
                 HashSet<(Guid, bool)> now = [.. stored.GetAllKeys().Select(key => (key.KeyId, key.IsRevoked))];
                 if (!now.SetEquals(known))
                 {
-                    (known, pause) = (now, FirstPause / 2);
+                    known = now;
+                    pause = FirstPause / 2;
                     await Interlocked.Exchange(ref _changed, new()).CancelAsync().ConfigureAwait(false);
                 }
 

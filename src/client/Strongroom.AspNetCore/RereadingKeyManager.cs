@@ -21,7 +21,9 @@ internal sealed class RereadingKeyManager : IDeletableKeyManager, IDisposable
 
     public RereadingKeyManager(IServiceProvider services, StoredKeys stored)
     {
-        (_services, _stored, _keys) = (services, stored, ActivatorUtilities.CreateInstance<XmlKeyManager>(services));
+        _services = services;
+        _stored = stored;
+        _keys = ActivatorUtilities.CreateInstance<XmlKeyManager>(services);
         _watch = new(_keys, services);
     }
 

@@ -60,7 +60,8 @@ public sealed class StrongroomOptions
     {
         if (User is null && PasswordSources == 0 && Environment.GetEnvironmentVariable("CLOUDHSM_PIN")?.Split(':', 2) is [var user, var password])
         {
-            (User, Password) = (user, password);
+            User = user;
+            Password = password;
         }
 
         var problem =

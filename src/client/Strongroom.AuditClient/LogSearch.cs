@@ -60,7 +60,8 @@ internal sealed class LogSearch(HsmHistory history, AuditArchive archive, EntryF
     {
         EventRecord? last = null;
         var isOnlyShort = false;
-        var (isWhole, isNewest) = (false, index == _segments.Count - 1);
+        var isWhole = false;
+        var isNewest = index == _segments.Count - 1;
         _segments.Failure = null;
         foreach (var copy in _segments[index].TakeWhile(_ => !isWhole))
         {

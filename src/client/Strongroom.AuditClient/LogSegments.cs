@@ -46,12 +46,10 @@ internal sealed class LogSegments(IEnumerable<SegmentCopy> copies)
 
         bool IsWanted(int index)
         {
-            var (before, own, next, later) = (
-                times.ElementAtOrDefault(index - 1),
-                times[index],
-                times.ElementAtOrDefault(index + 1),
-                times.ElementAtOrDefault(index + 2)
-            );
+            var before = times.ElementAtOrDefault(index - 1);
+            var own = times[index];
+            var next = times.ElementAtOrDefault(index + 1);
+            var later = times.ElementAtOrDefault(index + 2);
             var isEarly = next < since && later < since;
             var isLate = before - until > ClockMargin && own - until > ClockMargin && next is not null;
             return next < own || !(isEarly || isLate);

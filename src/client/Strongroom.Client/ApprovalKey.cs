@@ -18,7 +18,12 @@ public sealed class ApprovalKey : IDisposable
     private readonly IDisposable _key;
     private readonly Func<byte[], byte[]> _sign;
 
-    private ApprovalKey(IDisposable key, byte[] publicKey, Func<byte[], byte[]> sign) => (_key, PublicKey, _sign) = (key, publicKey, sign);
+    private ApprovalKey(IDisposable key, byte[] publicKey, Func<byte[], byte[]> sign)
+    {
+        _key = key;
+        PublicKey = publicKey;
+        _sign = sign;
+    }
 
     /// <summary>SubjectPublicKeyInfo, as it is registered with the cluster.</summary>
     public ReadOnlyMemory<byte> PublicKey { get; }

@@ -18,7 +18,8 @@ internal static class ClusterConfigurationFile
 
     public static HsmClientOptions Read(string path, string? cluster)
     {
-        var ((options, follows), fullPath) = (Read(path, cluster, entry => (ReadOptions(entry), entry["learned_file"] is not null)), Path.GetFullPath(path));
+        var (options, follows) = Read(path, cluster, entry => (ReadOptions(entry), entry["learned_file"] is not null));
+        var fullPath = Path.GetFullPath(path);
         if (follows && options.ClusterId is { } id && FollowedCluster.Find(path, id) is { } followed)
         {
             return options with { Trust = followed.Trust, Hsms = Resolve(followed.Read().Hsms) };

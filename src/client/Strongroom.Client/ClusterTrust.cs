@@ -44,12 +44,21 @@ public sealed class ClusterTrust
     public ClusterTrust(X509Certificate2Collection anchors, string clusterKeySha256, string? nextClusterKeySha256)
         : this(anchors, clusterKeySha256) => _nextKeySha256 = nextClusterKeySha256;
 
-    private ClusterTrust(string key, string? nextKey) => (_anchors, _keySha256, _nextKeySha256) = ([], key, nextKey);
+    private ClusterTrust(string key, string? nextKey)
+    {
+        _anchors = [];
+        _keySha256 = key;
+        _nextKeySha256 = nextKey;
+    }
 
     private ClusterTrust(ClusterTrust other)
     {
-        (_anchors, _keySha256, _nextKeySha256) = (other._anchors, other._keySha256, other._nextKeySha256);
-        (_ignoresDates, _file, Followed) = (other._ignoresDates, other._file, other.Followed);
+        _anchors = other._anchors;
+        _keySha256 = other._keySha256;
+        _nextKeySha256 = other._nextKeySha256;
+        _ignoresDates = other._ignoresDates;
+        _file = other._file;
+        Followed = other.Followed;
     }
 
     /// <summary>Recognises the cluster only by its key, so that its CA can change. The certificate's dates still apply.</summary>

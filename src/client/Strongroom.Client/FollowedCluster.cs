@@ -28,8 +28,13 @@ public sealed class FollowedCluster
     private Stored _stored;
     private ClusterFacts _facts;
 
-    private FollowedCluster(string configuration, string cluster, Stored stored) =>
-        (_configuration, _cluster, _stored, _facts) = (configuration, cluster, stored, stored.Facts);
+    private FollowedCluster(string configuration, string cluster, Stored stored)
+    {
+        _configuration = configuration;
+        _cluster = cluster;
+        _stored = stored;
+        _facts = stored.Facts;
+    }
 
     /// <summary>The trust for clients that follow this cluster.</summary>
     public ClusterTrust Trust => ClusterTrust.Following(this);

@@ -60,7 +60,8 @@ internal sealed class LoginAttempts(HsmClient client, string user, Func<Cancella
         {
             password = await ReadPasswordAsync().InContext();
             await SendAsync(password, time, noteWrong).InContext();
-            (_failure, _count) = (null, _count + 1);
+            _failure = null;
+            _count = _count + 1;
         }
         catch (Exception failed)
             when (failed is HsmRefusedException { Rv: Ckr.PinIncorrect or Ckr.PinLocked } || (failed is HsmUnreachableException && password is []))

@@ -40,13 +40,19 @@ public sealed class StandingLogin : IAsyncDisposable
     /// <param name="password">In UTF-8. This object makes a copy.</param>
     public StandingLogin(HsmClient client, string user, ReadOnlyMemory<byte> password)
     {
-        (_client, _user, _password) = (client, user, password.ToArray());
+        _client = client;
+        _user = user;
+        _password = password.ToArray();
         _logins = new(client, user, _ => new([.. _password])) { ChecksAgain = client.IsOfKeyStore };
     }
 
     /// <param name="readPassword">Called for each login. It returns a new array, which is cleared afterwards.</param>
-    internal StandingLogin(HsmClient client, string user, Func<CancellationToken, ValueTask<byte[]>> readPassword) =>
-        (_client, _user, _logins) = (client, user, new(client, user, readPassword) { ChecksAgain = true });
+    internal StandingLogin(HsmClient client, string user, Func<CancellationToken, ValueTask<byte[]>> readPassword)
+    {
+        _client = client;
+        _user = user;
+        _logins = new(client, user, readPassword) { ChecksAgain = true };
+    }
 
     /// <summary>
     /// Whether to ignore keys that other users share with this user. Such keys can have any label, even that of one of the user's own keys.
@@ -71,7 +77,8 @@ public sealed class StandingLogin : IAsyncDisposable
     public async Task<T> AskAsync<T>(Func<HsmSession, Task<T>> ask, CancellationToken cancel = default)
     {
         ArgumentNullException.ThrowIfNull(ask);
-        var (logins, session) = (_logins.Count, SessionAsync());
+        var logins = _logins.Count;
+        var session = SessionAsync();
         try
         {
             return await ask(await session.WaitAsync(cancel).InContext()).InContext();

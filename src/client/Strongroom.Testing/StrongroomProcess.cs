@@ -12,8 +12,12 @@ public sealed class StrongroomProcess : IAsyncDisposable
 
     private Process? _process;
 
-    private StrongroomProcess(Process process, Dictionary<string, string> variables) =>
-        (_process, Variables, Server) = (process, variables, new StrongroomServer(new Uri(variables["AWS_ENDPOINT_URL_KMS"])));
+    private StrongroomProcess(Process process, Dictionary<string, string> variables)
+    {
+        _process = process;
+        Variables = variables;
+        Server = new StrongroomServer(new Uri(variables["AWS_ENDPOINT_URL_KMS"]));
+    }
 
     public StrongroomServer Server { get; }
 

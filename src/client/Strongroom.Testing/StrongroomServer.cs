@@ -32,7 +32,8 @@ public sealed class StrongroomServer(Uri endpoint)
     public async Task<string> SaveHsmConfigurationAsync(string folder, CancellationToken cancel = default)
     {
         folder = Directory.CreateDirectory(folder).FullName;
-        var (authority, configuration) = (Path.Combine(folder, "ca.crt"), Path.Combine(folder, "config.json"));
+        var authority = Path.Combine(folder, "ca.crt");
+        var configuration = Path.Combine(folder, "config.json");
         foreach (var (file, path) in new[] { (authority, "hsm/ca.crt"), (configuration, $"hsm/config.json?ca={Uri.EscapeDataString(authority)}") })
         {
             await File.WriteAllTextAsync(file, await SendAsync(path, null, cancel).ConfigureAwait(false), cancel).ConfigureAwait(false);

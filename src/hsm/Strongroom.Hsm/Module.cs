@@ -411,8 +411,11 @@ public sealed partial class Module : IAsyncDisposable
     {
         Task[] ends = [_store.Stopped, .. _background, .. _parts.Log is null ? [] : (Task[])[_parts.Log.Broken]];
         Task first = await Task.WhenAny(ends);
-        return !_store.Stopped.IsCompleted && _background.Contains(first) && first.Exception is { } broken ? broken.GetBaseException()
-            : _parts.Log is not null && first == _parts.Log.Broken ? await _parts.Log.Broken
-            : await _store.Stopped;
+        if (!_store.Stopped.IsCompleted && _background.Contains(first) && first.Exception is { } broken)
+        {
+            return broken.GetBaseException();
+        }
+
+        return _parts.Log is not null && first == _parts.Log.Broken ? await _parts.Log.Broken : await _store.Stopped;
     }
 }

@@ -23,7 +23,11 @@ internal sealed class ModuleParts : IDisposable
     /// <exception cref="InvalidOperationException">The store contains no cluster.</exception>
     public ModuleParts(ModuleOptions options, Committer committer, ClusterKeys keys, ClusterView state, LiveKeys live, AuditLog? log)
     {
-        (Options, Committer, State, Log, Keys) = (options, committer, state, log, keys);
+        Options = options;
+        Committer = committer;
+        State = state;
+        Log = log;
+        Keys = keys;
         Mode = state.Cluster?.Mode ?? throw new InvalidOperationException("The store contains no cluster.");
         Journal = new Journal(log);
         TimeProvider wall = options.Clock;

@@ -22,20 +22,70 @@ namespace Strongroom.Hsm;
 /// </summary>
 internal sealed class RecordFollower(ClusterView view, LiveKeys live, Clock clock, Func<IStore, CancellationToken, Task>? fetchKeys = null) : IRecordConsumer
 {
-    public object? Prepare(string path, ReadOnlyMemory<byte> content) =>
-        path.StartsWith(ObjectRecord.Prefix, StringComparison.Ordinal) ? ObjectRecord.Read(path, 0, content)
-        : path.StartsWith(UserRecord.Prefix, StringComparison.Ordinal) ? UserRecord.Read(path, content)
-        : path.StartsWith(DoneRequest.Prefix, StringComparison.Ordinal) ? DoneRequest.Read(path, content)
-        : path.StartsWith(AuditHeadRecord.Prefix, StringComparison.Ordinal) ? AuditHeadRecord.Read(path, content)
-        : path.StartsWith(TrustAnchorRecord.Prefix, StringComparison.Ordinal) ? TrustAnchorRecord.Read(path, content)
-        : path.StartsWith(SharedRecord.Prefix, StringComparison.Ordinal) ? SharedRecord.Read(path, content)
-        : path.StartsWith(ModuleRecord.Prefix, StringComparison.Ordinal) ? new ModuleRecord(path, content.ToArray())
-        : path == EnforcementRecord.Path ? EnforcementRecord.Read(content)
-        : path == QuorumRecord.Path ? QuorumRecord.Read(content)
-        : path == CreationRecord.Path ? CreationRecord.Read(content)
-        : path == ClusterSettings.Path ? ClusterSettings.Read(content)
-        : path.StartsWith(KmsRecords.Prefix, StringComparison.Ordinal) ? KmsRecords.Read(path, content)
-        : MembershipView.Prepare(path, content) ?? throw new FormatException($"{path} is a record that this version does not know.");
+    public object? Prepare(string path, ReadOnlyMemory<byte> content)
+    {
+        if (path.StartsWith(ObjectRecord.Prefix, StringComparison.Ordinal))
+        {
+            return ObjectRecord.Read(path, 0, content);
+        }
+
+        if (path.StartsWith(UserRecord.Prefix, StringComparison.Ordinal))
+        {
+            return UserRecord.Read(path, content);
+        }
+
+        if (path.StartsWith(DoneRequest.Prefix, StringComparison.Ordinal))
+        {
+            return DoneRequest.Read(path, content);
+        }
+
+        if (path.StartsWith(AuditHeadRecord.Prefix, StringComparison.Ordinal))
+        {
+            return AuditHeadRecord.Read(path, content);
+        }
+
+        if (path.StartsWith(TrustAnchorRecord.Prefix, StringComparison.Ordinal))
+        {
+            return TrustAnchorRecord.Read(path, content);
+        }
+
+        if (path.StartsWith(SharedRecord.Prefix, StringComparison.Ordinal))
+        {
+            return SharedRecord.Read(path, content);
+        }
+
+        if (path.StartsWith(ModuleRecord.Prefix, StringComparison.Ordinal))
+        {
+            return new ModuleRecord(path, content.ToArray());
+        }
+
+        if (path == EnforcementRecord.Path)
+        {
+            return EnforcementRecord.Read(content);
+        }
+
+        if (path == QuorumRecord.Path)
+        {
+            return QuorumRecord.Read(content);
+        }
+
+        if (path == CreationRecord.Path)
+        {
+            return CreationRecord.Read(content);
+        }
+
+        if (path == ClusterSettings.Path)
+        {
+            return ClusterSettings.Read(content);
+        }
+
+        if (path.StartsWith(KmsRecords.Prefix, StringComparison.Ordinal))
+        {
+            return KmsRecords.Read(path, content);
+        }
+
+        return MembershipView.Prepare(path, content) ?? throw new FormatException($"{path} is a record that this version does not know.");
+    }
 
     // Records that control permissions or record deletions are not included. For example, a cluster without its quorum settings would require no approvals.
     public bool CanLose(string path) =>

@@ -8,7 +8,11 @@ public sealed class RefusalException(string message, string? remedy = null, Exce
 {
     /// <summary>For a problem whose next step depends on the client, such as a command to type or an error code of an API.</summary>
     public RefusalException(string message, Problem problem, string subject = "", Exception? inner = null)
-        : this(message, remedy: null, inner) => (Problem, Subject) = (problem, subject);
+        : this(message, remedy: null, inner)
+    {
+        Problem = problem;
+        Subject = subject;
+    }
 
     public Problem Problem { get; init; }
 

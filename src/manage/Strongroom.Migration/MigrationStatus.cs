@@ -7,8 +7,13 @@ internal static class MigrationStatus
     public const int Failed = 1;
     public const int OldKeysNeeded = 2;
 
-    public static int Of(IReadOnlyCollection<MoveResult> results) =>
-        results.Any(result => result.Outcome == MoveOutcome.Failed) ? Failed
-        : results.Count > 0 && results.All(result => result.IsDone) ? Done
-        : OldKeysNeeded;
+    public static int Of(IReadOnlyCollection<MoveResult> results)
+    {
+        if (results.Any(result => result.Outcome == MoveOutcome.Failed))
+        {
+            return Failed;
+        }
+
+        return results.Count > 0 && results.All(result => result.IsDone) ? Done : OldKeysNeeded;
+    }
 }

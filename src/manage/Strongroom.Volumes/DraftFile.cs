@@ -18,7 +18,9 @@ internal sealed class DraftFile : IDisposable
     /// <exception cref="VolumeException">The name already exists, or another command is creating this volume now.</exception>
     public DraftFile(string target, long size)
     {
-        (_target, _size, Path) = (target, size, target + ".unfinished");
+        _target = target;
+        _size = size;
+        Path = target + ".unfinished";
         if (File.Exists(Path))
         {
             using var left = VolumeHeader.Lock(Path);

@@ -16,17 +16,22 @@ public sealed class CallerRights
     // Created at its first use, because most calls are decided without it.
     private Dictionary<string, string[]>? _context;
 
-    internal CallerRights(KnownIdentities? identities, Caller? caller, Dictionary<string, string[]>? context) =>
-        (_identities, _caller, _context, _policies, _sessionPolicies) = (
-            identities,
-            caller,
-            context,
-            identities?.PoliciesOf(caller!) ?? [],
-            identities?.SessionPoliciesOf(caller!)
-        );
+    internal CallerRights(KnownIdentities? identities, Caller? caller, Dictionary<string, string[]>? context)
+    {
+        _identities = identities;
+        _caller = caller;
+        _context = context;
+        _policies = identities?.PoliciesOf(caller!) ?? [];
+        _sessionPolicies = identities?.SessionPoliciesOf(caller!);
+    }
 
     internal CallerRights(KnownIdentities identities, Caller caller, CallOrigin origin, DateTimeOffset now, string service)
-        : this(identities, caller, context: null) => (Origin, _now, _service) = (origin, now, service);
+        : this(identities, caller, context: null)
+    {
+        Origin = origin;
+        _now = now;
+        _service = service;
+    }
 
     /// <summary>Allows nothing.</summary>
     public static CallerRights None => new(null, null, []);

@@ -15,10 +15,15 @@ public static class Members
         input[name] is { } items ? [.. items.AsArray().Select(item => item!.GetValue<string>())] : [];
 
     /// <summary>Returns the decoded bytes, which the caller must not change. Null if the member is absent.</summary>
-    public static byte[]? Blob(this JsonObject input, string name) =>
-        input[name]?.AsValue() is not { } blob ? null
-        : blob.TryGetValue(out byte[]? decoded) ? decoded
-        : Convert.FromBase64String(blob.GetValue<string>());
+    public static byte[]? Blob(this JsonObject input, string name)
+    {
+        if (input[name]?.AsValue() is not { } blob)
+        {
+            return null;
+        }
+
+        return blob.TryGetValue(out byte[]? decoded) ? decoded : Convert.FromBase64String(blob.GetValue<string>());
+    }
 
     public static int? Number(this JsonObject input, string name) => input[name]?.GetValue<int>();
 

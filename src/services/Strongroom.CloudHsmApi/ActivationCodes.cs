@@ -12,7 +12,8 @@ internal static class ActivationCodes
         JsonNode?[] clusters = [answer["Cluster"], .. answer["Clusters"]?.AsArray() ?? []];
         foreach (var cluster in clusters.OfType<JsonObject>().Where(cluster => cluster.ContainsKey(Member)))
         {
-            var (id, rights) = (cluster.Text("ClusterId"), call.Rights.ForOtherResource());
+            var id = cluster.Text("ClusterId");
+            var rights = call.Rights.ForOtherResource();
             foreach (var tag in record.Find(id)?.Tags ?? [])
             {
                 rights.AddNamed($"aws:ResourceTag/{tag.Key}", tag.Value);

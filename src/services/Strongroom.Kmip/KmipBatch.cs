@@ -6,8 +6,8 @@ namespace Strongroom.Kmip;
 /// <summary>The state that the items of one message share. They run one after the other.</summary>
 public sealed class KmipBatch : IDisposable
 {
-    private const int IdPlaceholder = 1,
-        MaxSearched = 2_000_000;
+    private const int IdPlaceholder = 1;
+    private const int MaxSearched = 2_000_000;
 
     private readonly List<ReadOnlyMemory<byte>> _secrets = [];
     private string? _placeholder;

@@ -25,9 +25,9 @@ internal sealed class KmipConnections(
     private const int MaxHandshakes = 2048;
     private const int MaxFromOneAddress = 1024;
 
-    private static readonly TimeSpan HandshakeWithin = TimeSpan.FromSeconds(10),
-        TransferWithin = TimeSpan.FromSeconds(30),
-        Linger = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan HandshakeWithin = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan TransferWithin = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan Linger = TimeSpan.FromSeconds(1);
 
     // Handshakes have their own limit, so strangers can't make the server close the connections of clients.
     private readonly ListenerLoad _load = calls.Watch(new("kmip", MaxConnections, MaxFromOneAddress) { Handshakes = new(MaxHandshakes, MaxFromOneAddress) });

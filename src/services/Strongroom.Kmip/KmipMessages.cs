@@ -6,10 +6,10 @@ namespace Strongroom.Kmip;
 /// <summary>Answers a message in its own version: reads the header, and runs the items of the batch.</summary>
 public sealed class KmipMessages(IKmipService service, UserCalls users, CallCounters calls, TimeProvider time)
 {
-    private const int MaxBatch = 100,
-        Undo = 3,
-        MaxResponseSize = 16 * 1024 * 1024,
-        MaxEchoLength = 256;
+    private const int MaxBatch = 100;
+    private const int Undo = 3;
+    private const int MaxResponseSize = 16 * 1024 * 1024;
+    private const int MaxEchoLength = 256;
 
     /// <returns>The response, which the caller must clear.</returns>
     public async Task<byte[]> AnswerAsync(ReadOnlyMemory<byte> bytes, KmipPeer peer, CancellationToken cancel)
@@ -43,7 +43,8 @@ public sealed class KmipMessages(IKmipService service, UserCalls users, CallCoun
         {
             TtlvCodec.SizeOfRequest(bytes.Length < TtlvCodec.HeadSize ? [] : bytes.Span);
             var message = TtlvCodec.Read(bytes);
-            var (fields, items) = (message.Require(RequestHeader, ItemType.Structure), message.All(BatchItem));
+            var fields = message.Require(RequestHeader, ItemType.Structure);
+            var items = message.All(BatchItem);
             header = items is [] ? header : header with { Items = items };
             header = header with
             {
@@ -67,18 +68,24 @@ public sealed class KmipMessages(IKmipService service, UserCalls users, CallCoun
                 TimeStamp,
                 BatchCount
             );
-            return items.Length is 0 or > MaxBatch || fields.Count(BatchCount) != items.Length
-                    ? throw Refusals.Of(Reason.InvalidMessage, $"A message has 1 to {MaxBatch} items, and its BatchCount is their number.")
-                : fields.Find(AsynchronousIndicator, null) is { Type: ItemType.Enumeration, Number: 1 }
-                    ? throw Refusals.Of(Reason.FeatureNotSupported, "Asynchronous responses are not supported.")
-                : header with
-                {
-                    MaxSize = fields.Count(MaximumResponseSize) is > 0 and < MaxResponseSize and var size ? size : MaxResponseSize,
-                    Continues =
-                        items.Length > 1
-                        && !(fields.Find(BatchErrorContinuationOption, ItemType.Enumeration)?.Number == Undo && Array.TrueForAll(items, IsReadOnly))
-                        && fields.Choice<Continuation>(BatchErrorContinuationOption) == Continuation.Continue,
-                };
+            if (items.Length is 0 or > MaxBatch || fields.Count(BatchCount) != items.Length)
+            {
+                throw Refusals.Of(Reason.InvalidMessage, $"A message has 1 to {MaxBatch} items, and its BatchCount is their number.");
+            }
+
+            if (fields.Find(AsynchronousIndicator, null) is { Type: ItemType.Enumeration, Number: 1 })
+            {
+                throw Refusals.Of(Reason.FeatureNotSupported, "Asynchronous responses are not supported.");
+            }
+
+            return header with
+            {
+                MaxSize = fields.Count(MaximumResponseSize) is > 0 and < MaxResponseSize and var size ? size : MaxResponseSize,
+                Continues =
+                    items.Length > 1
+                    && !(fields.Find(BatchErrorContinuationOption, ItemType.Enumeration)?.Number == Undo && Array.TrueForAll(items, IsReadOnly))
+                    && fields.Choice<Continuation>(BatchErrorContinuationOption) == Continuation.Continue,
+            };
         }
         catch (AwsException fault)
         {
@@ -95,11 +102,20 @@ public sealed class KmipMessages(IKmipService service, UserCalls users, CallCoun
             var operation = unchecked((Operation)item.Require(KmipTag.Operation, ItemType.Enumeration).Number);
             request = request with { Operation = Enum.IsDefined(operation) ? operation : Operation.Unknown };
             item.Only(KmipTag.Operation, Ephemeral, UniqueBatchItemId, RequestPayload, MessageExtension);
-            return item.Flag(Ephemeral) || Array.Exists(item.All(MessageExtension), extension => extension.Flag(CriticalityIndicator))
-                    ? throw Refusals.Of(Reason.FeatureNotSupported, "Ephemeral items and critical extensions are not supported.")
-                : item.Find(UniqueBatchItemId, ItemType.ByteString)?.Bytes.Length > MaxEchoLength
-                    ? throw Refusals.Invalid($"UniqueBatchItemId has more than {MaxEchoLength} bytes.")
-                : request with { Payload = item.Require(RequestPayload, ItemType.Structure) };
+            if (item.Flag(Ephemeral) || Array.Exists(item.All(MessageExtension), extension => extension.Flag(CriticalityIndicator)))
+            {
+                throw Refusals.Of(Reason.FeatureNotSupported, "Ephemeral items and critical extensions are not supported.");
+            }
+
+            if (item.Find(UniqueBatchItemId, ItemType.ByteString)?.Bytes.Length > MaxEchoLength)
+            {
+                throw Refusals.Invalid($"UniqueBatchItemId has more than {MaxEchoLength} bytes.");
+            }
+
+            return request with
+            {
+                Payload = item.Require(RequestPayload, ItemType.Structure),
+            };
         }
         catch (AwsException fault)
         {

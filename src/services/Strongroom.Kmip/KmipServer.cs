@@ -42,7 +42,8 @@ public sealed class KmipServer(DeploymentRecords records, Func<IPEndPoint?> addr
 
     private async Task<bool> ServeAsync(IPEndPoint listens, CancellationToken stop)
     {
-        var (identities, endpoint) = (new IdentityStore(records), records.Folder);
+        var identities = new IdentityStore(records);
+        var endpoint = records.Folder;
         var certificate = new ServedCertificate(Path.Combine(endpoint, "server.crt"), Path.Combine(endpoint, "server.key"), log);
         _ = certificate.Current;
         var rsa = Path.Combine(endpoint, RsaFile);

@@ -8,8 +8,8 @@ public static class Operations
     /// <summary>The Protection Storage Mask of all objects, because the server decrypts them.</summary>
     internal const int InSoftware = 1;
 
-    private const bool Changes = true,
-        Reads = false;
+    private const bool Changes = true;
+    private const bool Reads = false;
 
     internal static readonly KmipTag[] Contents = [Certificate, SymmetricKey, PublicKey, PrivateKey, SplitKey, Template, SecretData, OpaqueObject];
     private static readonly KmipTag[] MasksOfPair = [CommonProtectionStorageMasks, PrivateProtectionStorageMasks, PublicProtectionStorageMasks];

@@ -5,11 +5,11 @@ namespace Strongroom.Kmip;
 /// <summary>Query and Discover Versions.</summary>
 public static class ServerFacts
 {
-    private const int AskOperations = 1,
-        AskObjects = 2,
-        AskInformation = 3,
-        AskCapabilities = 0xB,
-        LastQuestion = 0xE;
+    private const int AskOperations = 1;
+    private const int AskObjects = 2;
+    private const int AskInformation = 3;
+    private const int AskCapabilities = 0xB;
+    private const int LastQuestion = 0xE;
 
     /// <summary>The standard's other questions ask for lists, such as that of extensions. These lists are empty.</summary>
     public static IEnumerable<Ttlv?> Query(Ttlv request, int version)

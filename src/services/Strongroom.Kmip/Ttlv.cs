@@ -6,8 +6,14 @@ namespace Strongroom.Kmip;
 /// <summary>An item of KMIP's encoding: tag, type, length and value. The methods that read a field refuse a wrong type and a repetition.</summary>
 public sealed class Ttlv
 {
-    internal Ttlv(KmipTag tag, ItemType type, long number, ReadOnlyMemory<byte> bytes, Ttlv[] items) =>
-        (Tag, Type, Number, Bytes, Items) = (tag, type, number, bytes, items);
+    internal Ttlv(KmipTag tag, ItemType type, long number, ReadOnlyMemory<byte> bytes, Ttlv[] items)
+    {
+        Tag = tag;
+        Type = type;
+        Number = number;
+        Bytes = bytes;
+        Items = items;
+    }
 
     public KmipTag Tag { get; }
 

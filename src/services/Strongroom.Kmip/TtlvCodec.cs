@@ -6,17 +6,27 @@ namespace Strongroom.Kmip;
 /// <summary>Reads and writes items (KMIP 1.4, section 9.1).</summary>
 public static class TtlvCodec
 {
-    public const int HeadSize = 8,
-        MaxSize = 256 * 1024,
-        MaxDepth = 16,
-        MaxItems = 4096;
+    public const int HeadSize = 8;
+    public const int MaxSize = 256 * 1024;
+    public const int MaxDepth = 16;
+    public const int MaxItems = 4096;
 
     /// <summary>Returns the size of a whole request from its first <see cref="HeadSize"/> bytes.</summary>
     /// <exception cref="AwsException">These bytes do not begin a request, or it is too large.</exception>
-    public static int SizeOfRequest(ReadOnlySpan<byte> head) =>
-        head is not [0x42, 0x00, 0x78, (byte)ItemType.Structure, ..] ? throw Malformed("is not a request in TTLV")
-        : ReadUInt32BigEndian(head[4..]) is <= MaxSize - HeadSize and var length ? HeadSize + (int)length
-        : throw Malformed($"has more than {MaxSize} bytes");
+    public static int SizeOfRequest(ReadOnlySpan<byte> head)
+    {
+        if (head is not [0x42, 0x00, 0x78, (byte)ItemType.Structure, ..])
+        {
+            throw Malformed("is not a request in TTLV");
+        }
+
+        if (ReadUInt32BigEndian(head[4..]) is <= MaxSize - HeadSize and var length)
+        {
+            return HeadSize + (int)length;
+        }
+
+        throw Malformed($"has more than {MaxSize} bytes");
+    }
 
     /// <exception cref="AwsException">The bytes are not exactly one item, or exceed a limit.</exception>
     public static Ttlv Read(ReadOnlyMemory<byte> bytes)
@@ -57,7 +67,9 @@ public static class TtlvCodec
             throw Malformed("ends inside an item");
         }
 
-        var (tag, type, value) = ((KmipTag)(ReadUInt32BigEndian(rest.Span) >> 8), (ItemType)rest.Span[3], rest.Slice(HeadSize, (int)length));
+        var tag = (KmipTag)(ReadUInt32BigEndian(rest.Span) >> 8);
+        var type = (ItemType)rest.Span[3];
+        var value = rest.Slice(HeadSize, (int)length);
         rest = rest[(HeadSize + (int)Padded(length))..];
         if (type == ItemType.Structure)
         {

@@ -10,7 +10,8 @@ public static class Versions
     public static int? Read(Ttlv version)
     {
         version.Only(KmipTag.ProtocolVersionMajor, KmipTag.ProtocolVersionMinor);
-        var (major, minor) = (version.Count(KmipTag.ProtocolVersionMajor), version.Count(KmipTag.ProtocolVersionMinor));
+        var major = version.Count(KmipTag.ProtocolVersionMajor);
+        var minor = version.Count(KmipTag.ProtocolVersionMinor);
         return major < 10 && minor < 10 && (major * 10) + minor is { } number && All.Contains(number) ? number : null;
     }
 

@@ -32,7 +32,12 @@ internal sealed class KmsApi
         TrailLog trail
     )
     {
-        (_quotas, _recipients, _log, _trail, _time, _store) = (quotas, recipients, trail, new TrailQueue(trail), time, store);
+        _quotas = quotas;
+        _recipients = recipients;
+        _log = trail;
+        _trail = new TrailQueue(trail);
+        _time = time;
+        _store = store;
         _operations = operations;
     }
 
@@ -77,7 +82,8 @@ internal sealed class KmsApi
         }
         catch (AwsException refused)
         {
-            (answer, refusal) = (null, refused);
+            answer = null;
+            refusal = refused;
             NamedKeys.Note(call, State);
         }
 

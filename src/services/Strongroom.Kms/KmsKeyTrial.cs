@@ -50,7 +50,9 @@ public static class KmsKeyTrial
     // The HSM refuses the second request if the ciphertext or the signature is not valid.
     private static async Task UseAsync(HsmClient hsm, KeyRecord key, CancellationToken cancel)
     {
-        var (request, token, none) = (Guid.NewGuid().ToString(), key.Current!.Token, Array.Empty<byte>());
+        var request = Guid.NewGuid().ToString();
+        var token = key.Current!.Token;
+        var none = Array.Empty<byte>();
         if (key.Spec == KmsKeySpec.Symmetric)
         {
             var encrypted = await hsm.CallAsync<SealDataRequest, SealDataReply>(new(request, key.Id, token, none, Message, 0, false), cancel);

@@ -53,10 +53,8 @@ internal static class KmsOperations
         var grants = new GrantOperations(records, state, access, time);
         var regions = new RegionOperations(records, state, access, changes, time);
         var partners = new PartnerOperations(records, state, access, fleet, time);
-        var (storeSetup, stores) = (
-            new KeyStoreSetup(records, state, connections, time),
-            new KeyStoreOperations(records, state, connections, connector, passed)
-        );
+        var storeSetup = new KeyStoreSetup(records, state, connections, time);
+        var stores = new KeyStoreOperations(records, state, connections, connector, passed);
         var clients = new ClientManagement(records, access, new Machines.RightsApproval(fleet, records), time);
         return new(StringComparer.Ordinal)
         {

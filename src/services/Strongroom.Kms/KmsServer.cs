@@ -134,10 +134,12 @@ public sealed class KmsServer(Func<CancellationToken, Task<KmsSetup?>> setup, IL
     {
         try
         {
-            return Running is { Health: var health }
-                    ? await health.FindTroubleAsync(cancel) ?? (_keeper is null ? null : await _keeper.FindTroubleAsync(cancel))
-                : _isAbsent ? Trouble.Absent
-                : new Trouble("the KMS does not serve", _outage.Text);
+            if (Running is { Health: var health })
+            {
+                return await health.FindTroubleAsync(cancel) ?? (_keeper is null ? null : await _keeper.FindTroubleAsync(cancel));
+            }
+
+            return _isAbsent ? Trouble.Absent : new Trouble("the KMS does not serve", _outage.Text);
         }
         catch (OperationCanceledException)
         {

@@ -44,7 +44,9 @@ internal sealed class RunningKms : IAsyncDisposable
         _connections = new KeyStoreConnections(records, fleet, setup.Clusters, setup.Proxies);
         _connector = new KeyStoreConnector(records, _connections, setup.Clusters, log);
         _setAside = new SetAsideRecords(setup.Folder, deployment);
-        var (state, uses, events) = (records.State, new LastUses(time), new OwnEvents(trail, time));
+        var state = records.State;
+        var uses = new LastUses(time);
+        var events = new OwnEvents(trail, time);
         var passed = new PassedTime(Path.Combine(setup.Folder, "time.json"), time, setup.BootClock);
         var access = new KeyAccess(state, uses, time) { IsForTests = setup.IsDevelopment || setup.TakesSeeds is not null };
         var scopesOfObjects = new ScopeFile(setup.Folder, state.Kmip);
@@ -56,7 +58,8 @@ internal sealed class RunningKms : IAsyncDisposable
         var renewal = new KeyTokenRenewal(records, state, fleet, _rotation, check, _setAside, passed, time, log);
 
         var encryption = new ObjectEncryption(access, fleet, new SymmetricEncryption(fleet, _connections), uses);
-        var (writes, rights) = (new ObjectWrites(records, missing, passed), new Machines.RightsApproval(fleet, records));
+        var writes = new ObjectWrites(records, missing, passed);
+        var rights = new Machines.RightsApproval(fleet, records);
         var kmip = new KmipOperations(state.Kmip, encryption, writes, missing, new KmipFips(new ClusterFips(fleet)));
         var objects = new ObjectManagement(state.Kmip, kmip, writes, rights, time);
         var scopes = new ScopeManagement(records, access, encryption, writes, missing, rights);

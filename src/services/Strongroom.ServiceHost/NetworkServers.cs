@@ -52,8 +52,13 @@ internal sealed class NetworkServers : IDisposable
 
     public NetworkServers(Layout layout, KmsServer kms, ControlPlaneClient control, DevelopmentRun? development, ILoggerFactory loggers, TimeProvider time)
     {
-        (_layout, _kms, _control, _time, _log) = (layout, kms, control, time, loggers.CreateLogger("servers"));
-        var (calls, files) = (new CallCounters(), new EndpointFiles(layout));
+        _layout = layout;
+        _kms = kms;
+        _control = control;
+        _time = time;
+        _log = loggers.CreateLogger("servers");
+        var calls = new CallCounters();
+        var files = new EndpointFiles(layout);
         _loops = new WatchedLoops(_log, TimeProvider.System);
         _logged = kms.Calls = new CallLog(new TrailFolders(layout).Prepare, time);
         _trail = new TrailService(layout, _logged, control, loggers.CreateLogger("trail"), time);

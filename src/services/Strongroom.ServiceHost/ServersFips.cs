@@ -82,7 +82,8 @@ public sealed record ServersFips(bool IsFipsMode, FipsFiles? Module)
     {
         try
         {
-            var (deployment, ofKms) = (DeploymentFile.Read(layout), new KmsFiles(layout).Read()?.Cluster);
+            var deployment = DeploymentFile.Read(layout);
+            var ofKms = new KmsFiles(layout).Read()?.Cluster;
             var cluster = deployment.Clusters.FirstOrDefault(known => known.Cluster == (ofKms ?? known.Cluster));
             HsmId[] hsms = [.. deployment.Hsms.Where(hsm => hsm.Cluster == cluster?.Cluster).Select(hsm => hsm.Id)];
             var module =
@@ -129,6 +130,7 @@ public sealed record ServersFips(bool IsFipsMode, FipsFiles? Module)
             throw new RefusalException($"The servers do not start: {refused.Message}", inner: refused);
         }
 
-        (Present, TlsOptions.IsFipsMode) = (this, IsFipsMode);
+        Present = this;
+        TlsOptions.IsFipsMode = IsFipsMode;
     }
 }

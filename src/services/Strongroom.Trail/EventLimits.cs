@@ -68,7 +68,8 @@ public sealed class EventLimits(TimeProvider time)
     {
         lock (_lock)
         {
-            var (now, events) = (Second, new List<byte[]>());
+            var now = Second;
+            var events = new List<byte[]>();
             foreach (var (caller, refusals) in _callers)
             {
                 while (refusals.IsWaiting && (isLast || refusals.HasRoom(now)))

@@ -19,7 +19,8 @@ internal sealed class MarkCheck(string folder, TrailTrust trust)
     {
         foreach (var (signed, number) in marks.Select((signed, at) => (signed, at + 1)))
         {
-            var (mark, before) = (signed.Mark, Newest?.Signature!.Head);
+            var mark = signed.Mark;
+            var before = Newest?.Signature!.Head;
             if (_waiting is not null || mark.Part != part.Name || mark.Log != (Newest?.Mark.Log ?? mark.Log))
             {
                 throw new InvalidDataException($"{part.Marks}, mark {number}: it does not belong here, or the signature before it is missing");
@@ -50,7 +51,8 @@ internal sealed class MarkCheck(string folder, TrailTrust trust)
                 RequireSignature(signed);
             }
 
-            (Newest, _hasAnchor) = (signed, _hasAnchor || head.Chain == trust.Anchor?.Chain);
+            Newest = signed;
+            _hasAnchor = _hasAnchor || head.Chain == trust.Anchor?.Chain;
         }
 
         // The chain covers all earlier marks, so one signature for each part is enough.

@@ -8,9 +8,9 @@ namespace Strongroom.Trail;
 internal sealed class PartCopies(TrailPart local, ITrailArchive? archive)
 {
     private readonly TrailPart? _stored = archive is null ? null : local with { Folder = archive.Location, Archive = archive };
-    private SignedMark? _first,
-        _last,
-        _lastSigned;
+    private SignedMark? _first;
+    private SignedMark? _last;
+    private SignedMark? _lastSigned;
 
     public TrailPart Local => local;
 

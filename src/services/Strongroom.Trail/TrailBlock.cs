@@ -11,14 +11,18 @@ internal sealed record TrailBlock(long Offset, int Length, long First, long Last
     public const int PlainBytes = 1 << 20;
 
     // About one block in 2,000 is then read although it has no match.
-    private const int BitsPerTerm = 16,
-        Probes = 8;
+    private const int BitsPerTerm = 16;
+    private const int Probes = 8;
     private const byte Format = 1;
 
     public static TrailBlock Of(long offset, int length, MemoryStream lines)
     {
-        var (terms, distinct, before) = (new List<ulong>(), new HashSet<ulong>(), new List<ulong>());
-        var (first, last, second) = (long.MaxValue, long.MinValue, Array.Empty<byte>());
+        var terms = new List<ulong>();
+        var distinct = new HashSet<ulong>();
+        var before = new List<ulong>();
+        var first = long.MaxValue;
+        var last = long.MinValue;
+        var second = Array.Empty<byte>();
         lines.Position = 0;
         foreach (var line in TrailLines.Of(lines))
         {
@@ -61,10 +65,14 @@ internal sealed record TrailBlock(long Offset, int Length, long First, long Last
         {
             using var index = new BinaryReader(part.OpenStored(part.Index));
             var end = index.BaseStream.Length;
-            var (blocks, offset) = (new List<TrailBlock>(), 0L);
+            var blocks = new List<TrailBlock>();
+            var offset = 0L;
             for (var isKnown = index.ReadByte() == Format; isKnown && index.BaseStream.Position < end; offset += blocks[^1].Length)
             {
-                var (length, first, last, filter) = (index.ReadInt32(), index.ReadInt64(), index.ReadInt64(), index.ReadInt32());
+                var length = index.ReadInt32();
+                var first = index.ReadInt64();
+                var last = index.ReadInt64();
+                var filter = index.ReadInt32();
                 if (length <= 0 || filter <= 0 || filter > end - index.BaseStream.Position)
                 {
                     return null;
@@ -104,7 +112,8 @@ internal sealed record TrailBlock(long Offset, int Length, long First, long Last
     /// <exception cref="InvalidDataException">The block is damaged.</exception>
     public MemoryStream Read(Stream file)
     {
-        var (compressed, lines) = (new byte[Length], new MemoryStream(PlainBytes + (PlainBytes / 8)));
+        var compressed = new byte[Length];
+        var lines = new MemoryStream(PlainBytes + (PlainBytes / 8));
         file.Position = Offset;
         file.ReadExactly(compressed);
         using var gzip = new GZipStream(new MemoryStream(compressed), CompressionMode.Decompress);

@@ -11,8 +11,8 @@ namespace Strongroom.Trail;
 /// <param name="eventOf">Returns the management event of Strongroom with this name.</param>
 public sealed class TrailClosure(TrailLog log, TrailMarker marker, Func<string, byte[]> eventOf)
 {
-    internal const string Closed = "CloseTrail",
-        Reopened = "ReopenTrail";
+    internal const string Closed = "CloseTrail";
+    internal const string Reopened = "ReopenTrail";
 
     /// <summary>Whether a log's last signed event has closed it.</summary>
     public static bool IsClosed(TrailSource log)

@@ -67,7 +67,8 @@ public sealed class TrailKeeping(string folder, Func<DateTimeOffset, bool> isExp
 
     private static void Rewrite(TrailPart part, PartForm form, CancellationToken cancel)
     {
-        var (next, blocks) = (part with { Form = form }, new List<TrailBlock>());
+        var next = part with { Form = form };
+        var blocks = new List<TrailBlock>();
         var draft = Path.Combine(part.Folder, "draft");
         const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
         using (var source = part.Open())
@@ -83,7 +84,8 @@ public sealed class TrailKeeping(string folder, Func<DateTimeOffset, bool> isExp
             )
         )
         {
-            var (lines, previous) = (new MemoryStream(), new byte[64]);
+            var lines = new MemoryStream();
+            var previous = new byte[64];
             foreach (var line in TrailLines.Of(source))
             {
                 if (form == PartForm.Compressed || TrailLines.IsChange(line.Span))

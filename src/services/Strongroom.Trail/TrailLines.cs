@@ -34,7 +34,8 @@ public static class TrailLines
         var buffer = new byte[64 * 1024];
         for (int kept = 0, read; (read = content.Read(buffer, kept, buffer.Length - kept)) > 0; )
         {
-            var (start, end) = (0, kept + read);
+            var start = 0;
+            var end = kept + read;
             for (int length; (length = buffer.AsSpan(start..end).IndexOf((byte)'\n')) >= 0; start += length + 1)
             {
                 yield return buffer.AsMemory(start, length);

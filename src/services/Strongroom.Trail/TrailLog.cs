@@ -32,11 +32,15 @@ public sealed class TrailLog : IDisposable
     /// <exception cref="IOException">The folder can't be used.</exception>
     public TrailLog(string folder, long maxPart, TimeProvider time)
     {
-        (_folder, _maxPart, _time, Limits) = (folder, maxPart, time, new(time));
+        _folder = folder;
+        _maxPart = maxPart;
+        _time = time;
+        Limits = new(time);
         Directory.CreateDirectory(folder, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
         while (TrailPart.In(folder) is [.., var newest])
         {
-            (_day, _part) = (newest.Day, newest.Number);
+            _day = newest.Day;
+            _part = newest.Number;
 
             // Only finished parts get another form. So the part after this one is missing, and the chain must not look complete here.
             if (newest.Form != PartForm.Plain || Continue(newest.File))
@@ -220,7 +224,8 @@ public sealed class TrailLog : IDisposable
     {
         lock (_lock)
         {
-            (_isClosed, Boundary) = (false, null);
+            _isClosed = false;
+            Boundary = null;
         }
     }
 
@@ -330,7 +335,10 @@ public sealed class TrailLog : IDisposable
         }
 
         _file?.Dispose();
-        (_file, _day, _part, _room) = (file, day, part, file.Position + _promised);
+        _file = file;
+        _day = day;
+        _part = part;
+        _room = file.Position + _promised;
     }
 
     // Continues at the end of the newest part. If a crash cut off a line, nobody has got an answer to its call.

@@ -15,8 +15,8 @@ public sealed class TrailMarker(TrailLog log, Func<TrailMark, CancellationToken,
 
     // Parts before this one need no more marks. _read describes its lines that were read, and _marked those that are marked.
     private TrailPart? _part;
-    private TrailMark? _read,
-        _marked;
+    private TrailMark? _read;
+    private TrailMark? _marked;
     private bool _isSigned;
     private long _markedAt = time.GetTimestamp();
 
@@ -89,7 +89,10 @@ public sealed class TrailMarker(TrailLog log, Func<TrailMark, CancellationToken,
         var parts = TrailPart.In(log.Folder);
         if (parts.Reverse().Select(part => (part, Last: MarkFile.TryReadLast(part))).FirstOrDefault(one => one.Last is not null) is ({ } marked, { } last))
         {
-            (_part, _read, _marked, _isSigned) = (marked, last.Mark, last.Mark, last.Signature is not null);
+            _part = marked;
+            _read = last.Mark;
+            _marked = last.Mark;
+            _isSigned = last.Signature is not null;
         }
         else if (parts is [var first, ..])
         {
@@ -99,7 +102,12 @@ public sealed class TrailMarker(TrailLog log, Func<TrailMark, CancellationToken,
         return _part is not null;
     }
 
-    private void Begin(TrailPart part, string id) => (_part, _isSigned, _read) = (part, true, _marked = new(id, "", "", part.Name, 0, 0, "", ""));
+    private void Begin(TrailPart part, string id)
+    {
+        _part = part;
+        _isSigned = true;
+        _read = _marked = new(id, "", "", part.Name, 0, 0, "", "");
+    }
 
     // The verification reports a damaged part. Later calls must still be signed.
     private TrailMark TryScan()
@@ -116,7 +124,10 @@ public sealed class TrailMarker(TrailLog log, Func<TrailMark, CancellationToken,
 
     private TrailMark Scan(TrailPart part)
     {
-        var (bytes, calls, changes, chain) = (_read!.Bytes, _read.Calls, _read.Changes, new byte[64]);
+        var bytes = _read!.Bytes;
+        var calls = _read.Calls;
+        var changes = _read.Changes;
+        var chain = new byte[64];
         if (part.Form > PartForm.Compressed)
         {
             return _read;
@@ -144,7 +155,9 @@ public sealed class TrailMarker(TrailLog log, Func<TrailMark, CancellationToken,
     {
         _part!.Sync();
         MarkFile.Append(_part, mark.Text);
-        (_marked, _isSigned, _markedAt) = (mark, false, time.GetTimestamp());
+        _marked = mark;
+        _isSigned = false;
+        _markedAt = time.GetTimestamp();
     }
 
     private async Task<bool> SignAsync(CancellationToken cancel)

@@ -49,7 +49,9 @@ public sealed class TrailQueue(TrailLog log)
         Batch batch;
         lock (_lock)
         {
-            (batch, _waiting, _spare) = (_waiting, _spare ?? new Batch(), null);
+            batch = _waiting;
+            _waiting = _spare ?? new Batch();
+            _spare = null;
         }
 
         var written = batch.Written;

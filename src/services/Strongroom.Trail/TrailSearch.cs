@@ -127,7 +127,8 @@ public sealed class TrailSearch(Func<string, bool> matches)
         }
 
         copies.LastSecond = blocks.LastOrDefault()?.Last ?? long.MinValue;
-        var (since, until) = (Since.ToUnixTimeSeconds(), Until.ToUnixTimeSeconds());
+        var since = Since.ToUnixTimeSeconds();
+        var until = Until.ToUnixTimeSeconds();
         return
         [
             .. blocks

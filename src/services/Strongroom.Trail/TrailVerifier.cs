@@ -10,13 +10,17 @@ public sealed class TrailVerifier
     private readonly TrailTrust _trust;
     private readonly MarkCheck _marks;
     private TrailVerdict _verdict = new();
-    private long _calls,
-        _signed;
+    private long _calls;
+    private long _signed;
 
     // Whether the chain's value before the next part is known.
     private bool _isChained;
 
-    private TrailVerifier(string folder, TrailTrust trust) => (_trust, _marks) = (trust, new(folder, trust));
+    private TrailVerifier(string folder, TrailTrust trust)
+    {
+        _trust = trust;
+        _marks = new(folder, trust);
+    }
 
     public static TrailVerdict Run(string folder, TrailTrust trust) => Run(new TrailSource(folder), trust);
 
@@ -29,7 +33,8 @@ public sealed class TrailVerifier
         var parts = log.Parts[(start ?? 0)..];
         verifier._verdict = new() { HasStart = start is null };
         var first = Array.FindIndex(parts, part => part.Local.Day >= trust.FirstDay);
-        var (fault, at) = (default(string), first < 0 ? Math.Max(0, parts.Length - 1) : first);
+        var fault = default(string);
+        var at = first < 0 ? Math.Max(0, parts.Length - 1) : first;
         try
         {
             while (at > 0 && !trust.BeginsBy(parts[at].Local) && !verifier.TryContinue(parts[at - 1].Marked, parts[at].Marked))
@@ -202,7 +207,11 @@ public sealed class TrailVerifier
 
     private void ReadLines(TrailPart part, Stream content, List<SignedMark> marks, bool isFirst)
     {
-        var (number, calls, changes, next, isWhole) = (0, 0L, "", 0, part.Form != PartForm.Changes);
+        var number = 0;
+        var calls = 0L;
+        var changes = "";
+        var next = 0;
+        var isWhole = part.Form != PartForm.Changes;
         foreach (var line in LinesOf(part, content))
         {
             number++;
@@ -224,7 +233,8 @@ public sealed class TrailVerifier
             }
             else
             {
-                (calls, _calls) = (calls + 1, _calls + 1);
+                calls = calls + 1;
+                _calls = _calls + 1;
                 changes = TrailLines.IsChange(line.Span) ? TrailMark.AddChange(changes, line.Span) : changes;
             }
 

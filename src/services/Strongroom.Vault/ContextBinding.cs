@@ -14,13 +14,14 @@ namespace Strongroom.Vault;
 /// release could have used it for another request too</param>
 internal sealed record ContextBinding(JsonObject? Current, JsonObject? Earlier)
 {
-    private const string Context = "context",
-        AssociatedData = "associated_data";
+    private const string Context = "context";
+    private const string AssociatedData = "associated_data";
 
     /// <exception cref="VaultRefusal">A member is not valid base64.</exception>
     public static ContextBinding Of(JsonObject item)
     {
-        var (current, earlier) = (new JsonObject(), (JsonObject?)[]);
+        var current = new JsonObject();
+        var earlier = (JsonObject?)[];
         if (item.Base64(Context) is { } context)
         {
             var names = Names(context);
@@ -32,7 +33,8 @@ internal sealed record ContextBinding(JsonObject? Current, JsonObject? Earlier)
             else
             {
                 // Ceph's object gateway sends S3's encryption context in this form, and policies may refer to its names.
-                (current, earlier) = (Object(names), Object(names));
+                current = Object(names);
+                earlier = Object(names);
                 if (!JsonText.Bytes(current).AsSpan().SequenceEqual(context))
                 {
                     current[Context] = "sha256:" + Convert.ToHexStringLower(SHA256.HashData(context));

@@ -7,16 +7,36 @@ namespace Strongroom.Vault;
 internal static class Parameters
 {
     /// <exception cref="VaultRefusal">The member is not a text.</exception>
-    public static string? Text(this JsonObject request, string name) =>
-        request[name] is not { } member ? null
-        : member is JsonValue value && value.TryGetValue<string>(out var text) ? text
-        : throw Invalid($"{name} is not a text");
+    public static string? Text(this JsonObject request, string name)
+    {
+        if (request[name] is not { } member)
+        {
+            return null;
+        }
+
+        if (member is JsonValue value && value.TryGetValue<string>(out var text))
+        {
+            return text;
+        }
+
+        throw Invalid($"{name} is not a text");
+    }
 
     /// <exception cref="VaultRefusal">The member is not a whole number.</exception>
-    public static int? Number(this JsonObject request, string name) =>
-        request[name]?.ToString() is not { Length: > 0 } text ? null
-        : int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number
-        : throw Invalid($"{name} is not a whole number");
+    public static int? Number(this JsonObject request, string name)
+    {
+        if (request[name]?.ToString() is not { Length: > 0 } text)
+        {
+            return null;
+        }
+
+        if (int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
+        {
+            return number;
+        }
+
+        throw Invalid($"{name} is not a whole number");
+    }
 
     /// <exception cref="VaultRefusal">The member is neither true nor false.</exception>
     public static bool Flag(this JsonObject request, string name) =>

@@ -10,8 +10,8 @@ internal static partial class RotationPeriod
     public const int SecondsOfDay = 86_400;
 
     // The limits of EnableKeyRotation.
-    private const int MinDays = 90,
-        MaxDays = 2560;
+    private const int MinDays = 90;
+    private const int MaxDays = 2560;
 
     /// <returns>the days; 0 turns rotation off; null if the request has no such parameter</returns>
     /// <exception cref="VaultRefusal">The KMS can't rotate keys with this period.</exception>

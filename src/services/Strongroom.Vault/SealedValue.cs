@@ -17,8 +17,8 @@ internal sealed record SealedValue(byte[] Key, byte[] Content)
 
     // No ciphertext of the KMS starts with this byte.
     private const byte Format = 0x80;
-    private const int NonceSize = 12,
-        TagSize = 16;
+    private const int NonceSize = 12;
+    private const int TagSize = 16;
 
     /// <param name="key">the encrypted data key</param>
     /// <param name="plaintextKey">the data key, which must be new; it is cleared</param>

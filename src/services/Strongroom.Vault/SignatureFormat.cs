@@ -35,9 +35,12 @@ internal sealed class SignatureFormat(SigningKeyType type, JsonObject request)
         try
         {
             var bytes = _isJws ? Base64Url.DecodeFromChars(text.AsSpan(Prefix.Length)) : Convert.FromBase64String(text[Prefix.Length..]);
-            return !_isJws || _numberSize == 0 ? bytes
-                : bytes.Length == 2 * _numberSize ? ToDer(bytes)
-                : [];
+            if (!_isJws || _numberSize == 0)
+            {
+                return bytes;
+            }
+
+            return bytes.Length == 2 * _numberSize ? ToDer(bytes) : [];
         }
         catch (FormatException)
         {
@@ -47,7 +50,8 @@ internal sealed class SignatureFormat(SigningKeyType type, JsonObject request)
 
     private byte[] FromDer(byte[] der)
     {
-        var (numbers, joined) = (new AsnReader(der, AsnEncodingRules.DER).ReadSequence(), new byte[2 * _numberSize]);
+        var numbers = new AsnReader(der, AsnEncodingRules.DER).ReadSequence();
+        var joined = new byte[2 * _numberSize];
         for (var end = _numberSize; end <= joined.Length; end += _numberSize)
         {
             var number = numbers.ReadIntegerBytes().Span.TrimStart((byte)0);

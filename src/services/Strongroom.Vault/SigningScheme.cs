@@ -29,7 +29,8 @@ internal sealed class SigningScheme
     /// <exception cref="VaultRefusal">An option is not supported.</exception>
     public SigningScheme(SigningKeyType type, string? hash, JsonObject request)
     {
-        (_type, _isPrehashed) = (type, request.Flag("prehashed"));
+        _type = type;
+        _isPrehashed = request.Flag("prehashed");
         _hashBits = (hash ?? request.Text("hash_algorithm")) switch
         {
             null or "" or "sha2-256" => 256,

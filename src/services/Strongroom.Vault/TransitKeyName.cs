@@ -7,9 +7,9 @@ namespace Strongroom.Vault;
 /// <param name="Candidates">possible ids and aliases in the KMS, in the order in which they are tried; not empty</param>
 internal sealed partial record TransitKeyName(string Text, string[] Candidates)
 {
-    private const string Alias = "alias/",
-        Arn = "arn:",
-        MultiRegion = "mrk-";
+    private const string Alias = "alias/";
+    private const string Arn = "arn:";
+    private const string MultiRegion = "mrk-";
 
     // Aliases can't contain dots, and Vault's own names can't contain slashes. So app.example becomes alias/dotted/app/example.
     private const string Dotted = "alias/dotted/";

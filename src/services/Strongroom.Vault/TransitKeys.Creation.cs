@@ -13,7 +13,8 @@ internal sealed partial class TransitKeys
     public async Task<VaultAnswer> CreateAsync(TransitKeyName name, JsonObject request)
     {
         TransitRequest.CreateKey.Check(request);
-        var (isDerived, days) = (request.Flag("derived"), RotationPeriod.DaysOf(request) ?? 0);
+        var isDerived = request.Flag("derived");
+        var days = RotationPeriod.DaysOf(request) ?? 0;
         var type = SigningKeyType.Requested(request);
         if (type is not null && (isDerived || days != 0))
         {
@@ -86,7 +87,8 @@ internal sealed partial class TransitKeys
                 $"'{name.Text}' can't be the name of a new key here: use at most 240 letters, digits, _ and -, with either dots or slashes"
             );
         var input = new JsonObject { ["Description"] = $"transit/{name.Text}{(isDerived ? Derived : "")}", ["Policy"] = isDerived ? PolicyOfDerived() : null };
-        (input["KeySpec"], input["KeyUsage"]) = (type?.Spec, type is null ? null : SigningKeyType.Usage);
+        input["KeySpec"] = type?.Spec;
+        input["KeyUsage"] = type is null ? null : SigningKeyType.Usage;
         var made = (await ask("CreateKey", input))["KeyMetadata"]!["KeyId"]!;
         try
         {

@@ -107,10 +107,8 @@ internal sealed class VaultApi(DeploymentRecords records, string region, UserCal
             return kms.AskAsync(token.UserId, operation, input, origin, http.RequestAborted);
         }
 
-        var (transit, secrets) = (
-            new TransitEngine(new TransitKeys(Ask, kms.AccountOf(token.UserId), region, versions)),
-            new SecretEngine(records, token, Ask)
-        );
+        var transit = new TransitEngine(new TransitKeys(Ask, kms.AccountOf(token.UserId), region, versions));
+        var secrets = new SecretEngine(records, token, Ask);
         if (!isReading)
         {
             var changed = route is ["v1", "transit", .. var work] ? await transit.ChangeAsync(work, await body.ReadAsync()) : throw VaultRefusal.NotFound;
@@ -164,12 +162,23 @@ internal sealed class VaultApi(DeploymentRecords records, string region, UserCal
         );
     }
 
-    private static int StatusOf(string? wanted, int usual) =>
-        wanted is null ? usual
-        : int.TryParse(wanted, NumberStyles.None, CultureInfo.InvariantCulture, out var status)
-        && status is >= 200 and < 600 and not StatusCodes.Status304NotModified
-            ? status
-        : throw Parameters.Invalid("sealedcode and activecode are HTTP status codes");
+    private static int StatusOf(string? wanted, int usual)
+    {
+        if (wanted is null)
+        {
+            return usual;
+        }
+
+        if (
+            int.TryParse(wanted, NumberStyles.None, CultureInfo.InvariantCulture, out var status)
+            && status is >= 200 and < 600 and not StatusCodes.Status304NotModified
+        )
+        {
+            return status;
+        }
+
+        throw Parameters.Invalid("sealedcode and activecode are HTTP status codes");
+    }
 
     // As in Vault's policies, without names of keys, secrets and mounts.
     private static string NameOf(string[] route) =>
@@ -183,10 +192,20 @@ internal sealed class VaultApi(DeploymentRecords records, string region, UserCal
             _ => ServedCall.Unknown,
         };
 
-    private static string TokenOf(IHeaderDictionary headers) =>
-        headers[TokenHeader].ToString() is { Length: > 0 } tokens ? tokens.Split(',')[0]
-        : headers.Authorization.ToString() is var bearer && bearer.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase) ? bearer[Bearer.Length..]
-        : "";
+    private static string TokenOf(IHeaderDictionary headers)
+    {
+        if (headers[TokenHeader].ToString() is { Length: > 0 } tokens)
+        {
+            return tokens.Split(',')[0];
+        }
+
+        if (headers.Authorization.ToString() is var bearer && bearer.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase))
+        {
+            return bearer[Bearer.Length..];
+        }
+
+        return "";
+    }
 
     // Compares all hashes, so that the response time reveals nothing about them.
     private static VaultToken Authenticate(RecordSet all, string token)
@@ -244,7 +263,8 @@ internal sealed class VaultApi(DeploymentRecords records, string region, UserCal
         if (answer is not null)
         {
             var content = JsonText.Bytes(answer);
-            (http.Response.ContentType, http.Response.ContentLength) = ("application/json", content.Length);
+            http.Response.ContentType = "application/json";
+            http.Response.ContentLength = content.Length;
             await http.Response.Body.WriteAsync(content, http.RequestAborted);
         }
     }

@@ -81,7 +81,8 @@ internal sealed class VaultBody(HttpContext http) : IDisposable
         http.Features.Get<IHttpMaxRequestBodySizeFeature>()!.MaxRequestBodySize = 2L * MaxBodyLength;
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted);
         deadline.CancelAfter(Within);
-        var (body, length) = (new ArrayBufferWriter<byte>(), 0L);
+        var body = new ArrayBufferWriter<byte>();
+        var length = 0L;
         try
         {
             while (true)

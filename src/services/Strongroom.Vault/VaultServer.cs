@@ -76,7 +76,8 @@ public sealed class VaultServer(
 
     private async Task<bool> ServeAsync((IPEndPoint Listens, string Region) settings, CancellationToken stop)
     {
-        var (identities, endpoint) = (new IdentityStore(records), records.Folder);
+        var identities = new IdentityStore(records);
+        var endpoint = records.Folder;
         var certificate = new ServedCertificate(Path.Combine(endpoint, "server.crt"), Path.Combine(endpoint, "server.key"), _log);
         var health = WatchedServer.Check(async cancel => FindOutage() ?? await FindTroubleAsync(cancel), time);
         Users = new UserCalls(identities, kms, time);

@@ -10,11 +10,11 @@ namespace Strongroom.WebConsole;
 /// <param name="Proxies">IP addresses of reverse proxies whose X-Forwarded-For is believed.</param>
 public sealed record ConsoleSettings(int Format, string Listen, int IdleMinutes, string[] Proxies)
 {
-    public const int CurrentFormat = 1,
-        DefaultPort = Ports.Console,
-        DefaultIdleMinutes = 30,
-        MinIdleMinutes = 5,
-        MaxIdleMinutes = 720;
+    public const int CurrentFormat = 1;
+    public const int DefaultPort = Ports.Console;
+    public const int DefaultIdleMinutes = 30;
+    public const int MinIdleMinutes = 5;
+    public const int MaxIdleMinutes = 720;
 
     /// <summary>The address that people open, if it differs from <see cref="Listen"/>. It may have a path.</summary>
     public string? PublicUrl { get; init; }
@@ -36,21 +36,55 @@ public sealed record ConsoleSettings(int Format, string Listen, int IdleMinutes,
     public Uri PublicAddress => new((PublicUrl ?? $"{(UsesTls ? "https" : "http")}://{Listen}").TrimEnd('/') + "/");
 
     /// <summary>Returns what is wrong with the settings, or null.</summary>
-    public string? FindFault() =>
-        !IPEndPoint.TryParse(Listen ?? "", out var listen) || listen.Port == 0
-            ? $"'{Listen}' is not an IP address with a port, such as 127.0.0.1:{DefaultPort}."
-        : IdleMinutes is < MinIdleMinutes or > MaxIdleMinutes ? $"The idle time must be {MinIdleMinutes} to {MaxIdleMinutes} minutes."
-        : Proxies is null || !Proxies.All(proxy => IPAddress.TryParse(proxy, out var parsed) && parsed.ToString() == proxy)
-            ? "Each proxy must be an IP address."
-        : (Certificate is null) != (Key is null) ? "A certificate and its private key must be given together."
-        : PublicUrl is null && (listen.Address.Equals(IPAddress.Any) || listen.Address.Equals(IPAddress.IPv6Any))
-            ? "A console that listens on all addresses needs a public URL."
-        : PublicUrl is not null && !IsProtected(PublicUrl) ? NotProtected(PublicUrl)
-        : Provider is null ? null
-        : !IsProtected(Provider.Issuer) ? NotProtected(Provider.Issuer)
-        : Provider is not { ClientId.Length: > 0, GroupsClaim.Length: > 0, Scopes: not null, Roles.Length: > 0 }
-            ? "The identity provider needs a client id and at least one role."
-        : null;
+    public string? FindFault()
+    {
+        if (!IPEndPoint.TryParse(Listen ?? "", out var listen) || listen.Port == 0)
+        {
+            return $"'{Listen}' is not an IP address with a port, such as 127.0.0.1:{DefaultPort}.";
+        }
+
+        if (IdleMinutes is < MinIdleMinutes or > MaxIdleMinutes)
+        {
+            return $"The idle time must be {MinIdleMinutes} to {MaxIdleMinutes} minutes.";
+        }
+
+        if (Proxies is null || !Proxies.All(proxy => IPAddress.TryParse(proxy, out var parsed) && parsed.ToString() == proxy))
+        {
+            return "Each proxy must be an IP address.";
+        }
+
+        if ((Certificate is null) != (Key is null))
+        {
+            return "A certificate and its private key must be given together.";
+        }
+
+        if (PublicUrl is null && (listen.Address.Equals(IPAddress.Any) || listen.Address.Equals(IPAddress.IPv6Any)))
+        {
+            return "A console that listens on all addresses needs a public URL.";
+        }
+
+        if (PublicUrl is not null && !IsProtected(PublicUrl))
+        {
+            return NotProtected(PublicUrl);
+        }
+
+        if (Provider is null)
+        {
+            return null;
+        }
+
+        if (!IsProtected(Provider.Issuer))
+        {
+            return NotProtected(Provider.Issuer);
+        }
+
+        if (Provider is not { ClientId.Length: > 0, GroupsClaim.Length: > 0, Scopes: not null, Roles.Length: > 0 })
+        {
+            return "The identity provider needs a client id and at least one role.";
+        }
+
+        return null;
+    }
 
     /// <summary>Whether nobody on the network can read or change what is sent to an address.</summary>
     internal static bool IsProtected(Uri address) => address.Scheme == Uri.UriSchemeHttps || (address.Scheme == Uri.UriSchemeHttp && address.IsLoopback);

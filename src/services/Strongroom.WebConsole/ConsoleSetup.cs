@@ -64,7 +64,8 @@ public sealed class ConsoleSetup(Layout layout, IProgress<ProgressReport> progre
             throw new RefusalException(fault);
         }
 
-        var (files, records) = (new ConsoleFiles(layout), new EndpointFiles(layout).Records);
+        var files = new ConsoleFiles(layout);
+        var records = new EndpointFiles(layout).Records;
         var present = files.Read();
         ConsoleRights.RequireProxies(records, present, settings);
         new SharedSettings(layout).Set(new SharedConsole(layout), SharedConsole.ValueOf(settings), () =>

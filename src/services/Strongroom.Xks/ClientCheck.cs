@@ -15,7 +15,9 @@ internal sealed class ClientCheck(string authority, string? name)
     {
         using var chain = new X509Chain();
         var policy = chain.ChainPolicy;
-        (policy.TrustMode, policy.RevocationMode, policy.DisableCertificateDownloads) = (X509ChainTrustMode.CustomRootTrust, X509RevocationMode.NoCheck, true);
+        policy.TrustMode = X509ChainTrustMode.CustomRootTrust;
+        policy.RevocationMode = X509RevocationMode.NoCheck;
+        policy.DisableCertificateDownloads = true;
         try
         {
             // AWS sends the intermediate certificates together with its certificate.
@@ -26,10 +28,17 @@ internal sealed class ClientCheck(string authority, string? name)
 
             var client = policy.ExtraStore[0];
             policy.CustomTrustStore.ImportFromPemFile(authority);
-            return !chain.Build(client) ? CertificateFault.Describe(client, chain)
-                : name is not null && client.GetNameInfo(X509NameType.SimpleName, forIssuer: false) != name
-                    ? CertificateFault.Describe(client, $"does not have the name {name}")
-                : null;
+            if (!chain.Build(client))
+            {
+                return CertificateFault.Describe(client, chain);
+            }
+
+            if (name is not null && client.GetNameInfo(X509NameType.SimpleName, forIssuer: false) != name)
+            {
+                return CertificateFault.Describe(client, $"does not have the name {name}");
+            }
+
+            return null;
         }
         catch (Exception unreadable) when (unreadable is CryptographicException or IOException or UnauthorizedAccessException)
         {

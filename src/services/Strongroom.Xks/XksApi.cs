@@ -28,7 +28,8 @@ internal sealed class XksApi(DeploymentRecords records, string cluster, XksKeys 
         catch (XksRefusal refusal)
         {
             log.Refused(http.Request.Path, refusal.Name, refusal.Message);
-            (call.Error, call.Message) = (refusal.Name, refusal.Message);
+            call.Error = refusal.Name;
+            call.Message = refusal.Message;
             await WriteAsync(
                 http,
                 refusal.Status,
@@ -93,7 +94,8 @@ internal sealed class XksApi(DeploymentRecords records, string cluster, XksKeys 
 
     private XksRoutes ReadRoutes()
     {
-        var (routes, current) = (_routes, records.Read());
+        var routes = _routes;
+        var current = records.Read();
         if (routes.Records != current)
         {
             _routes = routes = new(current);
@@ -206,7 +208,9 @@ internal sealed class XksApi(DeploymentRecords records, string cluster, XksKeys 
 
     private static ValueTask WriteAsync(HttpContext http, int status, ReadOnlyMemory<byte> content)
     {
-        (http.Response.StatusCode, http.Response.ContentType, http.Response.ContentLength) = (status, "application/json", content.Length);
+        http.Response.StatusCode = status;
+        http.Response.ContentType = "application/json";
+        http.Response.ContentLength = content.Length;
         return http.Response.Body.WriteAsync(content, http.RequestAborted);
     }
 

@@ -17,13 +17,13 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
     /// <summary>In bytes. The specification allows only AES-256.</summary>
     public const int KeySize = 32;
 
-    private const ulong GcmShape = 2,
-        TagBits = 128;
-    private const int IvSize = 12,
-        TagSize = 16,
-        MaxMetadataLength = 20;
-    private static readonly byte[] No = [0],
-        Yes = [1];
+    private const ulong GcmShape = 2;
+    private const ulong TagBits = 128;
+    private const int IvSize = 12;
+    private const int TagSize = 16;
+    private const int MaxMetadataLength = 20;
+    private static readonly byte[] No = [0];
+    private static readonly byte[] Yes = [1];
 
     private volatile HsmNotTrustedException? _stranger;
 
@@ -96,12 +96,11 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
     public async Task<byte[]> DecryptAsync(string key, XksRequest request, CancellationToken cancel)
     {
         CheckAlgorithm(request);
-        var (ciphertext, iv, tag) = (
-            request.Bytes("ciphertext", isRequired: true),
-            request.Bytes("initializationVector", isRequired: true),
-            request.Bytes("authenticationTag", isRequired: true)
-        );
-        var (associated, metadata) = (request.Bytes("additionalAuthenticatedData", isRequired: false), request.Bytes("ciphertextMetadata", isRequired: false));
+        var ciphertext = request.Bytes("ciphertext", isRequired: true);
+        var iv = request.Bytes("initializationVector", isRequired: true);
+        var tag = request.Bytes("authenticationTag", isRequired: true);
+        var associated = request.Bytes("additionalAuthenticatedData", isRequired: false);
+        var metadata = request.Bytes("ciphertextMetadata", isRequired: false);
         if (iv.Length != IvSize || tag.Length != TagSize || metadata.Length > MaxMetadataLength)
         {
             throw new XksRefusal(400, "InvalidCiphertextException", "The ciphertext was not made by this key store.");
@@ -235,11 +234,20 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
         }
     }
 
-    private static ulong? Number(WireAttributeResult attribute) =>
-        attribute.Value is not { } value ? null
-        : value.Length == 8 ? BitConverter.ToUInt64(value.Span)
-        : value.Length == 1 ? value.Span[0]
-        : null;
+    private static ulong? Number(WireAttributeResult attribute)
+    {
+        if (attribute.Value is not { } value)
+        {
+            return null;
+        }
+
+        if (value.Length == 8)
+        {
+            return BitConverter.ToUInt64(value.Span);
+        }
+
+        return value.Length == 1 ? value.Span[0] : null;
+    }
 
     private static void WriteBlobs(Utf8JsonWriter json, (string Name, ReadOnlyMemory<byte> Bytes)[] members)
     {

@@ -35,7 +35,8 @@ internal sealed class XksRequest : IDisposable
             }
         }
 
-        (Id, Principal) = (Text(metadata, "kmsRequestId") ?? "", Text(metadata, "awsPrincipalArn") ?? "");
+        Id = Text(metadata, "kmsRequestId") ?? "";
+        Principal = Text(metadata, "awsPrincipalArn") ?? "";
     }
 
     /// <summary>The id that AWS has given to the request, for the logs on both sides.</summary>

@@ -25,7 +25,11 @@ public sealed record EntryFilter(
     public string? LostLabel
     {
         get;
-        init => (field, _namedLabel) = (value, value is null ? null : KeyLabel.Of(System.Text.Encoding.UTF8.GetBytes(value)));
+        init
+        {
+            field = value;
+            _namedLabel = value is null ? null : KeyLabel.Of(System.Text.Encoding.UTF8.GetBytes(value));
+        }
     }
 
     public bool Takes(AuditEntry entry)

@@ -24,7 +24,8 @@ internal sealed class OtlpReceiver : IReceiver
 
     public OtlpReceiver(Uri to, string? caFile, (string Name, string Version) service)
     {
-        (_to, _service) = (to, service);
+        _to = to;
+        _service = service;
         var handler = new Outgoing { ReadTls = () => ReceiverTrust.Options(caFile) }.CreateHandler();
         _http = new HttpClient(handler) { Timeout = MaxWait, MaxResponseContentBufferSize = 4 << 20 };
     }
@@ -85,7 +86,10 @@ internal sealed class OtlpReceiver : IReceiver
 
     private static void Record(Utf8JsonWriter json, ForwardedMessage item)
     {
-        var (time, severity, operation, fields) = (item.Time, item.Severity == Severity.Informational ? Info : Warn, item.Operation, item.Json);
+        var time = item.Time;
+        var severity = item.Severity == Severity.Informational ? Info : Warn;
+        var operation = item.Operation;
+        var fields = item.Json;
         json.WriteStartObject();
         json.WriteString("timeUnixNano", string.Create(CultureInfo.InvariantCulture, $"{AuditTime.ToMicroseconds(time)}000"));
         json.WriteNumber("severityNumber", severity);

@@ -79,7 +79,8 @@ internal static class ShortJson
     // Returns the opening quotation mark and as many whole characters as fit.
     private static string CutString(string quoted, int room)
     {
-        var (end, size) = (1, 1);
+        var end = 1;
+        var size = 1;
         while (end < quoted.Length - 1)
         {
             var length = quoted.AsSpan(end) switch

@@ -75,7 +75,8 @@ internal sealed class SyslogReceiver(DnsEndPoint to, string? caFile) : IReceiver
     {
         if (_stream is { } stream)
         {
-            (_stream, _ended) = (null, null);
+            _stream = null;
+            _ended = null;
             await stream.DisposeAsync();
         }
     }

@@ -5,12 +5,12 @@ namespace Strongroom.KeyFiles;
 /// <summary>Recognizes an ASN.1 structure by the types of its fields.</summary>
 internal static class DerFormats
 {
-    private const byte Integer = 2,
-        Bits = 3,
-        Octets = 4,
-        Oid = 6,
-        Sequence = 0x30,
-        Tagged = 0xA0;
+    private const byte Integer = 2;
+    private const byte Bits = 3;
+    private const byte Octets = 4;
+    private const byte Oid = 6;
+    private const byte Sequence = 0x30;
+    private const byte Tagged = 0xA0;
     private const int MaxFields = 10;
 
     /// <summary>A text can begin with "0" too, but it does not continue like this.</summary>

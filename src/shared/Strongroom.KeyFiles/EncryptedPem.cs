@@ -36,7 +36,9 @@ public static class EncryptedPem
             throw new FormatException("it has no complete DEK-Info");
         }
 
-        var (cipher, iv, data) = (FileCipher.Find(name), Convert.FromHexString(hex), Convert.FromBase64String(body));
+        var cipher = FileCipher.Find(name);
+        var iv = Convert.FromHexString(hex);
+        var data = Convert.FromBase64String(body);
         return passphrase.TryUtf8(form => FilePassphrase.Wiping(DeriveKey(form, iv[..SaltSize], cipher.KeySize), key => cipher.Decrypt(key, iv, data)));
     }
 

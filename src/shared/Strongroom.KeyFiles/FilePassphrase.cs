@@ -8,8 +8,8 @@ namespace Strongroom.KeyFiles;
 internal sealed class FilePassphrase(Func<byte[][]> ask) : IDisposable
 {
     // NSS uses 600,000 iterations, and OWASP recommends at most 1,400,000.
-    private const int MaxIterations = 10_000_000,
-        MaxIterationsOfFile = 100_000_000;
+    private const int MaxIterations = 10_000_000;
+    private const int MaxIterationsOfFile = 100_000_000;
 
     private byte[][]? _forms;
     private long _iterations;
@@ -64,11 +64,25 @@ internal sealed class FilePassphrase(Func<byte[][]> ask) : IDisposable
     }
 
     /// <summary>Checks the cost of a key derivation before it runs.</summary>
-    public int Allow(BigInteger iterations) =>
-        iterations < 1 ? throw new CryptographicException("it has no valid number of iterations")
-        : iterations > MaxIterations ? throw KeyFileException.Unsupported($"more than {MaxIterations} iterations")
-        : (_iterations += (long)iterations) > MaxIterationsOfFile ? throw KeyFileException.Unsupported($"more than {MaxIterationsOfFile} iterations in total")
-        : (int)iterations;
+    public int Allow(BigInteger iterations)
+    {
+        if (iterations < 1)
+        {
+            throw new CryptographicException("it has no valid number of iterations");
+        }
+
+        if (iterations > MaxIterations)
+        {
+            throw KeyFileException.Unsupported($"more than {MaxIterations} iterations");
+        }
+
+        if ((_iterations += (long)iterations) > MaxIterationsOfFile)
+        {
+            throw KeyFileException.Unsupported($"more than {MaxIterationsOfFile} iterations in total");
+        }
+
+        return (int)iterations;
+    }
 
     public void Dispose() => Array.ForEach(_forms ?? [], form => CryptographicOperations.ZeroMemory(form));
 

@@ -22,12 +22,14 @@ internal sealed class JavaKeystore
     /// <exception cref="CryptographicException">The file is damaged.</exception>
     public JavaKeystore(byte[] file)
     {
-        (_file, _rest) = (file, file);
+        _file = file;
+        _rest = file;
         Take(4);
         var namesTypes = Number() > 1;
         for (var entries = Number(); entries > 0; entries--)
         {
-            var (tag, alias) = (Number(), Text());
+            var tag = Number();
+            var alias = Text();
             Take(8); // the date
             if (tag == PrivateKeyTag)
             {
@@ -90,7 +92,8 @@ internal sealed class JavaKeystore
             throw new AsnContentException("a key is too short");
         }
 
-        var (mask, key) = (content[..HashSize], content[HashSize..^HashSize]);
+        var mask = content[..HashSize];
+        var key = content[HashSize..^HashSize];
         for (var at = 0; at < key.Length; at++)
         {
             if (at % HashSize == 0)

@@ -60,7 +60,8 @@ public static class Jwk
     {
         var json = new Utf8JsonReader(text, new JsonReaderOptions { MaxDepth = 8, AllowTrailingCommas = true });
         string? name = null;
-        var (depth, keys) = (1, 0);
+        var depth = 1;
+        var keys = 0;
         while (json.Read())
         {
             if (json.TokenType == JsonTokenType.StartArray && json.CurrentDepth == 1 && name == "keys")
@@ -175,9 +176,20 @@ public static class Jwk
     private static FileKey Ed25519(byte[]? point, byte[] seed)
     {
         var key = FilePassphrase.Wiping(seed, secret => FileKey.Of25519("", isEdwards: true, secret));
-        return point is null ? key with { IsUnchecked = true }
-            : key.PublicKey.AsSpan(^32).SequenceEqual(point) ? key
-            : key with { Obstacle = $"it is damaged: {PrivateKeyDer.OtherPublicKey}" };
+        if (point is null)
+        {
+            return key with { IsUnchecked = true };
+        }
+
+        if (key.PublicKey.AsSpan(^32).SequenceEqual(point))
+        {
+            return key;
+        }
+
+        return key with
+        {
+            Obstacle = $"it is damaged: {PrivateKeyDer.OtherPublicKey}",
+        };
     }
 
     private static ClearKey Finish(string path, FileKey key)

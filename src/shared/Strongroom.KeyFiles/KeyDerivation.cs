@@ -11,19 +11,21 @@ namespace Strongroom.KeyFiles;
 /// <param name="KeySize">Null if the file does not state it.</param>
 internal sealed record KeyDerivation(Func<byte[], int, byte[]> Derive, int? KeySize)
 {
-    private const string Pbkdf2 = "1.2.840.113549.1.5.12",
-        Scrypt = "1.3.6.1.4.1.11591.4.11";
+    private const string Pbkdf2 = "1.2.840.113549.1.5.12";
+    private const string Scrypt = "1.3.6.1.4.1.11591.4.11";
     private const int MaxKeySize = 64;
 
     public static KeyDerivation Read(AsnReader algorithm, FilePassphrase limits)
     {
         var oid = algorithm.ReadObjectIdentifier();
         var fields = oid is Pbkdf2 or Scrypt ? algorithm.ReadSequence() : throw KeyFileException.Unsupported(KeyFileException.NameOf(oid));
-        var (salt, count) = (fields.ReadOctetString(), limits.Allow(fields.ReadInteger()));
+        var salt = fields.ReadOctetString();
+        var count = limits.Allow(fields.ReadInteger());
         if (oid == Scrypt)
         {
             // Each unit needs 128 bytes of memory.
-            var (blocks, lanes) = (limits.Allow(fields.ReadInteger()), limits.Allow(fields.ReadInteger()));
+            var blocks = limits.Allow(fields.ReadInteger());
+            var lanes = limits.Allow(fields.ReadInteger());
             limits.Allow((System.Numerics.BigInteger)count * blocks * lanes);
             return new((passphrase, size) => SCrypt.Generate(passphrase, salt, count, blocks, lanes, size), ReadKeySize(fields));
         }
@@ -54,8 +56,18 @@ internal sealed record KeyDerivation(Func<byte[], int, byte[]> Derive, int? KeyS
         return ((KeyParameter)generator.GenerateDerivedMacParameters(8 * size)).GetKey();
     }
 
-    private static int? ReadKeySize(AsnReader fields) =>
-        !fields.HasData || fields.PeekTag() != Asn1Tag.Integer ? null
-        : fields.TryReadInt32(out var size) && size is > 0 and <= MaxKeySize ? size
-        : throw new CryptographicException("it states an impossible key size");
+    private static int? ReadKeySize(AsnReader fields)
+    {
+        if (!fields.HasData || fields.PeekTag() != Asn1Tag.Integer)
+        {
+            return null;
+        }
+
+        if (fields.TryReadInt32(out var size) && size is > 0 and <= MaxKeySize)
+        {
+            return size;
+        }
+
+        throw new CryptographicException("it states an impossible key size");
+    }
 }

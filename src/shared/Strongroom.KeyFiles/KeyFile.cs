@@ -21,7 +21,8 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
 
     public void Read(byte[] bytes)
     {
-        var (text, publicKeysBefore) = (SavedText.ToUtf8(bytes), found.PublicKeys.Count);
+        var text = SavedText.ToUtf8(bytes);
+        var publicKeysBefore = found.PublicKeys.Count;
         Guard(WholeFile, path, () => ReadAny(bytes, text));
         CryptographicOperations.ZeroMemory(text);
         CheckKeysWith([

@@ -10,8 +10,8 @@ namespace Strongroom.KeyFiles;
 /// </summary>
 internal static class OpenPgpFile
 {
-    private const string Ed25519 = "1.3.6.1.4.1.11591.15.1",
-        X25519 = "1.3.6.1.4.1.3029.1.5.1";
+    private const string Ed25519 = "1.3.6.1.4.1.11591.15.1";
+    private const string X25519 = "1.3.6.1.4.1.3029.1.5.1";
 
     private const int MaxKeys = 1000;
 
@@ -58,17 +58,36 @@ internal static class OpenPgpFile
     }
 
     /// <summary>Returns why a key can't move, or null.</summary>
-    public static string? ObstacleOf(SecretKeyPacket key) =>
-        key.PublicKeyPacket.Version != 4 ? $"it has version {key.PublicKeyPacket.Version}, and only version 4 can be read"
-        : key.S2k?.Type == S2k.GnuDummyS2K ? "its secret is on a smart card, or was not exported"
-        : key.PublicKeyPacket.Key is not (RsaPublicBcpgKey or ECPublicBcpgKey) ? "the HSM does not have its algorithm"
-        : IsEncrypted(key)
-        && (
-            key.S2kUsage != SecretKeyPacket.UsageSha1
-            || key.EncAlgorithm is not (SymmetricKeyAlgorithmTag.Aes128 or SymmetricKeyAlgorithmTag.Aes192 or SymmetricKeyAlgorithmTag.Aes256)
+    public static string? ObstacleOf(SecretKeyPacket key)
+    {
+        if (key.PublicKeyPacket.Version != 4)
+        {
+            return $"it has version {key.PublicKeyPacket.Version}, and only version 4 can be read";
+        }
+
+        if (key.S2k?.Type == S2k.GnuDummyS2K)
+        {
+            return "its secret is on a smart card, or was not exported";
+        }
+
+        if (key.PublicKeyPacket.Key is not (RsaPublicBcpgKey or ECPublicBcpgKey))
+        {
+            return "the HSM does not have its algorithm";
+        }
+
+        if (
+            IsEncrypted(key)
+            && (
+                key.S2kUsage != SecretKeyPacket.UsageSha1
+                || key.EncAlgorithm is not (SymmetricKeyAlgorithmTag.Aes128 or SymmetricKeyAlgorithmTag.Aes192 or SymmetricKeyAlgorithmTag.Aes256)
+            )
         )
-            ? "it is not encrypted with AES-CFB; import it into GnuPG 2.2 or 2.4, and export it again"
-        : null;
+        {
+            return "it is not encrypted with AES-CFB; import it into GnuPG 2.2 or 2.4, and export it again";
+        }
+
+        return null;
+    }
 
     public static bool IsEncrypted(SecretKeyPacket key) => key.S2kUsage != SecretKeyPacket.UsageNone;
 
@@ -81,14 +100,22 @@ internal static class OpenPgpFile
         {
             plain = IsEncrypted(key) ? Decrypt(key, passphrase) : key.GetSecretKeyData();
             using var numbers = plain is null ? null : new BcpgInputStream(new MemoryStream(plain));
-            return numbers is null ? null
-                : key.PublicKeyPacket.Key is RsaPublicBcpgKey rsa ? Rsa(label, rsa, new RsaSecretBcpgKey(numbers))
-                : Ec(
-                    label,
-                    ((ECPublicBcpgKey)key.PublicKeyPacket.Key).CurveOid.Id,
-                    new MPInteger(numbers).Value,
-                    ((ECPublicBcpgKey)key.PublicKeyPacket.Key).EncodedPoint
-                );
+            if (numbers is null)
+            {
+                return null;
+            }
+
+            if (key.PublicKeyPacket.Key is RsaPublicBcpgKey rsa)
+            {
+                return Rsa(label, rsa, new RsaSecretBcpgKey(numbers));
+            }
+
+            return Ec(
+                label,
+                ((ECPublicBcpgKey)key.PublicKeyPacket.Key).CurveOid.Id,
+                new MPInteger(numbers).Value,
+                ((ECPublicBcpgKey)key.PublicKeyPacket.Key).EncodedPoint
+            );
         }
         catch (Exception damaged) when (damaged is IOException or ArgumentException or ArithmeticException or PlatformNotSupportedException or PgpException)
         {

@@ -51,14 +51,16 @@ internal static class PasswordEncryption
         byte[]? Salted(FileCipher cipher, Func<Func<byte[], byte[]?>, byte[]?> tryForms, Func<byte[], byte[], int, byte[]> derive)
         {
             var fields = algorithm.ReadSequence();
-            var (salt, iterations) = (fields.ReadOctetString(), passphrase.Allow(fields.ReadInteger()));
+            var salt = fields.ReadOctetString();
+            var iterations = passphrase.Allow(fields.ReadInteger());
             return tryForms(form => Wiping(derive(form, salt, iterations), both => cipher.Decrypt(both.AsSpan(..^IvSize), both.AsSpan(^IvSize), data)));
         }
     }
 
     private static byte[]? Pbes2(AsnReader fields, byte[] data, FilePassphrase passphrase)
     {
-        var (derivation, scheme) = (KeyDerivation.Read(fields.ReadSequence(), passphrase), fields.ReadSequence());
+        var derivation = KeyDerivation.Read(fields.ReadSequence(), passphrase);
+        var scheme = fields.ReadSequence();
         var oid = scheme.ReadObjectIdentifier();
         var cipher = oid == Rc2 ? new("RC2", derivation.KeySize ?? 16) : FileCipher.Find(oid);
         if (oid == Rc2)

@@ -8,11 +8,11 @@ namespace Strongroom.KeyFiles;
 /// <summary>Opens a PKCS#12 file (RFC 7292). .NET's classes lack PBMAC1, RC4 and a limit on iterations, and don't tell a wrong passphrase from other faults.</summary>
 internal sealed class Pkcs12File(FilePassphrase passphrase)
 {
-    private const string Data = "1.2.840.113549.1.7.1",
-        EncryptedData = "1.2.840.113549.1.7.6",
-        Pbmac1 = "1.2.840.113549.1.5.14",
-        FriendlyName = "1.2.840.113549.1.9.20",
-        Bags = "1.2.840.113549.1.12.10.1.";
+    private const string Data = "1.2.840.113549.1.7.1";
+    private const string EncryptedData = "1.2.840.113549.1.7.6";
+    private const string Pbmac1 = "1.2.840.113549.1.5.14";
+    private const string FriendlyName = "1.2.840.113549.1.9.20";
+    private const string Bags = "1.2.840.113549.1.12.10.1.";
 
     private static readonly Asn1Tag Content = new(TagClass.ContextSpecific, 0);
 
@@ -48,7 +48,9 @@ internal sealed class Pkcs12File(FilePassphrase passphrase)
 
     private static StoredEntry ReadBag(AsnReader bag)
     {
-        var (type, value, alias) = (bag.ReadObjectIdentifier(), bag.ReadSequence(Content).ReadEncodedValue(), (string?)null);
+        var type = bag.ReadObjectIdentifier();
+        var value = bag.ReadSequence(Content).ReadEncodedValue();
+        var alias = (string?)null;
         for (var attributes = bag.HasData ? bag.ReadSetOf() : null; attributes is { HasData: true }; )
         {
             var attribute = attributes.ReadSequence();
@@ -76,7 +78,8 @@ internal sealed class Pkcs12File(FilePassphrase passphrase)
 
     private byte[] ReadContent(AsnReader info)
     {
-        var (type, content) = (info.ReadObjectIdentifier(), info.ReadSequence(Content));
+        var type = info.ReadObjectIdentifier();
+        var content = info.ReadSequence(Content);
         if (type != EncryptedData)
         {
             return type == Data
@@ -95,7 +98,8 @@ internal sealed class Pkcs12File(FilePassphrase passphrase)
     private bool HasMac(AsnReader fields, byte[] safes)
     {
         var digest = fields.ReadSequence();
-        var (algorithm, expected) = (digest.ReadSequence(), digest.ReadOctetString());
+        var algorithm = digest.ReadSequence();
+        var expected = digest.ReadOctetString();
         string hash;
         if (algorithm.Clone() is var named && named.ReadObjectIdentifier() == Pbmac1)
         {
@@ -109,11 +113,9 @@ internal sealed class Pkcs12File(FilePassphrase passphrase)
         }
 
         hash = KeyDerivation.HashOf(algorithm);
-        var (salt, iterations, function) = (
-            fields.ReadOctetString(),
-            passphrase.Allow(fields.HasData ? fields.ReadInteger() : 1),
-            DigestUtilities.GetDigest(hash)
-        );
+        var salt = fields.ReadOctetString();
+        var iterations = passphrase.Allow(fields.HasData ? fields.ReadInteger() : 1);
+        var function = DigestUtilities.GetDigest(hash);
         return passphrase.TryPkcs12(form =>
             Verify(KeyDerivation.Run(new Pkcs12ParametersGenerator(function), form, salt, iterations, function.GetDigestSize()))
         )

@@ -24,7 +24,8 @@ internal static class PrivateKeyDer
 
     private static FileKey FromPkcs8(string label, List<ReadOnlyMemory<byte>> fields)
     {
-        var (algorithm, key) = (Reader(fields[1]).ReadSequence(), Reader(fields[2]).PeekContentBytes());
+        var algorithm = Reader(fields[1]).ReadSequence();
+        var key = Reader(fields[2]).PeekContentBytes();
         return algorithm.ReadObjectIdentifier() switch
         {
             Pkcs8.Rsa => Rsa(label, key),

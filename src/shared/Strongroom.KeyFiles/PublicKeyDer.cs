@@ -55,7 +55,8 @@ public static class PublicKeyDer
             Pkcs8.X25519 => (Ckk.EcMontgomery, algorithm),
             _ => throw PrivateKeyDer.OtherAlgorithm(KeyFileException.NameOf(algorithm)),
         };
-        var (curve, point) = (new AsnWriter(AsnEncodingRules.DER), new AsnWriter(AsnEncodingRules.DER));
+        var curve = new AsnWriter(AsnEncodingRules.DER);
+        var point = new AsnWriter(AsnEncodingRules.DER);
         curve.WriteObjectIdentifier(oid);
         point.WriteOctetString(key);
         return [KeyImporter.Number(Cka.KeyType, type), new(Cka.EcParams, curve.Encode()), new(Cka.EcPoint, point.Encode())];

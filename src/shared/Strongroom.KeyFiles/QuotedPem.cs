@@ -3,9 +3,9 @@ namespace Strongroom.KeyFiles;
 /// <summary>Restores PEM blocks that are written as strings, as in JSON and .env files. PEM has no backslash, so each one begins an escape.</summary>
 internal static class QuotedPem
 {
-    private const string Begin = "-----BEGIN ",
-        End = "-----END ",
-        Dashes = "-----";
+    private const string Begin = "-----BEGIN ";
+    private const string End = "-----END ";
+    private const string Dashes = "-----";
 
     // Besides line ends, some writers of JSON escape the three signs of Base64. Java properties escape "=" and ":".
     private static readonly (string Escape, char Meaning)[] Escapes =
@@ -38,7 +38,8 @@ internal static class QuotedPem
 
     private static bool TryFindBlock(ReadOnlySpan<char> text, out int start, out int end)
     {
-        (start, end) = (text.IndexOf(Begin), 0);
+        start = text.IndexOf(Begin);
+        end = 0;
         foreach (var mark in (ReadOnlySpan<string>)[Begin, End, Dashes])
         {
             var distance = text[end..].IndexOf(mark);

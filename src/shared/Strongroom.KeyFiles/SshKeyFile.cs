@@ -14,8 +14,8 @@ internal static class SshKeyFile
 {
     // About as many iterations of PBKDF2 take as long as one round of bcrypt. ssh-keygen uses 16 or 24 rounds, and guides recommend 100.
     private const int CostOfRound = 5000;
-    private const int MaxArgon2KiB = 1 << 20,
-        MaxFileSize = 16 << 10;
+    private const int MaxArgon2KiB = 1 << 20;
+    private const int MaxFileSize = 16 << 10;
 
     private static ReadOnlySpan<byte> Magic => "openssh-key-v1\0"u8;
 
@@ -27,7 +27,9 @@ internal static class SshKeyFile
     public static FileKey ReadOpenSsh(string label, ReadOnlyMemory<byte> block, FilePassphrase passphrase)
     {
         var rest = block[Magic.Length..];
-        var (cipher, _, options) = (Take(ref rest), Take(ref rest), Take(ref rest));
+        var cipher = Take(ref rest);
+        _ = Take(ref rest);
+        var options = Take(ref rest);
         passphrase.Allow(options.IsEmpty ? 1 : (long)CostOfRound * BinaryPrimitives.ReadUInt32BigEndian(options.Span[^4..]));
         rest = rest[4..]; // the number of keys
         var publicKey = Take(ref rest);

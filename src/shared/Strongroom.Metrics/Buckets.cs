@@ -5,7 +5,11 @@ namespace Strongroom.Metrics;
 /// <summary>Upper bounds of a histogram's buckets.</summary>
 public sealed class Buckets
 {
-    private Buckets(params double[] seconds) => (Seconds, Ticks) = (seconds, [.. seconds.Select(bound => (long)(bound * Stopwatch.Frequency))]);
+    private Buckets(params double[] seconds)
+    {
+        Seconds = seconds;
+        Ticks = [.. seconds.Select(bound => (long)(bound * Stopwatch.Frequency))];
+    }
 
     /// <summary>For operations with keys inside an HSM, such as signing.</summary>
     public static Buckets OfOperations { get; } = new(0.00001, 0.000025, 0.00005, 0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.1, 1);

@@ -13,7 +13,8 @@ public sealed class Latencies(Buckets buckets)
     public void Observe(long began)
     {
         var took = Stopwatch.GetTimestamp() - began;
-        var (ticks, at) = (buckets.Ticks, 0);
+        var ticks = buckets.Ticks;
+        var at = 0;
         while (at < ticks.Length && took > ticks[at])
         {
             at++;

@@ -6,11 +6,11 @@ namespace Strongroom.Metrics;
 /// <param name="Refused">How many new entries were refused, because none was idle.</param>
 public sealed record LimitUse(string Name, ulong Used, ulong Max, ulong Evicted, ulong Refused)
 {
-    private const string UsedMetric = "strongroom_limit_used",
-        MaxMetric = "strongroom_limit_max",
-        EvictedMetric = "strongroom_limit_evictions_total",
-        RefusedMetric = "strongroom_limit_refusals_total",
-        Label = "{limit=\"";
+    private const string UsedMetric = "strongroom_limit_used";
+    private const string MaxMetric = "strongroom_limit_max";
+    private const string EvictedMetric = "strongroom_limit_evictions_total";
+    private const string RefusedMetric = "strongroom_limit_refusals_total";
+    private const string Label = "{limit=\"";
 
     /// <summary>The explanations of the metrics.</summary>
     public static IEnumerable<KeyValuePair<string, string>> Help =>

@@ -111,7 +111,8 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
         var failures = new Dictionary<string, MemberFailure>(StringComparer.Ordinal);
         for (var (attempt, staleAnswers) = (1, 0); ; attempt++)
         {
-            var (member, count) = (_ring.First, _ring.Count);
+            var member = _ring.First;
+            var count = _ring.Count;
             var before = _seen.Revision;
             using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
             deadline.CancelAfter(within);

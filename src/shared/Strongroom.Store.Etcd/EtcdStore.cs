@@ -23,7 +23,8 @@ internal sealed class EtcdStore : IStore
 
     private EtcdStore(EtcdLocation location, EtcdStoreOptions options)
     {
-        (Location, _options) = (location, options);
+        Location = location;
+        _options = options;
         Keys = new(location.Name);
         Etcd = new(location, options.Clock, options.MembersFile);
         History = new(options);

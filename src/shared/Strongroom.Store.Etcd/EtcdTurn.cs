@@ -22,7 +22,8 @@ internal sealed class EtcdTurn(EtcdStore store) : IStoreTurn
         {
             return;
         }
-        (_queued, OthersWrote) = (true, true);
+        _queued = true;
+        OthersWrote = true;
         if (await store.Etcd.WriteAsync((records, options) => records.TxnAsync(Transactions.Queue(store.Keys, _place), options), cancel) is { } taken)
         {
             await store.Queue.WaitAsync(_place, taken.Responses[1].ResponseRange, cancel);

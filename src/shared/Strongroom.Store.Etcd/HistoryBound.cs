@@ -32,7 +32,8 @@ internal sealed class HistoryBound(EtcdStoreOptions options)
             if (_commits >= options.HistoryCommits / Chapters || _bytes >= options.HistoryBytes / Chapters)
             {
                 _ends.Enqueue(revision);
-                (_commits, _bytes) = (0, 0);
+                _commits = 0;
+                _bytes = 0;
             }
         }
     }

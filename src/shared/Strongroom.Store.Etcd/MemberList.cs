@@ -28,7 +28,11 @@ internal sealed class MemberList : IDisposable
 
     public MemberList(MemberRing ring, LastSeen seen, EtcdLocation location, TimeProvider clock, string? file)
     {
-        (_ring, _seen, _location, _keys, _file) = (ring, seen, location, new(location.Name), file);
+        _ring = ring;
+        _seen = seen;
+        _location = location;
+        _keys = new(location.Name);
+        _file = file;
         _ = Task.Run(() => Background.RepeatAsync(Interval, clock, CheckAsync, _stop.Token));
     }
 
@@ -48,7 +52,8 @@ internal sealed class MemberList : IDisposable
     // The first address is that of this machine's own member. After one failure, requests would otherwise stay with a distant or slow one.
     private async Task ReturnAsync(CancellationToken stop)
     {
-        var (own, present) = (_ring.All[0], _ring.First);
+        var own = _ring.All[0];
+        var present = _ring.First;
         if (own != present && await TimeAsync(own) is { } ofOwn && !(ofOwn > (2 * await TimeAsync(present)) + Noise))
         {
             _ring.Choose(own);

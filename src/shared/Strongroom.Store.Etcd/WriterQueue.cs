@@ -48,7 +48,8 @@ internal sealed class WriterQueue(EtcdStore store, TimeSpan quickTurn) : IDispos
             {
                 await FollowAsync(cancel);
                 queue = await store.Etcd.ReadAsync((records, options) => records.RangeAsync(Transactions.Queue(store.Keys), options), cancel);
-                (before, at) = (Before(own, queue), queue.Header.Revision);
+                before = Before(own, queue);
+                at = queue.Header.Revision;
             }
             await WaitAsync(before, at, cancel);
         }

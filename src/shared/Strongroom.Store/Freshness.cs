@@ -11,12 +11,12 @@ namespace Strongroom.Store;
 public sealed class Freshness
 {
     // Callers are sent to another server after this time. A distant store gets longer.
-    private static readonly TimeSpan MinWait = TimeSpan.FromMilliseconds(250),
-        MaxWait = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan MinWait = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(2);
 
     // If a read takes this long, the server also reads between rare calls.
-    private static readonly TimeSpan DistantRead = TimeSpan.FromMilliseconds(20),
-        IdleAfter = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan DistantRead = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan IdleAfter = TimeSpan.FromSeconds(10);
 
     private readonly Follower _follower;
     private readonly BootClock _clock;
@@ -31,7 +31,9 @@ public sealed class Freshness
     /// <param name="store">It must have been opened just now. It can have only one such object.</param>
     public Freshness(SealedStore store, BootClock clock)
     {
-        (_follower, _clock, _readAt) = (store.Committer.Follower, clock, clock.Now.Ticks);
+        _follower = store.Committer.Follower;
+        _clock = clock;
+        _readAt = clock.Now.Ticks;
         _follower.Reading = BeginRead;
     }
 

@@ -20,7 +20,10 @@ public sealed class SealedStore : IAsyncDisposable
 
     private SealedStore(IStore store, RecordVault vault, Anchor anchor, VerifiedStore state, IRecordConsumer consumer)
     {
-        (_store, _vault, _anchor, _state) = (store, vault, anchor, state);
+        _store = store;
+        _vault = vault;
+        _anchor = anchor;
+        _state = state;
         Committer = new(store, vault, anchor, consumer, state);
         Resealer = new(store, vault, consumer, state, Committer);
     }

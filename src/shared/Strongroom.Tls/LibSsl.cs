@@ -5,13 +5,13 @@ namespace Strongroom.Tls;
 // Bindings to libssl and libcrypto of OpenSSL 3, which .NET's own TLS uses too. The names are those of OpenSSL's manual pages.
 internal static unsafe partial class LibSsl
 {
-    public const int ErrorSsl = 1,
-        ErrorWantRead = 2,
-        ErrorWantWrite = 3,
-        ErrorZeroReturn = 6;
+    public const int ErrorSsl = 1;
+    public const int ErrorWantRead = 2;
+    public const int ErrorWantWrite = 3;
+    public const int ErrorZeroReturn = 6;
 
-    private const string Ssl = "libssl.so.3",
-        Crypto = "libcrypto.so.3";
+    private const string Ssl = "libssl.so.3";
+    private const string Crypto = "libcrypto.so.3";
 
     /// <summary>Returns the reason of the oldest error in the thread's queue, and empties the queue.</summary>
     public static string TakeReason()

@@ -9,23 +9,23 @@ namespace Strongroom.Tls;
 /// <summary>An SSL_CTX with a server's certificate. Its sessions clear decrypted data in libssl's buffer once it is read.</summary>
 public sealed unsafe class TlsContext : SafeHandle
 {
-    private const int SetReadAhead = 41,
-        SetSessionCacheMode = 44,
-        AddChainCertificate = 89,
-        SetGroups = 92,
-        SetMinimumVersion = 123,
-        GetMinimumVersion = 130,
-        Tls12 = 0x0303,
-        Tls13 = 0x0304;
-    private const int ProtocolChosen = 0,
-        FatalAlert = 2;
-    internal const int VerifyPeer = 1,
-        FailWithoutCertificate = 2;
-    private const ulong CleansePlaintext = 1 << 1,
-        IgnoreUnexpectedEnd = 1 << 7,
-        NoTicket = 1 << 14,
-        PreferServersCiphers = 1 << 22,
-        NoRenegotiation = 1 << 30;
+    private const int SetReadAhead = 41;
+    private const int SetSessionCacheMode = 44;
+    private const int AddChainCertificate = 89;
+    private const int SetGroups = 92;
+    private const int SetMinimumVersion = 123;
+    private const int GetMinimumVersion = 130;
+    private const int Tls12 = 0x0303;
+    private const int Tls13 = 0x0304;
+    private const int ProtocolChosen = 0;
+    private const int FatalAlert = 2;
+    internal const int VerifyPeer = 1;
+    internal const int FailWithoutCertificate = 2;
+    private const ulong CleansePlaintext = 1 << 1;
+    private const ulong IgnoreUnexpectedEnd = 1 << 7;
+    private const ulong NoTicket = 1 << 14;
+    private const ulong PreferServersCiphers = 1 << 22;
+    private const ulong NoRenegotiation = 1 << 30;
 
     // X509_V_ERR_APPLICATION_VERIFICATION. libssl sends the alert handshake_failure for it, which AWS's test client expects.
     private const int Refused = 50;

@@ -24,8 +24,8 @@ public sealed unsafe class TlsSession : IDisposable
 
     // The check of the client's certificate needs the context until the connection ends.
     private readonly TlsContext _context;
-    private readonly nint _received,
-        _toSend;
+    private readonly nint _received;
+    private readonly nint _toSend;
     private nint _ssl;
 
     // At least the number of records since the keys were last renewed.
@@ -35,7 +35,10 @@ public sealed unsafe class TlsSession : IDisposable
     /// <summary>A session that reads and writes only memory. Its owner moves the records with <see cref="Receive"/> and <see cref="Send"/>.</summary>
     public TlsSession(TlsContext context)
     {
-        (_context, _ssl, _received, _toSend) = (context, SSL_new(context), BIO_new(BIO_s_mem()), BIO_new(BIO_s_mem()));
+        _context = context;
+        _ssl = SSL_new(context);
+        _received = BIO_new(BIO_s_mem());
+        _toSend = BIO_new(BIO_s_mem());
         if (_ssl == 0 || _received == 0 || _toSend == 0)
         {
             throw new IOException("libssl has no memory for a connection.");
@@ -47,7 +50,8 @@ public sealed unsafe class TlsSession : IDisposable
     /// <param name="socket">The descriptor of a socket that does not block. It must stay open as long as the session.</param>
     public TlsSession(TlsContext context, int socket, bool asksForCertificate)
     {
-        (_context, _ssl) = (context, SSL_new(context));
+        _context = context;
+        _ssl = SSL_new(context);
         if (_ssl == 0 || SSL_set_fd(_ssl, socket) != 1)
         {
             SSL_free(_ssl);
@@ -244,10 +248,8 @@ public sealed unsafe class TlsSession : IDisposable
     private int? Result(int result)
     {
         var error = result > 0 ? 0 : TakeError(result);
-        (NeedsRoom, HasReadAhead) = (
-            error == ErrorWantWrite,
-            result > 0 && (SSL_has_pending(_ssl) == 1 || (_received != 0 && BIO_ctrl_pending(_received) > 0))
-        );
+        NeedsRoom = error == ErrorWantWrite;
+        HasReadAhead = result > 0 && (SSL_has_pending(_ssl) == 1 || (_received != 0 && BIO_ctrl_pending(_received) > 0));
         return error switch
         {
             0 => result,

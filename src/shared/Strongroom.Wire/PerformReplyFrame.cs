@@ -10,10 +10,10 @@ namespace Strongroom.Wire;
 internal static class PerformReplyFrame
 {
     // RFC 8949 3: the major type is in the first three bits.
-    private const byte Number = 0x00,
-        Bytes = 0x40,
-        List = 0x80,
-        Null = 0xF6;
+    private const byte Number = 0x00;
+    private const byte Bytes = 0x40;
+    private const byte List = 0x80;
+    private const byte Null = 0xF6;
     private const int Items = 4 + PerformReply.FieldCount;
     private const int MaxHeads = 1 + (Items * 9);
 

@@ -156,7 +156,8 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
         var at = await hsm.Location.ResolveAsync(hsm.IsDown, cancel).InContext();
         var certificate = options.ReadClientCertificate is { } read ? read() : ClientCertificateFile.ReadAgain(options.ClientCertificate);
         trust = trust.ReadAgain();
-        var (begun, wasAsked) = (Stopwatch.GetTimestamp(), false);
+        var begun = Stopwatch.GetTimestamp();
+        var wasAsked = false;
         using var timeout = new CancellationTokenSource(within, OwnThreads.Time);
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel, timeout.Token);
         var isNoted = options.StopsWhenCertificateIsRefused || certificate is not null;

@@ -34,7 +34,8 @@ internal sealed class HelloTimes(TimeProvider clock)
         {
             if (took >= Slowest)
             {
-                (_slowest, _slowestAt) = (took, clock.GetTimestamp());
+                _slowest = took;
+                _slowestAt = clock.GetTimestamp();
             }
         }
     }

@@ -125,7 +125,8 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
                 if (hsm != hsms.Home && _isHomeUnreached && state.Exists && await TryHomeAgainAsync(cancel).InContext() is { } kept)
                 {
                     connection.Retire();
-                    (hsm, connection) = (kept.Hsm!, kept);
+                    hsm = kept.Hsm!;
+                    connection = kept;
                 }
 
                 _isHomeUnreached = false;
@@ -199,8 +200,13 @@ internal sealed class HomeSearch(HsmClientOptions options, Connector connector, 
             _ => 2,
         };
 
-    private static TimeSpan Clamp(TimeSpan time, TimeSpan max) =>
-        time > max ? max
-        : time < MinHandshakeWithin ? MinHandshakeWithin
-        : time;
+    private static TimeSpan Clamp(TimeSpan time, TimeSpan max)
+    {
+        if (time > max)
+        {
+            return max;
+        }
+
+        return time < MinHandshakeWithin ? MinHandshakeWithin : time;
+    }
 }

@@ -33,13 +33,15 @@ internal sealed class HsmConnections
     /// <summary>Returns the connection with the fewest calls, from this lane if possible. Null if none is usable.</summary>
     public Connection? Pick(Lane lane = Lane.General)
     {
-        var (best, least) = (default(Connection), long.MaxValue);
+        var best = default(Connection);
+        var least = long.MaxValue;
         foreach (var connection in _all)
         {
             var cost = connection.Load + (connection.Lane == lane ? 0L : int.MaxValue);
             if (cost < least && connection.IsUsable)
             {
-                (best, least) = (connection, cost);
+                best = connection;
+                least = cost;
             }
         }
 
@@ -81,7 +83,8 @@ internal sealed class HsmConnections
         Connection[] retired;
         lock (_lock)
         {
-            (retired, _all) = (_all, []);
+            retired = _all;
+            _all = [];
         }
 
         Array.ForEach(retired, connection => connection.Retire());

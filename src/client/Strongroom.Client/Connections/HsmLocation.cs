@@ -35,7 +35,8 @@ internal sealed class HsmLocation(IPEndPoint first)
             {
                 if (_lookUp.IsCompleted)
                 {
-                    (_lookUp, _shortWait) = (LookUpAsync(named, isDown), new Deadline(ShortWait));
+                    _lookUp = LookUpAsync(named, isDown);
+                    _shortWait = new Deadline(ShortWait);
                 }
 
                 left = _shortWait.Left;

@@ -22,7 +22,8 @@ internal sealed class HsmPace
     /// <param name="inFlight">The number of calls at this HSM when it was sent, including itself.</param>
     public void Note(TimeSpan took, int inFlight)
     {
-        var (time, isKnown) = ((float)took.TotalMilliseconds, IsKnown);
+        var time = (float)took.TotalMilliseconds;
+        var isKnown = IsKnown;
         _roundTrip = isKnown ? Math.Min(_roundTrip, time) : time;
 
         // The first reply shows no difference between distance and work. Assume work, so that a burst of calls does not pile up here.

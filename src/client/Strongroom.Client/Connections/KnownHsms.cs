@@ -104,7 +104,9 @@ internal sealed class KnownHsms
                 // An answer does not reset the count, because an HSM can accept connections and still fail each call.
                 lost.Losses = Now - lost.LostAt > 2 * MaxAbsence ? 1 : lost.Losses + 1;
                 var absence = FirstAbsence * Math.Pow(2, Math.Min(lost.Losses - 1, 5));
-                (lost.LostAt, lost.LostUntil, lost.IsDown) = (Now, Now + (absence < MaxAbsence ? absence : MaxAbsence), true);
+                lost.LostAt = Now;
+                lost.LostUntil = Now + (absence < MaxAbsence ? absence : MaxAbsence);
+                lost.IsDown = true;
             }
 
             lost.Connections.Retire();
@@ -128,7 +130,8 @@ internal sealed class KnownHsms
     {
         lock (_lock)
         {
-            (reached.Id, reached.IsDown) = (id, false);
+            reached.Id = id;
+            reached.IsDown = false;
         }
     }
 
@@ -169,7 +172,9 @@ internal sealed class KnownHsms
         }
 
         hsm.Location = hsm.IsConfigured ? hsm.Location : new HsmLocation(at);
-        (hsm.Id, hsm.Zone, hsm.IsListed) = (place.Hsm, place.Zone, true);
+        hsm.Id = place.Hsm;
+        hsm.Zone = place.Zone;
+        hsm.IsListed = true;
         return hsm;
     }
 }

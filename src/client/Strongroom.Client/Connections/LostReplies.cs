@@ -47,7 +47,8 @@ internal sealed class LostReplies(Connector connector, TimeSpan answerWithin)
                 throw;
             }
 
-            var (call, reader) = (new PendingCall<TReply>(TRequest.Function), new FrameReader());
+            var call = new PendingCall<TReply>(TRequest.Function);
+            var reader = new FrameReader();
             call.Complete(reader, reader.Reply(frame));
             return await call.Task.InContext();
         }

@@ -18,7 +18,8 @@ internal sealed class RenewableFiles<T>
     /// <param name="parse">Gets the text of each file.</param>
     public RenewableFiles(string[] paths, Func<string[], T> parse)
     {
-        (_paths, _parse) = ([.. paths.Select(Path.GetFullPath)], parse);
+        _paths = [.. paths.Select(Path.GetFullPath)];
+        _parse = parse;
         Last = default!;
         Read();
     }
@@ -51,7 +52,8 @@ internal sealed class RenewableFiles<T>
         byte[] hash = [.. texts.SelectMany(text => SHA256.HashData(MemoryMarshal.AsBytes(text.AsSpan())))];
         if (!hash.AsSpan().SequenceEqual(_hash))
         {
-            (Last, _hash) = (_parse(texts), hash);
+            Last = _parse(texts);
+            _hash = hash;
         }
     }
 }

@@ -15,8 +15,11 @@ internal sealed class ReplyDeadlines : IDisposable
     private readonly object _lock = new();
     private long _nextLook = long.MaxValue;
 
-    public ReplyDeadlines(ConcurrentDictionary<ulong, PendingCall> pending, TimeProvider time) =>
-        (_pending, _timer) = (pending, time.CreateTimer(_ => Look(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan));
+    public ReplyDeadlines(ConcurrentDictionary<ulong, PendingCall> pending, TimeProvider time)
+    {
+        _pending = pending;
+        _timer = time.CreateTimer(_ => Look(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+    }
 
     public static long DueAfter(TimeSpan time) => time == Timeout.InfiniteTimeSpan ? long.MaxValue : Environment.TickCount64 + (long)time.TotalMilliseconds;
 
@@ -50,7 +53,8 @@ internal sealed class ReplyDeadlines : IDisposable
                 var call = entry.Value;
                 if (call.DueAt <= now && !call.IsLate)
                 {
-                    (call.DueAt, call.IsLate) = (now + LastReadMilliseconds, true);
+                    call.DueAt = now + LastReadMilliseconds;
+                    call.IsLate = true;
                 }
 
                 if (call.DueAt > now)

@@ -33,7 +33,8 @@ internal sealed class SilenceCheck(
     /// <summary>Completes when the connection is no longer silent or was given up.</summary>
     public async Task ExamineAsync(Connection connection)
     {
-        var (hsm, reads) = (connection.Hsm!, connection.Reads);
+        var hsm = connection.Hsm!;
+        var reads = connection.Reads;
         var ping = PingAsync(connection);
         bool IsSilent() => !ping.IsCompleted && connection.Reads == reads;
         Task WaitAsync(TimeSpan time) => Task.WhenAny(ping, OwnThreads.DelayAsync(time, CancellationToken.None));

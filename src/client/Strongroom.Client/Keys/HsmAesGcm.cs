@@ -46,13 +46,22 @@ public sealed class HsmAesGcm
     public byte[] Decrypt(ReadOnlyMemory<byte> ciphertext, ReadOnlyMemory<byte> associatedData = default) =>
         OwnThreads.Block(() => OpenAsync(ciphertext, associatedData, default));
 
-    private Task<byte[]> OpenAsync(ReadOnlyMemory<byte> ciphertext, ReadOnlyMemory<byte> associatedData, CancellationToken cancel) =>
-        ciphertext.Length > MaxCiphertextLength
-            ? Task.FromException<byte[]>(
+    private Task<byte[]> OpenAsync(ReadOnlyMemory<byte> ciphertext, ReadOnlyMemory<byte> associatedData, CancellationToken cancel)
+    {
+        if (ciphertext.Length > MaxCiphertextLength)
+        {
+            return Task.FromException<byte[]>(
                 new AuthenticationTagMismatchException($"The ciphertext is too long: {ciphertext.Length} bytes, at most {MaxCiphertextLength}.")
-            )
-        : associatedData.Length > ProtocolLimits.Data - ciphertext.Length ? _key.DecryptInPartsAsync(With(associatedData), ciphertext, cancel)
-        : _key.PerformAsync(Use.Decrypt, With(associatedData), ciphertext, cancel);
+            );
+        }
+
+        if (associatedData.Length > ProtocolLimits.Data - ciphertext.Length)
+        {
+            return _key.DecryptInPartsAsync(With(associatedData), ciphertext, cancel);
+        }
+
+        return _key.PerformAsync(Use.Decrypt, With(associatedData), ciphertext, cancel);
+    }
 
     private static WireMechanism With(ReadOnlyMemory<byte> associatedData) => new(Ckm.CloudhsmAesGcm, (ulong)Shape.Gcm, Aad: associatedData, Bits: TagBits);
 }

@@ -13,7 +13,8 @@ public sealed class HsmECDiffieHellman : ECDiffieHellman
 
     internal HsmECDiffieHellman(HsmKey key, ECParameters publicKey)
     {
-        (_key, _public) = (key, Create(publicKey));
+        _key = key;
+        _public = Create(publicKey);
         KeySizeValue = _public.KeySize;
         LegalKeySizesValue = [new KeySizes(KeySizeValue, KeySizeValue, 0)];
     }

@@ -29,7 +29,8 @@ public sealed class HsmKeyStore : IAsyncDisposable, IDisposable
 
     private HsmKeyStore(StandingLogin login)
     {
-        (_login, _certificates) = (login, new(login));
+        _login = login;
+        _certificates = new(login);
         _labelled = new(login, _certificates);
     }
 

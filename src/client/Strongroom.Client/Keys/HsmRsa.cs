@@ -13,7 +13,8 @@ public sealed class HsmRsa : RSA
 
     internal HsmRsa(HsmKey key, RSAParameters publicKey)
     {
-        (_key, _public) = (key, Create(publicKey));
+        _key = key;
+        _public = Create(publicKey);
         KeySizeValue = _public.KeySize;
         LegalKeySizesValue = [new KeySizes(KeySizeValue, KeySizeValue, 0)];
     }
@@ -47,16 +48,22 @@ public sealed class HsmRsa : RSA
         ArgumentNullException.ThrowIfNull(hash);
         ArgumentNullException.ThrowIfNull(padding);
         var known = Hashes.Of(hashAlgorithm);
-        return hash.Length != known.Size
-                ? throw new CryptographicException($"A {hashAlgorithm.Name} digest has {known.Size} bytes, but this one has {hash.Length}.")
-            : padding.Mode == RSASignaturePaddingMode.Pss
-                ? _key.PerformAsync(
-                    Use.Sign,
-                    new WireMechanism(Ckm.RsaPkcsPss, (ulong)Shape.Pss, Bits: (ulong)known.Size, Hash: known.Mechanism, Mgf: known.Mgf),
-                    hash,
-                    cancel
-                )
-            : _key.PerformAsync(Use.Sign, new WireMechanism(Ckm.RsaPkcs, (ulong)Shape.None), known.DigestInfo(hash), cancel);
+        if (hash.Length != known.Size)
+        {
+            throw new CryptographicException($"A {hashAlgorithm.Name} digest has {known.Size} bytes, but this one has {hash.Length}.");
+        }
+
+        if (padding.Mode == RSASignaturePaddingMode.Pss)
+        {
+            return _key.PerformAsync(
+                Use.Sign,
+                new WireMechanism(Ckm.RsaPkcsPss, (ulong)Shape.Pss, Bits: (ulong)known.Size, Hash: known.Mechanism, Mgf: known.Mgf),
+                hash,
+                cancel
+            );
+        }
+
+        return _key.PerformAsync(Use.Sign, new WireMechanism(Ckm.RsaPkcs, (ulong)Shape.None), known.DigestInfo(hash), cancel);
     }
 
     public override bool VerifyHash(byte[] hash, byte[] signature, HashAlgorithmName hashAlgorithm, RSASignaturePadding padding) =>

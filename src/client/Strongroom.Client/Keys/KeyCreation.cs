@@ -5,9 +5,9 @@ namespace Strongroom.Client.Keys;
 /// <summary>Creates a key unless the user has one with the same type and label. If the call is cancelled, it returns the key or has created none.</summary>
 internal sealed class KeyCreation(StandingLogin login)
 {
-    private const int Attempts = 6,
-        MinPause = 10,
-        MaxPause = 250;
+    private const int Attempts = 6;
+    private const int MinPause = 10;
+    private const int MaxPause = 250;
 
     private static readonly TimeSpan CancelWithin = TimeSpan.FromSeconds(5);
 
@@ -83,7 +83,8 @@ internal sealed class KeyCreation(StandingLogin login)
 
     private static async Task<ulong[]> GenerateUnusableAsync(HsmSession session, KeyTemplate template)
     {
-        var (mechanism, key) = (new WireMechanism(template.Mechanism, 0), template.OfKey(isUsable: false));
+        var mechanism = new WireMechanism(template.Mechanism, 0);
+        var key = template.OfKey(isUsable: false);
         if (template.OfPublicKey is [])
         {
             return [await session.GenerateKeyAsync(mechanism, key).InContext()];

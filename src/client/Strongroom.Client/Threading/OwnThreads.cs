@@ -57,7 +57,8 @@ internal sealed class OwnThreads : SynchronizationContext
     public static Task<T> CallAsync<T>(Func<Task<T>> call) =>
         Enter(() =>
         {
-            var (inner, outer) = (call(), new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously));
+            var inner = call();
+            var outer = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
             WhenDone(inner, () => outer.SetFromTask(inner));
             return outer.Task;
         });

@@ -38,7 +38,8 @@ internal sealed class OwnTimers : TimeProvider
                 Monitor.Wait(_running, _running.Count == 0 ? 0 : (int)Math.Min(_nextLook - now, int.MaxValue));
             }
 
-            (_isWatched, _nextLook) = (false, Never);
+            _isWatched = false;
+            _nextLook = Never;
         }
     }
 
@@ -73,7 +74,8 @@ internal sealed class OwnTimers : TimeProvider
                     return !_isDisposed;
                 }
 
-                (_due, _period) = (Environment.TickCount64 + (long)dueTime.TotalMilliseconds, (long)period.TotalMilliseconds);
+                _due = Environment.TickCount64 + (long)dueTime.TotalMilliseconds;
+                _period = (long)period.TotalMilliseconds;
                 timers.Add(this, _due);
                 return true;
             }

@@ -13,7 +13,8 @@ internal sealed class ApprovedRetention(ClusterView state)
             return null;
         }
 
-        (Parsed last, SharedRecordSet records) = (_last, state.Shared);
+        Parsed last = _last;
+        SharedRecordSet records = state.Shared;
         if (!ReferenceEquals(last.Records, records))
         {
             _last = last = new(records, Read(records));

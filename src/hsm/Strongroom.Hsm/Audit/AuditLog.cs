@@ -32,7 +32,9 @@ public sealed class AuditLog : IAsyncDisposable
 
     private AuditLog(AuditOptions options, IAuditSigner signer, IAuditHeadKeeper keeper, SegmentDirectory directory)
     {
-        (_options, _directory, _damage) = (options, directory, new LogDamage(options.Notice));
+        _options = options;
+        _directory = directory;
+        _damage = new LogDamage(options.Notice);
         _passed = options.Passed ?? new PassedTime(null, options.Clock, BootClock.System);
         var known = keeper.Newest;
         var found = LogRecovery.Read(options.Directory, known);

@@ -6,7 +6,11 @@ public sealed class EventRoom : IDisposable
     private readonly LogWriter? _writer;
     private readonly int _textBytes;
 
-    internal EventRoom(LogWriter? writer, int textBytes) => (_writer, _textBytes) = (writer, textBytes);
+    internal EventRoom(LogWriter? writer, int textBytes)
+    {
+        _writer = writer;
+        _textBytes = textBytes;
+    }
 
     /// <summary>For a request that may run without space in the log.</summary>
     public static EventRoom Unneeded { get; } = new(null, 0);

@@ -69,7 +69,9 @@ internal sealed class GroupSync : IDisposable
                     return;
                 }
 
-                (round, _round, _wanted) = (_round, NewRound(), false);
+                round = _round;
+                _round = NewRound();
+                _wanted = false;
             }
 
             try

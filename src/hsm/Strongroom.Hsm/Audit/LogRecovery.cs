@@ -64,7 +64,9 @@ internal sealed record LogRecovery(
         }
 
         var chain = new LogChain(opening.Before);
-        var (sequence, stopped, holds) = (opening.FirstSequence - 1, false, known?.Chain == chain.Value);
+        var sequence = opening.FirstSequence - 1;
+        var stopped = false;
+        var holds = known?.Chain == chain.Value;
         var step = SegmentStep.Record;
         while (step == SegmentStep.Record && chain.TryFollow(reader.Record))
         {

@@ -17,10 +17,15 @@ internal sealed partial record LogSegment(uint Number, string Path, SafeFileHand
     public static long MarginOf(long segmentBytes) => Math.Min(1 << 20, segmentBytes / 8);
 
     /// <summary>The reason why events written to this file would be lost (it was removed, renamed or truncated); null if the file is intact.</summary>
-    public string? Damage(long written) =>
-        PlaceOf(File) != _place ? $"{Path} was removed or replaced while this HSM wrote to it"
-        : IsCut(written) ? $"{Path} was truncated while this HSM wrote to it"
-        : null;
+    public string? Damage(long written)
+    {
+        if (PlaceOf(File) != _place)
+        {
+            return $"{Path} was removed or replaced while this HSM wrote to it";
+        }
+
+        return IsCut(written) ? $"{Path} was truncated while this HSM wrote to it" : null;
+    }
 
     /// <summary>Whether the file is shorter than the written data.</summary>
     /// <remarks>

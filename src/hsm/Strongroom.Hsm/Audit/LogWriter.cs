@@ -41,7 +41,11 @@ internal sealed class LogWriter : IDisposable
         Action segmentEnded
     )
     {
-        (_options, _signer, _directory, _damage, _segmentEnded) = (options, signer, directory, damage, segmentEnded);
+        _options = options;
+        _signer = signer;
+        _directory = directory;
+        _damage = damage;
+        _segmentEnded = segmentEnded;
         Reboot = Math.Max(found.Reboot, known?.Reboot ?? 0) + 1;
         _queue = new RecordQueue(options, Math.Max(found.Sequence, known?.Sequence ?? 0));
         _files = new SegmentFiles(options.Directory, directory, damage, found.Segment + 1);
@@ -263,7 +267,9 @@ internal sealed class LogWriter : IDisposable
         long reached;
         lock (_writing)
         {
-            (retired, current, reached) = (_files.Retired, _files.Current, _written);
+            retired = _files.Retired;
+            current = _files.Current;
+            reached = _written;
         }
 
         try

@@ -119,7 +119,8 @@ internal sealed class RecordQueue(AuditOptions options, ulong lastSequence)
         lock (Gate)
         {
             var full = (_buffer, _length, _appended);
-            (_buffer, _length) = (empty, 0);
+            _buffer = empty;
+            _length = 0;
             return full;
         }
     }
@@ -127,7 +128,8 @@ internal sealed class RecordQueue(AuditOptions options, ulong lastSequence)
     /// <summary>Starts a segment, in which no subject is defined yet. Call it with <see cref="Gate"/> held.</summary>
     public void BeginSegment(long taken, long room, bool hasNext)
     {
-        (_segmentMark, _subjects) = (new object(), 0);
+        _segmentMark = new object();
+        _subjects = 0;
         Room.Begin(taken, room, hasNext);
     }
 
@@ -138,7 +140,8 @@ internal sealed class RecordQueue(AuditOptions options, ulong lastSequence)
         AuditSubject subject = e.Subject == AuditSubject.Hsm ? _hsm : e.Subject;
         if (!ReferenceEquals(subject.Segment, _segmentMark))
         {
-            (subject.Segment, subject.Number) = (_segmentMark, ++_subjects);
+            subject.Segment = _segmentMark;
+            subject.Number = ++_subjects;
             Took(RecordWriter.Subject(_buffer.AsSpan(_length), subject.Number, (int)subject.Role, subject.Instance, subject.User, subject.Address));
         }
 

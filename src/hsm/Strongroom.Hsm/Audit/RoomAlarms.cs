@@ -77,10 +77,12 @@ internal sealed class RoomAlarms(AuditOptions options, LogWriter writer)
                     ),
                 }
             );
-            (_refusedLogged, _unloggedLogged) = (refused, usage.Unlogged);
+            _refusedLogged = refused;
+            _unloggedLogged = usage.Unlogged;
         }
 
-        (_fullSince, _isUnlogged) = (default, false);
+        _fullSince = default;
+        _isUnlogged = false;
     }
 
     private void LogAlarm(string text) =>

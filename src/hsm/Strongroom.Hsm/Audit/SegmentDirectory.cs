@@ -176,7 +176,8 @@ internal sealed class SegmentDirectory : IDisposable
             return false;
         }
 
-        var (target, temporary) = (PathOf(next.File.Number, compressed: true), PathOf(next.File.Number, compressed: true) + ".tmp");
+        var target = PathOf(next.File.Number, compressed: true);
+        var temporary = PathOf(next.File.Number, compressed: true) + ".tmp";
         using (
             var from = new FileStream(
                 next.File.Path,

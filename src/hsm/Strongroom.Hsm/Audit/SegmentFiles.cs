@@ -18,7 +18,8 @@ internal sealed class SegmentFiles : IDisposable
     /// <exception cref="AuditFailedException">There is no space.</exception>
     public SegmentFiles(string path, SegmentDirectory directory, LogDamage damage, uint first)
     {
-        (_directory, _damage) = (directory, damage);
+        _directory = directory;
+        _damage = damage;
         Current = directory.Make(first, 0, isFirst: true)
             ?? throw new AuditFailedException($"{path}: there is no space for the audit log") { LacksRoom = true };
         _next = directory.Make(first + 1, Current.Room);
@@ -96,7 +97,9 @@ internal sealed class SegmentFiles : IDisposable
         _directory.Add(Current.Number);
         lock (_making)
         {
-            (Current, _next, Position) = (_next!, null, 0);
+            Current = _next!;
+            _next = null;
+            Position = 0;
         }
     }
 

@@ -55,7 +55,8 @@ internal sealed class SegmentRoom(long segmentBytes)
     /// <param name="hasNext">Whether the following segment exists already.</param>
     public void Begin(long taken, long room, bool hasNext)
     {
-        (Taken, _room) = (taken, room);
+        Taken = taken;
+        _room = room;
         SetSoft(hasNext);
     }
 

@@ -22,8 +22,13 @@ public sealed class TrailAnchors
     private readonly Committer _committer;
     private readonly Clock _clock;
 
-    internal TrailAnchors(string hsm, ClusterView state, Committer committer, Clock clock) =>
-        (_hsm, _state, _committer, _clock) = (hsm, state, committer, clock);
+    internal TrailAnchors(string hsm, ClusterView state, Committer committer, Clock clock)
+    {
+        _hsm = hsm;
+        _state = state;
+        _committer = committer;
+        _clock = clock;
+    }
 
     /// <summary>The newest mark of a log.</summary>
     /// <param name="Previous">The chain's value before this mark.</param>
@@ -76,9 +81,21 @@ public sealed class TrailAnchors
         view.Version(Prefix + log);
         Anchor? last = _state.ModuleRecords.GetValueOrDefault(Prefix + log) is { } record ? Read(record) : null;
         var next = new Anchor(log, machine, _hsm, (last?.Sequence ?? 0) + 1, _clock.Wall, last?.Chain ?? default, mark);
-        return _state.Membership.WrittenForm < ModuleRecord.Form ? Proposal.Refuse<Outcome<Anchor>>(Refusals.ProgramTooOld)
-            : last is not null && last.Mark == mark ? Proposal.Refuse<Outcome<Anchor>>(last)
-            : last is null && All.Count() >= MaxLogs ? Proposal.Refuse<Outcome<Anchor>>(TooMany)
-            : Proposal.Write<Outcome<Anchor>>(next, Change.Put(Prefix + log, Write(next)));
+        if (_state.Membership.WrittenForm < ModuleRecord.Form)
+        {
+            return Proposal.Refuse<Outcome<Anchor>>(Refusals.ProgramTooOld);
+        }
+
+        if (last is not null && last.Mark == mark)
+        {
+            return Proposal.Refuse<Outcome<Anchor>>(last);
+        }
+
+        if (last is null && All.Count() >= MaxLogs)
+        {
+            return Proposal.Refuse<Outcome<Anchor>>(TooMany);
+        }
+
+        return Proposal.Write<Outcome<Anchor>>(next, Change.Put(Prefix + log, Write(next)));
     }
 }

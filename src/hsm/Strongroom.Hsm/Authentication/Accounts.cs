@@ -300,10 +300,15 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
     public UserRecord? Named(string name, Role role) =>
         UserNames.Normalize(name) is { IsOk: true, Value: var normal } && (role is Role.Admin or Role.CryptoUser) ? _users.Find(role, normal) : null;
 
-    public Cause? NeededForQuorum(ISealedView view, UserRecord user) =>
-        !Approvers.AreEnoughWithout(user, state, view) ? Refusals.ApproverNeeded
-        : user.Role == Role.CryptoUser && Approvers.SomeKeyNeeds(user, state) ? Refusals.QuorumNeedsUser
-        : null;
+    public Cause? NeededForQuorum(ISealedView view, UserRecord user)
+    {
+        if (!Approvers.AreEnoughWithout(user, state, view))
+        {
+            return Refusals.ApproverNeeded;
+        }
+
+        return user.Role == Role.CryptoUser && Approvers.SomeKeyNeeds(user, state) ? Refusals.QuorumNeedsUser : null;
+    }
 
     private static bool IsManaged(Role role) => role is Role.Admin or Role.CryptoUser or Role.Auditor;
 

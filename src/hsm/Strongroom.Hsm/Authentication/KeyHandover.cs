@@ -22,7 +22,8 @@ internal sealed class KeyHandover(ClusterView state, Committer committer, Accoun
     /// <returns>How many objects the new owner got.</returns>
     public async ValueTask<Outcome<int>> DeleteUserAsync(Mandate mandate, string name, string newOwner, CancellationToken cancel)
     {
-        (Outcome<string> from, Outcome<string> to) = (UserNames.Normalize(name), UserNames.Normalize(newOwner));
+        Outcome<string> from = UserNames.Normalize(name);
+        Outcome<string> to = UserNames.Normalize(newOwner);
         if (!from.IsOk || _users.Find(Role.CryptoUser, from.Value) is not { } user)
         {
             return Refusals.UserUnknown;

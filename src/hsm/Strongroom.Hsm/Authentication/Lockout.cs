@@ -11,10 +11,15 @@ namespace Strongroom.Hsm.Authentication;
 internal sealed class Lockout(UserTable users, Clock clock)
 {
     /// <summary>Returns why the user can't log in now, even with the correct password. Returns null if the user can.</summary>
-    public Cause? Bars(UserRecord user) =>
-        user.Locked ? Refusals.UserLocked
-        : user.NotBefore is { } until && clock.Now.Since(until) < TimeSpan.Zero ? Refusals.UserDelayed
-        : null;
+    public Cause? Bars(UserRecord user)
+    {
+        if (user.Locked)
+        {
+            return Refusals.UserLocked;
+        }
+
+        return user.NotBefore is { } until && clock.Now.Since(until) < TimeSpan.Zero ? Refusals.UserDelayed : null;
+    }
 
     /// <summary>Counts an attempt to log in. A wrong password increases the user's failures, a correct one clears them.</summary>
     /// <param name="view">The state on which the change is evaluated.</param>

@@ -11,9 +11,17 @@ internal sealed partial class LoginService
     public Outcome<ReadOnlyMemory<byte>> BeginMfaLogin(CallingInstance caller, LoginType type, string name)
     {
         Outcome<string> normal = UserNames.Normalize(name);
-        return !normal.IsOk ? normal.Cause
-            : RoleOf(type) is not { } role ? Refusals.UserTypeWrong
-            : (ReadOnlyMemory<byte>)caller.Challenges.Draw(ChallengePurpose.MfaLogin, UserRecord.PathOf(role, normal.Value), clock.Now.SinceBoot);
+        if (!normal.IsOk)
+        {
+            return normal.Cause;
+        }
+
+        if (RoleOf(type) is not { } role)
+        {
+            return Refusals.UserTypeWrong;
+        }
+
+        return (ReadOnlyMemory<byte>)caller.Challenges.Draw(ChallengePurpose.MfaLogin, UserRecord.PathOf(role, normal.Value), clock.Now.SinceBoot);
     }
 
     /// <summary>
@@ -61,9 +69,17 @@ internal sealed partial class LoginService
     public Outcome<ReadOnlyMemory<byte>> BeginMfaRegistration(CallingInstance caller, string name, Role role)
     {
         Login? login = logins.Current(caller);
-        return Permissions.CheckRole(login, Changing(login, name, role)) is { IsOk: false } refusal ? refusal.Cause
-            : accounts.Named(name, role) is not { } user ? Refusals.UserUnknown
-            : (ReadOnlyMemory<byte>)caller.Challenges.Draw(ChallengePurpose.MfaKey, user.Path, clock.Now.SinceBoot);
+        if (Permissions.CheckRole(login, Changing(login, name, role)) is { IsOk: false } refusal)
+        {
+            return refusal.Cause;
+        }
+
+        if (accounts.Named(name, role) is not { } user)
+        {
+            return Refusals.UserUnknown;
+        }
+
+        return (ReadOnlyMemory<byte>)caller.Challenges.Draw(ChallengePurpose.MfaKey, user.Path, clock.Now.SinceBoot);
     }
 
     /// <summary>Turns a second factor on or off. All logins of the user end, except for the caller's own.</summary>

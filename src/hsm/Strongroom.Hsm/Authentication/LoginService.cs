@@ -85,9 +85,12 @@ internal sealed partial class LoginService(
             return login.WithoutValue();
         }
 
-        return logins.Current(caller) is not { } present ? logins.Resume(caller, login.Value)
-            : present.User == login.Value.User ? Outcome.Ok
-            : Refusals.OtherLoggedIn;
+        if (logins.Current(caller) is not { } present)
+        {
+            return logins.Resume(caller, login.Value);
+        }
+
+        return present.User == login.Value.User ? Outcome.Ok : Refusals.OtherLoggedIn;
     }
 
     /// <summary>
@@ -205,20 +208,28 @@ internal sealed partial class LoginService(
         var user = logins.Create(proven.Value.Id, proven.Value.Name, Role.CryptoUser, proven.Value.Generation);
         Outcome permitted = Permissions.Check(user, Permission.ChangeOwnPassword);
         Outcome<ReadOnlyMemory<byte>> newPassword = PasswordOf(newPin, user);
-        return !permitted.IsOk ? permitted
-            : !newPassword.IsOk ? newPassword.WithoutValue()
-            : (
-                await accounts.ChangePasswordAsync(
-                    gate.Admit(user),
-                    user.Name,
-                    user.Role,
-                    newPassword.Value,
-                    KeyServices.None,
-                    keeps: null,
-                    cancel,
-                    records: generation => logins.RecordsOfPinChange(caller, NumberOfPinChange(caller, request, oldPin, newPin), null, generation)
-                )
-            ).WithoutValue();
+        if (!permitted.IsOk)
+        {
+            return permitted;
+        }
+
+        if (!newPassword.IsOk)
+        {
+            return newPassword.WithoutValue();
+        }
+
+        return (
+            await accounts.ChangePasswordAsync(
+                gate.Admit(user),
+                user.Name,
+                user.Role,
+                newPassword.Value,
+                KeyServices.None,
+                keeps: null,
+                cancel,
+                records: generation => logins.RecordsOfPinChange(caller, NumberOfPinChange(caller, request, oldPin, newPin), null, generation)
+            )
+        ).WithoutValue();
     }
 
     // Accepts "user:password" of this user, or only the password, which can't contain a colon.

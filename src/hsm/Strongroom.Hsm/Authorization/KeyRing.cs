@@ -132,11 +132,22 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
             return item.Cause;
         }
 
-        return trusted.RefuseCopy(item.Value) is { } refusal ? refusal
-            : !item.Value.Has(ObjectFlags.Copyable) ? Refusals.NotCopyable
-            : item.Value.TakesApprovals ? Refusals.QuorumKeyNotCopied
-            : item.Value.IsKey ? Lease(item.Value, caller, null)
-            : new KeyLease(item.Value, null, null);
+        if (trusted.RefuseCopy(item.Value) is { } refusal)
+        {
+            return refusal;
+        }
+
+        if (!item.Value.Has(ObjectFlags.Copyable))
+        {
+            return Refusals.NotCopyable;
+        }
+
+        if (item.Value.TakesApprovals)
+        {
+            return Refusals.QuorumKeyNotCopied;
+        }
+
+        return item.Value.IsKey ? Lease(item.Value, caller, null) : new KeyLease(item.Value, null, null);
     }
 
     /// <summary>Returns a key whose secret components the caller may read, because it is not sensitive and is extractable.</summary>
@@ -205,10 +216,17 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
     public Outcome<HsmObject> Share(ObjectHandle handle, CallingInstance caller)
     {
         Outcome<HsmObject> item = Own(handle, caller, Permission.ShareKeys);
-        return !item.IsOk ? item
-            : !item.Value.IsKey ? Refusals.NotAKey
-            : handle.IsSession ? Refusals.SessionKeyNotShared
-            : item;
+        if (!item.IsOk)
+        {
+            return item;
+        }
+
+        if (!item.Value.IsKey)
+        {
+            return Refusals.NotAKey;
+        }
+
+        return handle.IsSession ? Refusals.SessionKeyNotShared : item;
     }
 
     /// <summary>Returns the permission for one change to an object that the caller owns, with the approvals that the key needs.</summary>
@@ -224,9 +242,12 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
         }
 
         Outcome<(HsmObject Object, Standing Standing)> seen = See(handle, caller);
-        return !seen.IsOk ? seen.Cause
-            : seen.Value.Standing < Standing.Shared ? Refusals.KeyUnknown
-            : seen.Value.Object;
+        if (!seen.IsOk)
+        {
+            return seen.Cause;
+        }
+
+        return seen.Value.Standing < Standing.Shared ? Refusals.KeyUnknown : seen.Value.Object;
     }
 
     /// <summary>Returns a key whose owner, shares and quorum values the caller may see.</summary>
@@ -238,9 +259,12 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
         }
 
         Outcome<(HsmObject Object, Standing Standing)> seen = See(handle, caller);
-        return !seen.IsOk ? seen.Cause
-            : seen.Value.Object.IsKey ? seen.Value.Object
-            : Refusals.NotAKey;
+        if (!seen.IsOk)
+        {
+            return seen.Cause;
+        }
+
+        return seen.Value.Object.IsKey ? seen.Value.Object : Refusals.NotAKey;
     }
 
     /// <summary>States that an operation in several requests starts to use a key. Call it before <see cref="Use"/>.</summary>
@@ -258,9 +282,17 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
         }
 
         HsmObject? item = TryFind(caller, key.Handle, out HsmObject? present) ? present : key.Destroyed;
-        return item is null || Standings.Of(logins.Current(caller), item) is not (var standing and > Standing.Admin) ? rule.Unknown
-            : (Judge(item, standing, rule, mechanism) ?? trusted.RefuseUse(item, use, mechanism)) is { } cause ? cause
-            : Outcome.Ok;
+        if (item is null || Standings.Of(logins.Current(caller), item) is not (var standing and > Standing.Admin))
+        {
+            return rule.Unknown;
+        }
+
+        if ((Judge(item, standing, rule, mechanism) ?? trusted.RefuseUse(item, use, mechanism)) is { } cause)
+        {
+            return cause;
+        }
+
+        return Outcome.Ok;
     }
 
     /// <summary>Returns a key that wraps, unwraps or derives with these parameters. A refusal leaves an approval unused.</summary>

@@ -20,11 +20,25 @@ internal sealed class OracleGuard(TimeProvider clock, Func<ClusterSettings> sett
     private readonly ConcurrentDictionary<string, long> _forgiven = new();
 
     /// <summary>Checks whether such a decryption is allowed.</summary>
-    public Outcome Admit(Mechanism mechanism, Use use, string user) =>
-        mechanism.IsPkcs1Decryption(use) && !settings().Pkcs1Decryption ? Refusals.Pkcs1Off
-        : !mechanism.IsOracle(use) ? Outcome.Ok
-        : _forgiven.TryGetValue(user, out var forgiven) && forgiven - Now > (Burst - 1) * Refill.Ticks ? Refusals.TooManyFailures
-        : Outcome.Ok;
+    public Outcome Admit(Mechanism mechanism, Use use, string user)
+    {
+        if (mechanism.IsPkcs1Decryption(use) && !settings().Pkcs1Decryption)
+        {
+            return Refusals.Pkcs1Off;
+        }
+
+        if (!mechanism.IsOracle(use))
+        {
+            return Outcome.Ok;
+        }
+
+        if (_forgiven.TryGetValue(user, out var forgiven) && forgiven - Now > (Burst - 1) * Refill.Ticks)
+        {
+            return Refusals.TooManyFailures;
+        }
+
+        return Outcome.Ok;
+    }
 
     /// <summary>Counts a failed decryption.</summary>
     public void Note(Mechanism mechanism, Use use, string user, Rv result)

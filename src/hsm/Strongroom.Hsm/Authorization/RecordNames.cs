@@ -10,8 +10,8 @@ namespace Strongroom.Hsm.Authorization;
 /// </summary>
 internal sealed class RecordNames(UserTable users, LastingKeys keys)
 {
-    private const int MaxLabelLength = 64,
-        FingerprintLength = 16;
+    private const int MaxLabelLength = 64;
+    private const int FingerprintLength = 16;
 
     public string Of(UserRecord user) => $"the {RoleNames.Of(user.Role)} {user.Name} (fingerprint {Fingerprint(user.WriteWithoutLogins(), [])})";
 

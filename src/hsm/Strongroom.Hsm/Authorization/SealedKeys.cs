@@ -26,7 +26,8 @@ internal sealed class SealedKeys : IDisposable
     {
         _processKey = new(keys.Cluster);
         _processKey.Add(1, SecretBuffer.Random(ClusterKeys.KeyLength));
-        (_tokenObjects, _sessionObjects) = (new(keys, "key"), new(_processKey, "key"));
+        _tokenObjects = new(keys, "key");
+        _sessionObjects = new(_processKey, "key");
     }
 
     public byte[] Seal(ObjectHandle handle, KeyMaterial material)

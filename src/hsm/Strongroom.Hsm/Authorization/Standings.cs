@@ -25,8 +25,11 @@ internal static class Standings
             return Standing.Public;
         }
 
-        return item.IsForEveryone ? Standing.Public
-            : login is { Role: Role.Admin or Role.Auditor } ? Standing.Admin
-            : Standing.None;
+        if (item.IsForEveryone)
+        {
+            return Standing.Public;
+        }
+
+        return login is { Role: Role.Admin or Role.Auditor } ? Standing.Admin : Standing.None;
     }
 }

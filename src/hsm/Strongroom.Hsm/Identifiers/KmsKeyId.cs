@@ -18,7 +18,8 @@ public sealed record KmsKeyId
 
     private KmsKeyId(bool isMultiRegion, Guid number)
     {
-        (IsMultiRegion, _number) = (isMultiRegion, number);
+        IsMultiRegion = isMultiRegion;
+        _number = number;
         _text = isMultiRegion ? $"{MultiRegionPrefix}{number:N}" : number.ToString("D", CultureInfo.InvariantCulture);
     }
 

@@ -19,7 +19,8 @@ internal sealed class KeyEvents(ClusterView state, Journal journal)
     /// <param name="publicKey">The public key of a pair.</param>
     public void Created(CallingInstance caller, in AuditEvent e, ObjectHandle made, ObjectHandle publicKey = default)
     {
-        (HsmObject? key, HsmObject? half) = (Find(made), Find(publicKey));
+        HsmObject? key = Find(made);
+        HsmObject? half = Find(publicKey);
         string?[] facts =
         [
             key is null ? null : LabelOf(key),

@@ -117,16 +117,46 @@ internal sealed class KeySharing(KeyRing ring, UserTable users, Committer commit
         return change(item.Value with { SharedWith = [.. item.Value.SharedWith.Where(other => users.Find(other) is not null)] }, user);
     }
 
-    private static Outcome<HsmObject> Share(HsmObject item, UserRecord user) =>
-        user.Id == item.Owner ? Refusals.SharedWithOwner
-        : item.SharedWith.Contains(user.Id) ? Refusals.AlreadyShared
-        : item.SharedWith.Length >= ObjectRecord.MaxShares ? Refusals.TooManyShares
-        : item with { SharedWith = [.. item.SharedWith, user.Id] };
+    private static Outcome<HsmObject> Share(HsmObject item, UserRecord user)
+    {
+        if (user.Id == item.Owner)
+        {
+            return Refusals.SharedWithOwner;
+        }
 
-    private static Outcome<HsmObject> Unshare(HsmObject item, UserRecord user) =>
-        !item.SharedWith.Contains(user.Id) ? Refusals.NotShared
-        : item.SharedWith.Length < item.HighestQuorum ? Refusals.QuorumNeedsUser
-        : item with { SharedWith = [.. item.SharedWith.Where(other => other != user.Id)] };
+        if (item.SharedWith.Contains(user.Id))
+        {
+            return Refusals.AlreadyShared;
+        }
+
+        if (item.SharedWith.Length >= ObjectRecord.MaxShares)
+        {
+            return Refusals.TooManyShares;
+        }
+
+        return item with
+        {
+            SharedWith = [.. item.SharedWith, user.Id],
+        };
+    }
+
+    private static Outcome<HsmObject> Unshare(HsmObject item, UserRecord user)
+    {
+        if (!item.SharedWith.Contains(user.Id))
+        {
+            return Refusals.NotShared;
+        }
+
+        if (item.SharedWith.Length < item.HighestQuorum)
+        {
+            return Refusals.QuorumNeedsUser;
+        }
+
+        return item with
+        {
+            SharedWith = [.. item.SharedWith.Where(other => other != user.Id)],
+        };
+    }
 
     private UserRecord? Find(string name)
     {

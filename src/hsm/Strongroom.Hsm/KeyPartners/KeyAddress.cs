@@ -15,8 +15,8 @@ internal sealed record KeyAddress(ReadOnlyMemory<byte> Cluster, ReadOnlyMemory<b
 {
     public const string Kind = "key address";
 
-    private const int Format = 1,
-        Fields = 5;
+    private const int Format = 1;
+    private const int Fields = 5;
 
     public byte[] Write()
     {

@@ -16,8 +16,8 @@ internal sealed record KeyParcel(ReadOnlyMemory<byte> Sender, KeyAddress To, str
 {
     public const string Kind = "key parcel";
 
-    private const int Format = 1,
-        Fields = 8;
+    private const int Format = 1;
+    private const int Fields = 8;
 
     /// <summary>The purpose of the envelope, which is authenticated with it.</summary>
     public string Purpose => $"kms key {Key} from {Convert.ToHexStringLower(Sender.Span)} to {Convert.ToHexStringLower(To.Cluster.Span)}";

@@ -17,8 +17,8 @@ internal sealed class KeyPost(ClusterView state, KeyTokenSecrets secrets, KeyTok
 {
     // Used instead of a key id when the private key of an address is encrypted.
     private const string AddressName = "key address";
-    private const int LengthSize = sizeof(int),
-        MaxSecretLength = 64 << 10;
+    private const int LengthSize = sizeof(int);
+    private const int MaxSecretLength = 64 << 10;
 
     private static readonly TimeSpan AddressLives = TimeSpan.FromDays(7);
 

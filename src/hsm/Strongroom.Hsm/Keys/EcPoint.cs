@@ -28,10 +28,22 @@ public static class EcPoint
             }
         }
 
-        return value.Length == curve.PointSize && value[0] == Uncompressed ? value
-            : value.Length == curve.PointSize && value[0] is 0x06 or 0x07 && ((value[0] ^ value[^1]) & 1) == 0 ? (byte[])[Uncompressed, .. value[1..]]
-            : value.Length == curve.CompressedPointSize && value[0] is 0x02 or 0x03 ? Decompress(curve, value)
-            : default;
+        if (value.Length == curve.PointSize && value[0] == Uncompressed)
+        {
+            return value;
+        }
+
+        if (value.Length == curve.PointSize && value[0] is 0x06 or 0x07 && ((value[0] ^ value[^1]) & 1) == 0)
+        {
+            return (byte[])[Uncompressed, .. value[1..]];
+        }
+
+        if (value.Length == curve.CompressedPointSize && value[0] is 0x02 or 0x03)
+        {
+            return Decompress(curve, value);
+        }
+
+        return default;
     }
 
     private static ReadOnlySpan<byte> Decompress(EcCurve curve, ReadOnlySpan<byte> point)

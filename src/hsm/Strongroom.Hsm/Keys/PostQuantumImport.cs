@@ -8,9 +8,17 @@ internal static class PostQuantumImport
     public static Outcome<PostQuantumParameterSet> FindSet(KeyType type, ReadOnlySpan<RawAttribute> template)
     {
         var number = template.FindLength(AttributeType.ParameterSet);
-        return !number.IsOk ? number.Cause
-            : PostQuantumKey.FindSet(type, (ulong)number.Value) is { } set ? set
-            : KeyRefusals.ParameterSetUnknown.On(AttributeType.ParameterSet);
+        if (!number.IsOk)
+        {
+            return number.Cause;
+        }
+
+        if (PostQuantumKey.FindSet(type, (ulong)number.Value) is { } set)
+        {
+            return set;
+        }
+
+        return KeyRefusals.ParameterSetUnknown.On(AttributeType.ParameterSet);
     }
 
     public static Outcome<KeyMaterial> FromTemplate(ObjectClass objectClass, KeyType type, ReadOnlySpan<RawAttribute> template)
@@ -45,9 +53,17 @@ internal static class PostQuantumImport
             return KeyRefusals.ComponentInvalid.On(AttributeType.Value);
         }
 
-        return Private(set.Value, seed, value) is { } key ? key
-            : hasSeed ? KeyRefusals.Inconsistent.On(AttributeType.Seed)
-            : KeyRefusals.ComponentInvalid.On(AttributeType.Value);
+        if (Private(set.Value, seed, value) is { } key)
+        {
+            return key;
+        }
+
+        if (hasSeed)
+        {
+            return KeyRefusals.Inconsistent.On(AttributeType.Seed);
+        }
+
+        return KeyRefusals.ComponentInvalid.On(AttributeType.Value);
     }
 
     /// <summary>Creates a private key from its seed, its expanded form, or both.</summary>

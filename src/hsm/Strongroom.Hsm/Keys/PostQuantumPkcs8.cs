@@ -6,10 +6,10 @@ namespace Strongroom.Hsm.Keys;
 // SubjectPublicKeyInfo. Secret bytes are always in locked memory.
 internal static class PostQuantumPkcs8
 {
-    private const byte Sequence = 0x30,
-        OctetString = 0x04,
-        BitString = 0x03,
-        SeedChoice = 0x80;
+    private const byte Sequence = 0x30;
+    private const byte OctetString = 0x04;
+    private const byte BitString = 0x03;
+    private const byte SeedChoice = 0x80;
     private static readonly Asn1Tag SeedTag = new(TagClass.ContextSpecific, 0);
     private static readonly byte[] Version = [0x02, 0x01, 0x00];
 

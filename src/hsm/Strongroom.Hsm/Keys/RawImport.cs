@@ -40,10 +40,20 @@ internal static class RawImport
     }
 
     /// <summary>Returns the 32 bytes of a point, which may be in a DER OCTET STRING. Empty if the value has another form.</summary>
-    public static ReadOnlySpan<byte> PointOf(ReadOnlySpan<byte> value) =>
-        value.Length == RawCurve.KeySize ? value
-        : value.Length == RawCurve.KeySize + 2 && value.SequenceEqual(EcPoint.ToOctetString(value[2..])) ? value[2..]
-        : default;
+    public static ReadOnlySpan<byte> PointOf(ReadOnlySpan<byte> value)
+    {
+        if (value.Length == RawCurve.KeySize)
+        {
+            return value;
+        }
+
+        if (value.Length == RawCurve.KeySize + 2 && value.SequenceEqual(EcPoint.ToOctetString(value[2..])))
+        {
+            return value[2..];
+        }
+
+        return default;
+    }
 
     private static Outcome<KeyMaterial> Public(RawCurve curve, ReadOnlySpan<byte> value)
     {

@@ -25,11 +25,20 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
     private string? VerifiesFor { get; init; }
 
     /// <summary>Returns the mechanism that computes the same, if <see cref="Mechanisms.FipsRules"/> can refuse it. All other algorithms are approved.</summary>
-    public Mechanisms.MechanismCall? MechanismOf(bool isDigest) =>
-        Name == "ED25519_PH_SHA_512" ? new(Pkcs11.Ckm.Eddsa, Bits: 1)
-        : VerifiesFor is not null ? new(Pkcs11.Ckm.RsaPkcsPss, Bits: FipsRules.AnySalt)
-        : isDigest && Name.StartsWith("ECDSA_", StringComparison.Ordinal) ? new(Pkcs11.Ckm.Ecdsa)
-        : null;
+    public Mechanisms.MechanismCall? MechanismOf(bool isDigest)
+    {
+        if (Name == "ED25519_PH_SHA_512")
+        {
+            return new(Pkcs11.Ckm.Eddsa, Bits: 1);
+        }
+
+        if (VerifiesFor is not null)
+        {
+            return new(Pkcs11.Ckm.RsaPkcsPss, Bits: FipsRules.AnySalt);
+        }
+
+        return isDigest && Name.StartsWith("ECDSA_", StringComparison.Ordinal) ? new(Pkcs11.Ckm.Ecdsa) : null;
+    }
 
     /// <summary>Returns the name from the table, or null if no algorithm has it.</summary>
     public static string? NameOf(string name) => Array.Find(All, algorithm => algorithm.Name == name)?.Name;
@@ -51,9 +60,17 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
             return Outcome.Ok;
         }
 
-        return use != Use.Verify ? Refusals.KmsAlgorithm
-            : System.Security.Cryptography.CryptographicOperations.FixedTimeEquals(made, mac) ? Outcome.Ok
-            : Mechanisms.MechanismRefusals.SignatureInvalid;
+        if (use != Use.Verify)
+        {
+            return Refusals.KmsAlgorithm;
+        }
+
+        if (System.Security.Cryptography.CryptographicOperations.FixedTimeEquals(made, mac))
+        {
+            return Outcome.Ok;
+        }
+
+        return Mechanisms.MechanismRefusals.SignatureInvalid;
     }
 
     private static Outcome Sign(
@@ -89,10 +106,17 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
             return Outcome.Ok;
         }
 
-        return use != Use.Verify ? Refusals.KmsAlgorithm
-            : (isEcdsa ? TryPlain(signature, plain) : signature.Length == plain.Length && signature.TryCopyTo(plain)) && evp.Verify(scheme, digest, plain)
-                ? Outcome.Ok
-            : Mechanisms.MechanismRefusals.SignatureInvalid;
+        if (use != Use.Verify)
+        {
+            return Refusals.KmsAlgorithm;
+        }
+
+        if ((isEcdsa ? TryPlain(signature, plain) : signature.Length == plain.Length && signature.TryCopyTo(plain)) && evp.Verify(scheme, digest, plain))
+        {
+            return Outcome.Ok;
+        }
+
+        return Mechanisms.MechanismRefusals.SignatureInvalid;
     }
 
     private static bool TryPlain(ReadOnlySpan<byte> der, Span<byte> plain)

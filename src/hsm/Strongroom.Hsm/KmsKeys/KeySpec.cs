@@ -7,11 +7,11 @@ namespace Strongroom.Hsm.KmsKeys;
 /// <param name="Fits">Whether imported key material is of this type.</param>
 internal sealed record KeySpec(KmsKeySpec Row, ObjectClass Class, KeyType Type, Predicate<KeyMaterial> Fits, Func<KeyMaterial> Generate)
 {
-    public const string EncryptDecrypt = KmsKeySpec.EncryptDecrypt,
-        SignVerify = KmsKeySpec.SignVerify,
-        GenerateVerifyMac = KmsKeySpec.GenerateVerifyMac,
-        KeyAgreement = KmsKeySpec.KeyAgreement,
-        EncapsulateDecapsulate = KmsKeySpec.EncapsulateDecapsulate;
+    public const string EncryptDecrypt = KmsKeySpec.EncryptDecrypt;
+    public const string SignVerify = KmsKeySpec.SignVerify;
+    public const string GenerateVerifyMac = KmsKeySpec.GenerateVerifyMac;
+    public const string KeyAgreement = KmsKeySpec.KeyAgreement;
+    public const string EncapsulateDecapsulate = KmsKeySpec.EncapsulateDecapsulate;
 
     private static readonly byte[] F4 = [1, 0, 1];
 

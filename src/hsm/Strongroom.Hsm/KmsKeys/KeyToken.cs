@@ -49,8 +49,8 @@ internal sealed record KeyToken(KmsKeyId Id, KeySpec Spec, string Usage, ReadOnl
         }
 
         ReadOnlySpan<byte> rest = encoded[1..];
-        string spec = Text(ref rest),
-            usage = Text(ref rest);
+        string spec = Text(ref rest);
+        string usage = Text(ref rest);
         return new KeyToken(
             id,
             KeySpec.Find(spec) ?? throw new FormatException($"This version does not know keys of the spec {spec}."),

@@ -13,8 +13,8 @@ internal sealed class KeyTokenKeys : IDisposable
 {
     private const byte Format = 1;
     private const int CheckSize = 16;
-    private const int NumberSize = sizeof(ulong),
-        EntrySize = NumberSize + ClusterKeys.KeyLength;
+    private const int NumberSize = sizeof(ulong);
+    private const int EntrySize = NumberSize + ClusterKeys.KeyLength;
 
     private readonly StoreClusterId _cluster;
     private readonly ITokenKeyFile _file;
@@ -29,7 +29,8 @@ internal sealed class KeyTokenKeys : IDisposable
     /// <exception cref="FormatException">This version does not know the format of the file.</exception>
     public KeyTokenKeys(StoreClusterId cluster, ITokenKeyFile file)
     {
-        (_cluster, _file) = (cluster, file);
+        _cluster = cluster;
+        _file = file;
         using SecretBuffer? kept = file.Read();
         _opened = new Opened(cluster);
         if (kept is not null)
@@ -169,7 +170,8 @@ internal sealed class KeyTokenKeys : IDisposable
         var opened = new Opened(_cluster);
         opened.Add(all.Span[..length]);
         _replaced?.Dispose();
-        (_replaced, _opened) = (_opened, opened);
+        _replaced = _opened;
+        _opened = opened;
     }
 
     /// <summary>Domain keys in locked memory, with the objects that encrypt with them.</summary>
@@ -178,7 +180,8 @@ internal sealed class KeyTokenKeys : IDisposable
         public Opened(StoreClusterId cluster)
         {
             Keys = new ClusterKeys(cluster);
-            (Tokens, Imports) = (new Sealer(Keys, "key token"), new Sealer(Keys, "key import"));
+            Tokens = new Sealer(Keys, "key token");
+            Imports = new Sealer(Keys, "key import");
         }
 
         public ClusterKeys Keys { get; }

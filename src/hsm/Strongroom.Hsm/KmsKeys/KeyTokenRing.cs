@@ -29,10 +29,17 @@ internal sealed class KeyTokenRing(ClusterView state, KeyTokenSecrets secrets, P
         EnrolledKmsServer? server = state.Kms.ServerWith(caller.Instance);
         caller.Server = server;
         Outcome permitted = Permissions.Check(server, Permission.UseKeyTokens);
-        return !permitted.IsOk ? permitted
-            : !secrets.Follow() ? Refusals.NotAKmsServer
-            : _held.CanSeal ? permitted
-            : Refusals.KmsKeysComing;
+        if (!permitted.IsOk)
+        {
+            return permitted;
+        }
+
+        if (!secrets.Follow())
+        {
+            return Refusals.NotAKmsServer;
+        }
+
+        return _held.CanSeal ? permitted : Refusals.KmsKeysComing;
     }
 
     /// <summary>

@@ -18,12 +18,12 @@ namespace Strongroom.Hsm.KmsKeys;
 /// </summary>
 internal sealed class TokenEpochs : IDisposable
 {
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5),
-        MinEpoch = TimeSpan.FromDays(1),
-        MaxEpoch = TimeSpan.FromDays(30),
-        UseNoted = TimeSpan.FromDays(1),
-        KeysArrive = TimeSpan.FromMinutes(10),
-        LateMessages = TimeSpan.FromDays(1);
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan MinEpoch = TimeSpan.FromDays(1);
+    private static readonly TimeSpan MaxEpoch = TimeSpan.FromDays(30);
+    private static readonly TimeSpan UseNoted = TimeSpan.FromDays(1);
+    private static readonly TimeSpan KeysArrive = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan LateMessages = TimeSpan.FromDays(1);
 
     // Start time for epochs whose key was in the store. It is long ago, so that the next epoch starts at once, because copies of the store
     // contain the key.
@@ -42,8 +42,8 @@ internal sealed class TokenEpochs : IDisposable
     private readonly Action<string> _notice;
 
     // _stepping allows one step at a time. _wake ends the wait for the next step.
-    private readonly SemaphoreSlim _stepping = new(1),
-        _wake = new(0, 1);
+    private readonly SemaphoreSlim _stepping = new(1);
+    private readonly SemaphoreSlim _wake = new(0, 1);
 
     public TokenEpochs(
         ClusterView state,
@@ -57,18 +57,16 @@ internal sealed class TokenEpochs : IDisposable
         Action<string> notice
     )
     {
-        (_state, _view, _committer, _secrets, _ring, _exchange, _journal, _clock, _passed, _notice) = (
-            state,
-            state.Kms,
-            committer,
-            secrets,
-            ring,
-            exchange,
-            journal,
-            clock,
-            passed,
-            notice
-        );
+        _state = state;
+        _view = state.Kms;
+        _committer = committer;
+        _secrets = secrets;
+        _ring = ring;
+        _exchange = exchange;
+        _journal = journal;
+        _clock = clock;
+        _passed = passed;
+        _notice = notice;
         _held = new HeldEpochs(_view, secrets.Epochs);
         _view.Changed = Wake;
     }
@@ -125,16 +123,26 @@ internal sealed class TokenEpochs : IDisposable
     public DateTimeOffset? DueOf(TokenEpoch epoch) => Next(epoch) is { Begun: { } over } ? Max(over, epoch.Used) + _state.Settings.KmsRetention : null;
 
     /// <summary>Returns the KMS servers or HSMs that prevent a due epoch from ending, or a new epoch from starting.</summary>
-    public IReadOnlyList<string> WaitsFor(TokenEpoch epoch) =>
-        epoch.Begun is null ? [.. _exchange.Lacking(epoch.Number)]
-        : Next(epoch) is null ? []
-        :
+    public IReadOnlyList<string> WaitsFor(TokenEpoch epoch)
+    {
+        if (epoch.Begun is null)
+        {
+            return [.. _exchange.Lacking(epoch.Number)];
+        }
+
+        if (Next(epoch) is null)
+        {
+            return [];
+        }
+
+        return
         [
             .. _view
                 .Servers.Values.Select(server => server.Name)
                 .Where(server => _view.Renewals.GetValueOrDefault(server) <= epoch.Number)
                 .Order(StringComparer.Ordinal),
         ];
+    }
 
     /// <summary>Returns for how long a server has held up the end of an old epoch; zero if it does not.</summary>
     public TimeSpan LagOf(string server) =>

@@ -36,17 +36,17 @@ internal static class KmsRecords
 
     public const string PathOfRotation = "kms/rotation";
 
-    private const int Format = 1,
-        FormatOfKeptEpochs = 2,
-        FormatOfRotatedServers = 2,
-        FormatOfOrderedEnds = 2;
-    private const string Secret = "kms/secret",
-        Servers = "kms/servers/",
-        Epochs = "kms/epochs/",
-        Ends = "kms/ends/",
-        Holders = "kms/holders/",
-        Renewals = "kms/renewals/",
-        Partners = "kms/partners/";
+    private const int Format = 1;
+    private const int FormatOfKeptEpochs = 2;
+    private const int FormatOfRotatedServers = 2;
+    private const int FormatOfOrderedEnds = 2;
+    private const string Secret = "kms/secret";
+    private const string Servers = "kms/servers/";
+    private const string Epochs = "kms/epochs/";
+    private const string Ends = "kms/ends/";
+    private const string Holders = "kms/holders/";
+    private const string Renewals = "kms/renewals/";
+    private const string Partners = "kms/partners/";
 
     public static string PathOfServer(string name) => Servers + name;
 
@@ -133,7 +133,8 @@ internal static class KmsRecords
         try
         {
             var reader = new CborReader(content, CborConformanceMode.Canonical);
-            (int? length, int format) = (reader.ReadStartArray(), reader.ReadInt32());
+            int? length = reader.ReadStartArray();
+            int format = reader.ReadInt32();
             bool isEpoch = path.StartsWith(Epochs, StringComparison.Ordinal);
             return (length, format) switch
             {

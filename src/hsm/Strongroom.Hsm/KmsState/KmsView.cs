@@ -5,8 +5,8 @@ namespace Strongroom.Hsm.KmsState;
 /// <summary>The cluster's records for its KMS, in memory. Changed only by the thread that applies commits, read by every thread.</summary>
 internal sealed class KmsView
 {
-    private ulong _sealing,
-        _newestInStore;
+    private ulong _sealing;
+    private ulong _newestInStore;
 
     private volatile Dictionary<InstanceKey, EnrolledKmsServer> _serversByKey = []; // replaced as a whole
     private volatile MetadataRotation _rotation = MetadataRotation.None;

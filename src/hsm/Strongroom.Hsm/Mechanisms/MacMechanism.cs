@@ -66,9 +66,17 @@ public abstract class MacMechanism : Mechanism
             return Outcome.Ok;
         }
 
-        return signature.Length != size ? MechanismRefusals.SignatureLength
-            : CryptographicOperations.FixedTimeEquals(code, signature) ? Outcome.Ok
-            : MechanismRefusals.SignatureInvalid;
+        if (signature.Length != size)
+        {
+            return MechanismRefusals.SignatureLength;
+        }
+
+        if (CryptographicOperations.FixedTimeEquals(code, signature))
+        {
+            return Outcome.Ok;
+        }
+
+        return MechanismRefusals.SignatureInvalid;
     }
 
     private int SizeOf(in MechanismCall call) => IsGeneral ? (int)call.Bits!.Value : FullSize;

@@ -92,9 +92,12 @@ public abstract class Mechanism : MechanismDescription
         }
 
         var judged = Check(use, call, key, mode);
-        return !judged.IsOk ? judged.Cause
-            : Multipart ? BeginChecked(use, call, key, mode)
-            : MechanismRefusals.NotInParts;
+        if (!judged.IsOk)
+        {
+            return judged.Cause;
+        }
+
+        return Multipart ? BeginChecked(use, call, key, mode) : MechanismRefusals.NotInParts;
     }
 
     /// <summary>Generates a secret key.</summary>
@@ -299,9 +302,18 @@ public abstract class Mechanism : MechanismDescription
         return wanted.IsOk && wanted.Value > natural ? KeyRefusals.LengthInvalid.On(AttributeType.ValueLen) : wanted;
     }
 
-    private Outcome CheckGeneration(in MechanismCall call, MechanismFlags flag, ClusterMode mode) =>
-        !Supports(flag) ? MechanismRefusals.NotForThisUse
-        : mode == ClusterMode.Fips && Approval != FipsApproval.Full ? MechanismRefusals.NotApproved
-        : ShapeFits(call) ? Outcome.Ok
-        : MechanismRefusals.ParameterShape;
+    private Outcome CheckGeneration(in MechanismCall call, MechanismFlags flag, ClusterMode mode)
+    {
+        if (!Supports(flag))
+        {
+            return MechanismRefusals.NotForThisUse;
+        }
+
+        if (mode == ClusterMode.Fips && Approval != FipsApproval.Full)
+        {
+            return MechanismRefusals.NotApproved;
+        }
+
+        return ShapeFits(call) ? Outcome.Ok : MechanismRefusals.ParameterShape;
+    }
 }

@@ -51,16 +51,20 @@ public abstract class MechanismDescription
     public virtual bool GeneratesTypeOfTemplate => false;
 
     /// <summary>Checks whether a key of this class, type and size can be used. This needs no open key.</summary>
-    public Outcome Accepts(Use use, ObjectClass objectClass, KeyType type, int bits) =>
-        !AcceptsKey(use, objectClass, type)
-            ? use switch
+    public Outcome Accepts(Use use, ObjectClass objectClass, KeyType type, int bits)
+    {
+        if (!AcceptsKey(use, objectClass, type))
+        {
+            return use switch
             {
                 Use.Wrap => MechanismRefusals.WrappingKeyType,
                 Use.Unwrap => MechanismRefusals.UnwrappingKeyType,
                 _ => MechanismRefusals.KeyType,
-            }
-        : SizesFor(use).Contains(bits) ? Outcome.Ok
-        : MechanismRefusals.KeySize;
+            };
+        }
+
+        return SizesFor(use).Contains(bits) ? Outcome.Ok : MechanismRefusals.KeySize;
+    }
 
     /// <summary>Whether a cluster in FIPS mode may use it for this operation.</summary>
     public virtual bool IsApproved(Use use) =>

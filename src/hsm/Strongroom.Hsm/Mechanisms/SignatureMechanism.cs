@@ -94,14 +94,18 @@ public abstract class SignatureMechanism : Mechanism
         if (key is EcKey && signature.Length < size && signature.Length >= 2 && signature.Length % 2 == 0)
         {
             // Leading zeros of r and s may be missing (PKCS#11 3.2, 6.3.1). Java sends such signatures.
-            var (whole, half) = (new byte[size], signature.Length / 2);
+            var whole = new byte[size];
+            var half = signature.Length / 2;
             signature[..half].CopyTo(whole.AsSpan((size / 2) - half));
             signature[half..].CopyTo(whole.AsSpan(size - half));
             signature = whole;
         }
 
-        return signature.Length != size ? MechanismRefusals.SignatureLength
-            : key.Evp.Verify(scheme, input, signature) ? Outcome.Ok
-            : MechanismRefusals.SignatureInvalid;
+        if (signature.Length != size)
+        {
+            return MechanismRefusals.SignatureLength;
+        }
+
+        return key.Evp.Verify(scheme, input, signature) ? Outcome.Ok : MechanismRefusals.SignatureInvalid;
     }
 }

@@ -5,9 +5,9 @@ namespace Strongroom.Hsm.Mechanisms;
 /// <summary>Recognises the hash function in the input of a signature, if the caller has computed the hash.</summary>
 internal static class SignedHashes
 {
-    private const int PssTrailer = 0xBC,
-        ShortestHash = 16,
-        PaddingFrom = 8;
+    private const int PssTrailer = 0xBC;
+    private const int ShortestHash = 16;
+    private const int PaddingFrom = 8;
 
     private static readonly DigestAlgorithm[] Approved =
     [
@@ -91,7 +91,8 @@ internal static class SignedHashes
     /// </summary>
     public static bool IsAsStrongAsCurve(ReadOnlySpan<byte> data, int keyBits)
     {
-        (int needed, int significant) = (Math.Min(keyBits, 512) / 8, data.TrimStart((byte)0).Length);
+        int needed = Math.Min(keyBits, 512) / 8;
+        int significant = data.TrimStart((byte)0).Length;
         return data.Length >= needed && (significant < ShortestHash || significant > needed - PaddingFrom);
     }
 
@@ -113,7 +114,8 @@ internal static class SignedHashes
             Digest.Compute(mask, seed, block);
 
             // The first byte is left out, because its leading bits are cleared.
-            (int from, int to) = (at == 0 ? 1 : 0, Math.Min(mask.Size, zeros - at));
+            int from = at == 0 ? 1 : 0;
+            int to = Math.Min(mask.Size, zeros - at);
             if (!block[from..to].SequenceEqual(message[(at + from)..(at + to)]))
             {
                 return false;

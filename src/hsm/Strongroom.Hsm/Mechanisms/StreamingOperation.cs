@@ -27,9 +27,17 @@ internal sealed class StreamingOperation(CipherStream cipher, bool encrypts, int
     {
         if (!cipher.TryFinish(output.Take(Block), out var written))
         {
-            return encrypts ? MechanismRefusals.DataLength
-                : _taken == 0 || _taken % (ulong)blockSize != 0 ? MechanismRefusals.EncryptedDataLength
-                : MechanismRefusals.DecryptionFailed;
+            if (encrypts)
+            {
+                return MechanismRefusals.DataLength;
+            }
+
+            if (_taken == 0 || _taken % (ulong)blockSize != 0)
+            {
+                return MechanismRefusals.EncryptedDataLength;
+            }
+
+            return MechanismRefusals.DecryptionFailed;
         }
 
         output.Advance(written);

@@ -41,7 +41,9 @@ internal static class EpochRecord
                 throw new FormatException($"{path} has a format that this version does not know.");
             }
 
-            (ulong epoch, string drawnBy, bool endsTickets) = (reader.ReadUInt64(), reader.ReadTextString(), reader.ReadBoolean());
+            ulong epoch = reader.ReadUInt64();
+            string drawnBy = reader.ReadTextString();
+            bool endsTickets = reader.ReadBoolean();
             var envelopes = new Dictionary<string, ReadOnlyMemory<byte>>(StringComparer.Ordinal);
             int count = (reader.ReadStartArray() ?? 0) / 2;
             for (int i = 0; i < Math.Min(count, MaxMembers); i++)

@@ -8,9 +8,9 @@ namespace Strongroom.Hsm.Membership;
 /// </summary>
 internal sealed class LastingKeys(ClusterKeys keys, MembershipView membership)
 {
-    public const string Handle = "handle",
-        Attempt = "attempt",
-        Replica = "replica";
+    public const string Handle = "handle";
+    public const string Attempt = "attempt";
+    public const string Replica = "replica";
 
     public const string SealingPurpose = "lasting";
     private const ulong FirstEpoch = 1;

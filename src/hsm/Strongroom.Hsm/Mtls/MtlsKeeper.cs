@@ -62,9 +62,17 @@ internal sealed class MtlsKeeper(ClusterView state, Committer committer)
                     view.Version(TrustAnchorRecord.PathOf(each));
                 }
 
-                return !state.Anchors.ContainsKey(reference) ? Proposal.Refuse<Outcome>(Refusals.AnchorUnknown)
-                    : state.IsMtlsEnforced && state.Anchors.Count == 1 ? Proposal.Refuse<Outcome>(Refusals.LastAnchor)
-                    : Proposal.Write(Outcome.Ok, Change.Delete(TrustAnchorRecord.PathOf(reference)));
+                if (!state.Anchors.ContainsKey(reference))
+                {
+                    return Proposal.Refuse<Outcome>(Refusals.AnchorUnknown);
+                }
+
+                if (state.IsMtlsEnforced && state.Anchors.Count == 1)
+                {
+                    return Proposal.Refuse<Outcome>(Refusals.LastAnchor);
+                }
+
+                return Proposal.Write(Outcome.Ok, Change.Delete(TrustAnchorRecord.PathOf(reference)));
             },
             cancel
         );

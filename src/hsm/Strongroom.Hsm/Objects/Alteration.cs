@@ -6,10 +6,20 @@ namespace Strongroom.Hsm.Objects;
 internal static class Alteration
 {
     /// <summary>C_SetAttributeValue by the owner of the object. The owner may set CKA_TRUSTED to false, but not to true (PKCS#11 3.2, 4.8).</summary>
-    public static Outcome<HsmObject> Set(HsmObject item, Template template) =>
-        !item.Has(ObjectFlags.Modifiable) ? Refusals.NotModifiable
-        : item.Has(ObjectFlags.Trusted) && RefuseChangeOfTrusted(item, template) is { } refusal ? refusal
-        : Apply(item, template, change => change is not (Mutability.Never or Mutability.InCopy));
+    public static Outcome<HsmObject> Set(HsmObject item, Template template)
+    {
+        if (!item.Has(ObjectFlags.Modifiable))
+        {
+            return Refusals.NotModifiable;
+        }
+
+        if (item.Has(ObjectFlags.Trusted) && RefuseChangeOfTrusted(item, template) is { } refusal)
+        {
+            return refusal;
+        }
+
+        return Apply(item, template, change => change is not (Mutability.Never or Mutability.InCopy));
+    }
 
     /// <summary>C_SetAttributeValue by an admin, who may only change CKA_TRUSTED. The owner can't prevent that an admin clears it.</summary>
     public static Outcome<HsmObject> SetByAdmin(HsmObject item, Template template) =>

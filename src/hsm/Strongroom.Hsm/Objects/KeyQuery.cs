@@ -13,7 +13,11 @@ internal sealed class KeyQuery
 
     private readonly List<Step> _steps;
 
-    private KeyQuery(List<Step> steps, Template necessary) => (_steps, Necessary) = (steps, necessary);
+    private KeyQuery(List<Step> steps, Template necessary)
+    {
+        _steps = steps;
+        Necessary = necessary;
+    }
 
     /// <summary>Label, id and class that every match must have. An index uses them to find candidates.</summary>
     public Template Necessary { get; }

@@ -30,7 +30,8 @@ internal static class ObjectRecord
     /// </summary>
     public static Change Prepare(HsmObject item)
     {
-        (string path, byte[] content) = (PathOf(item.Handle), Write(item));
+        string path = PathOf(item.Handle);
+        byte[] content = Write(item);
         return Change.Put(path, content) with { Prepared = Read(path, 0, content) };
     }
 

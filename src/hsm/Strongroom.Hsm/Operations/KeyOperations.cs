@@ -319,10 +319,20 @@ internal sealed class KeyOperations(
 
     // Checks whether an operation may continue. It may only continue under the login that started it, and only if the caller may still use
     // the key. So withdrawing a share ends the operation, but destroying the key does not.
-    private Outcome MayGoOn(OpenOperation operation, CallingInstance caller) =>
-        operation.Login is not null && !Equals(logins.Current(caller), operation.Login) ? Refusals.LoginEnded
-        : operation.Key is null ? Outcome.Ok
-        : ring.GoOn(operation.Key, operation.Use, caller, operation.Mechanism.Number);
+    private Outcome MayGoOn(OpenOperation operation, CallingInstance caller)
+    {
+        if (operation.Login is not null && !Equals(logins.Current(caller), operation.Login))
+        {
+            return Refusals.LoginEnded;
+        }
+
+        if (operation.Key is null)
+        {
+            return Outcome.Ok;
+        }
+
+        return ring.GoOn(operation.Key, operation.Use, caller, operation.Mechanism.Number);
+    }
 
     private static bool IsCipher(Use use) => use is Use.Encrypt or Use.Decrypt;
 

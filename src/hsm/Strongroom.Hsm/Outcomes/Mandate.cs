@@ -15,8 +15,12 @@ public sealed class Mandate
     /// <param name="refuse">Returns why the permission is not valid in a state of the cluster, or null if it is valid.</param>
     /// <param name="end">Receives the result of the change; may be null.</param>
     /// <param name="use">Returns the changes that use the permission up; may be null.</param>
-    internal Mandate(Func<ISealedView, Cause?> refuse, Action<Cause?>? end = null, Func<ISealedView, Change[]>? use = null) =>
-        (_refuse, _end, _use) = (refuse, end, use);
+    internal Mandate(Func<ISealedView, Cause?> refuse, Action<Cause?>? end = null, Func<ISealedView, Change[]>? use = null)
+    {
+        _refuse = refuse;
+        _end = end;
+        _use = use;
+    }
 
     /// <summary>Returns the changes that must be committed together with the permitted change.</summary>
     internal Change[] UseUp(ISealedView view) => _use?.Invoke(view) ?? [];

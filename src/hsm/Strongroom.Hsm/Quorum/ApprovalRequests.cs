@@ -14,11 +14,11 @@ namespace Strongroom.Hsm.Quorum;
 /// </summary>
 public sealed class ApprovalRequests
 {
-    private const int MaxWaiting = 32,
-        ReservedForShortActs = 8,
-        MaxStored = 512,
-        MaxActs = 32,
-        MaxSigners = 16;
+    private const int MaxWaiting = 32;
+    private const int ReservedForShortActs = 8;
+    private const int MaxStored = 512;
+    private const int MaxActs = 32;
+    private const int MaxSigners = 16;
 
     private const long Day = 24 * 3600;
 
@@ -44,8 +44,14 @@ public sealed class ApprovalRequests
     private readonly ApprovalEvents _events;
     private readonly Clock _clock;
 
-    internal ApprovalRequests(string cluster, ClusterView state, Committer committer, Journal journal, Clock clock) =>
-        (_cluster, _state, _committer, _events, _clock) = (cluster, state, committer, new(journal, state.Users), clock);
+    internal ApprovalRequests(string cluster, ClusterView state, Committer committer, Journal journal, Clock clock)
+    {
+        _cluster = cluster;
+        _state = state;
+        _committer = committer;
+        _events = new(journal, state.Users);
+        _clock = clock;
+    }
 
     private long Now => _clock.Wall.ToUnixTimeSeconds();
 
@@ -351,11 +357,27 @@ public sealed class ApprovalRequests
             _state.Membership.WrittenForm < ModuleRecord.Form || (wanted.Service == QuorumService.Quorum && !_state.Membership.CanAllRead(FormRecord.OnDemand));
         // Without a quorum, any admin's password approves a job.
         bool needsKeys = _state.Quorum.Of(wanted.Service) > 1 || !wanted.Text.StartsWith(ApprovalActs.JobBeginning, StringComparison.Ordinal);
-        return isTooOld ? Proposal.Refuse<Outcome<RequestInfo>>(TooOld)
-            : Find(wanted.Text, wanted.Service) is { } known ? Proposal.Refuse<Outcome<RequestInfo>>(known)
-            : needsKeys && Quorum.Approvers.AmongAdmins(_state.Users, view) < _state.Quorum.Of(wanted.Service) ? Proposal.Refuse<Outcome<RequestInfo>>(NoKeys)
-            : Waiting.Count() >= MaxWaiting || Stored.Count() - expired.Length >= MaxStored ? Proposal.Refuse<Outcome<RequestInfo>>(TooMany)
-            : Proposal.Write<Outcome<RequestInfo>>(Describe(request), [request.Put(), newest, .. expired]);
+        if (isTooOld)
+        {
+            return Proposal.Refuse<Outcome<RequestInfo>>(TooOld);
+        }
+
+        if (Find(wanted.Text, wanted.Service) is { } known)
+        {
+            return Proposal.Refuse<Outcome<RequestInfo>>(known);
+        }
+
+        if (needsKeys && Quorum.Approvers.AmongAdmins(_state.Users, view) < _state.Quorum.Of(wanted.Service))
+        {
+            return Proposal.Refuse<Outcome<RequestInfo>>(NoKeys);
+        }
+
+        if (Waiting.Count() >= MaxWaiting || Stored.Count() - expired.Length >= MaxStored)
+        {
+            return Proposal.Refuse<Outcome<RequestInfo>>(TooMany);
+        }
+
+        return Proposal.Write<Outcome<RequestInfo>>(Describe(request), [request.Put(), newest, .. expired]);
     }
 
     // Returns the request as it is now. The change then depends on it, on its approvers and on the quorum.

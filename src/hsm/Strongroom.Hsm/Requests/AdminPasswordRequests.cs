@@ -16,8 +16,14 @@ public sealed class AdminPasswordRequests
     private readonly Committer _committer;
     private readonly Journal _journal;
 
-    internal AdminPasswordRequests(AdminCredentials credentials, ApprovalRequests requests, UserTable users, Committer committer, Journal journal) =>
-        (_credentials, _requests, _users, _committer, _journal) = (credentials, requests, users, committer, journal);
+    internal AdminPasswordRequests(AdminCredentials credentials, ApprovalRequests requests, UserTable users, Committer committer, Journal journal)
+    {
+        _credentials = credentials;
+        _requests = requests;
+        _users = users;
+        _committer = committer;
+        _journal = journal;
+    }
 
     /// <summary>
     /// Checks passwords, and permits nothing. Admins with a second factor are skipped, because nobody may test their passwords without that factor.

@@ -28,7 +28,8 @@ public sealed class AuditRequests
     internal AuditRequests(string cluster, ClusterMode mode, ClusterView state, AuditLog? log, Journal journal, Logins logins, Tickets tickets)
     {
         _mode = mode;
-        (_cluster, _state) = (cluster, state);
+        _cluster = cluster;
+        _state = state;
         _objects = state.Objects;
         _log = log;
         _journal = journal;
@@ -90,9 +91,12 @@ public sealed class AuditRequests
     public Outcome<AuditPart> Read(CallingInstance caller, uint segment, bool compressed, long offset)
     {
         Outcome permitted = MayRead(caller);
-        return !permitted.IsOk ? permitted.Cause
-            : _log!.Read(segment, compressed, offset) is { } part ? part
-            : Refusals.AuditSegmentGone;
+        if (!permitted.IsOk)
+        {
+            return permitted.Cause;
+        }
+
+        return _log!.Read(segment, compressed, offset) is { } part ? part : Refusals.AuditSegmentGone;
     }
 
     /// <summary>Decides whether the servers may answer a question about the logs that this HSM does not have. For admins and auditors.</summary>

@@ -26,8 +26,14 @@ public sealed class DevelopmentRequests
     // By user: a MAC of the password and the hash that matched last. Verifying a hash would take longer than the rest of a reset.
     private readonly ConcurrentDictionary<string, byte[]> _matched = new();
 
-    internal DevelopmentRequests(string cluster, ClusterView state, Committer committer, Accounts accounts, Journal journal) =>
-        (_isDevelopment, _state, _committer, _accounts, _journal) = (DevelopmentCluster.HasId(cluster), state, committer, accounts, journal);
+    internal DevelopmentRequests(string cluster, ClusterView state, Committer committer, Accounts accounts, Journal journal)
+    {
+        _isDevelopment = DevelopmentCluster.HasId(cluster);
+        _state = state;
+        _committer = committer;
+        _accounts = accounts;
+        _journal = journal;
+    }
 
     /// <summary>C_InitToken. It does not check the present PIN, because tests expect a token that has none yet.</summary>
     public ValueTask<Outcome> InitTokenAsync(CallingInstance caller, ReadOnlyMemory<byte> pin, ReadOnlyMemory<byte> label, CancellationToken cancel) =>

@@ -15,7 +15,12 @@ public sealed class JobRequests
     private readonly Committer _committer;
     private readonly JobRules _rules;
 
-    internal JobRequests(ClusterView state, Committer committer, JobRules rules) => (_state, _committer, _rules) = (state, committer, rules);
+    internal JobRequests(ClusterView state, Committer committer, JobRules rules)
+    {
+        _state = state;
+        _committer = committer;
+        _rules = rules;
+    }
 
     /// <summary>Returns the arguments of an approved job, and a permission that ends when the job is cancelled.</summary>
     /// <param name="content">The job's record as the caller knows it.</param>

@@ -36,7 +36,12 @@ public sealed class KeyPartnerRequests
         ClusterMode mode
     )
     {
-        (_state, _committer, _journal, _logins, _secrets, _ring) = (state, committer, journal, logins, tokenSecrets, tokenRing);
+        _state = state;
+        _committer = committer;
+        _journal = journal;
+        _logins = logins;
+        _secrets = tokenSecrets;
+        _ring = tokenRing;
         _isDevelopment = Files.DevelopmentCluster.HasId(options.Cluster);
         _enrolments = new Enrolments(gate, _journal);
         var clock = new Clock(options.Clock, options.BootClock);
@@ -56,10 +61,17 @@ public sealed class KeyPartnerRequests
     public Outcome<(ReadOnlyMemory<byte> Address, DateTimeOffset Until)> MakeAddress(CallingInstance caller)
     {
         Outcome permitted = MayList(caller);
-        return !permitted.IsOk ? permitted.Cause
-            : _isDevelopment ? Refusals.KeyPartnerInDevelopment
-            : !_secrets.Epochs.Has(_state.Kms.SealingEpoch) ? Refusals.KmsKeysComing
-            : _post.MakeAddress();
+        if (!permitted.IsOk)
+        {
+            return permitted.Cause;
+        }
+
+        if (_isDevelopment)
+        {
+            return Refusals.KeyPartnerInDevelopment;
+        }
+
+        return !_secrets.Epochs.Has(_state.Kms.SealingEpoch) ? Refusals.KmsKeysComing : _post.MakeAddress();
     }
 
     /// <summary>Allows the exchange of keys with a cluster. For admins.</summary>
@@ -147,11 +159,27 @@ public sealed class KeyPartnerRequests
             {
                 string path = KmsRecords.PathOfPartner(partner.Name);
                 view.Version(path);
-                return _state.Membership.WrittenForm < KmsRecords.FormOfPartners ? Proposal.Refuse<Outcome>(Refusals.KeyPartnersTooNew)
-                    : _post.Find(partner.Key) is { } known ? Proposal.Refuse(known.Name == partner.Name ? Outcome.Ok : Refusals.KeyPartnerThere)
-                    : _state.Kms.Partners.ContainsKey(partner.Name) ? Proposal.Refuse<Outcome>(Refusals.KeyPartnerThere)
-                    : _state.Kms.Partners.Count >= MaxPartners ? Proposal.Refuse<Outcome>(Refusals.TooManyKeyPartners)
-                    : Proposal.Write(Outcome.Ok, Change.Put(path, KmsRecords.Write(partner)));
+                if (_state.Membership.WrittenForm < KmsRecords.FormOfPartners)
+                {
+                    return Proposal.Refuse<Outcome>(Refusals.KeyPartnersTooNew);
+                }
+
+                if (_post.Find(partner.Key) is { } known)
+                {
+                    return Proposal.Refuse(known.Name == partner.Name ? Outcome.Ok : Refusals.KeyPartnerThere);
+                }
+
+                if (_state.Kms.Partners.ContainsKey(partner.Name))
+                {
+                    return Proposal.Refuse<Outcome>(Refusals.KeyPartnerThere);
+                }
+
+                if (_state.Kms.Partners.Count >= MaxPartners)
+                {
+                    return Proposal.Refuse<Outcome>(Refusals.TooManyKeyPartners);
+                }
+
+                return Proposal.Write(Outcome.Ok, Change.Put(path, KmsRecords.Write(partner)));
             },
             cancel
         );

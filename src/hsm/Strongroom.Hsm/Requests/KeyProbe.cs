@@ -6,7 +6,11 @@ public sealed class KeyProbe
     private readonly AuditRequests _audit;
     private readonly TimeProvider _clock;
 
-    internal KeyProbe(AuditRequests audit, TimeProvider clock) => (_audit, _clock) = (audit, clock);
+    internal KeyProbe(AuditRequests audit, TimeProvider clock)
+    {
+        _audit = audit;
+        _clock = clock;
+    }
 
     public DateTimeOffset Now => _clock.GetUtcNow();
 

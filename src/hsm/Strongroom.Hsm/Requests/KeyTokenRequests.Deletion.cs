@@ -10,8 +10,8 @@ namespace Strongroom.Hsm.Requests;
 // Scheduling and cancelling the deletion of KMS keys.
 public sealed partial class KeyTokenRequests
 {
-    private const int MinWait = 7,
-        MaxWait = 30;
+    private const int MinWait = 7;
+    private const int MaxWait = 30;
 
     /// <summary>
     /// Schedules or cancels the deletion of a key. While it is scheduled, the key's tokens are refused; after the given days they are
@@ -76,8 +76,16 @@ public sealed partial class KeyTokenRequests
         }
 
         var deletion = new ScheduledDeletion(key.ToString(), _ring.EndIn(TimeSpan.FromDays(days)), version ?? known?.Version ?? 0, IsCancelled: days == 0);
-        return _state.Membership.WrittenForm >= KmsRecords.FormOfOrderedEnds ? Proposal.Write(Outcome.Ok, Change.Put(path, KmsRecords.Write(deletion)))
-            : isEnding == days > 0 ? Proposal.Refuse(Outcome.Ok)
-            : Proposal.Write(Outcome.Ok, days == 0 ? Change.Delete(path) : Change.Put(path, KmsRecords.WriteUnordered(deletion)));
+        if (_state.Membership.WrittenForm >= KmsRecords.FormOfOrderedEnds)
+        {
+            return Proposal.Write(Outcome.Ok, Change.Put(path, KmsRecords.Write(deletion)));
+        }
+
+        if (isEnding == days > 0)
+        {
+            return Proposal.Refuse(Outcome.Ok);
+        }
+
+        return Proposal.Write(Outcome.Ok, days == 0 ? Change.Delete(path) : Change.Put(path, KmsRecords.WriteUnordered(deletion)));
     }
 }

@@ -26,8 +26,8 @@ public sealed partial class KeyTokenRequests
 {
     private const int MaxRandomBytes = 1024;
 
-    private static readonly TokenUse Sealing = new(AuditOperation.SealData, Mechanisms.Use.Encrypt, KeyAlgorithm.Symmetric),
-        Opening = new(AuditOperation.OpenData, Mechanisms.Use.Decrypt, KeyAlgorithm.Symmetric);
+    private static readonly TokenUse Sealing = new(AuditOperation.SealData, Mechanisms.Use.Encrypt, KeyAlgorithm.Symmetric);
+    private static readonly TokenUse Opening = new(AuditOperation.OpenData, Mechanisms.Use.Decrypt, KeyAlgorithm.Symmetric);
 
     private readonly ClusterView _state;
     private readonly Committer _committer;
@@ -53,7 +53,10 @@ public sealed partial class KeyTokenRequests
         ClusterMode mode
     )
     {
-        (_state, _committer, _journal, _secrets) = (state, committer, journal, tokenSecrets);
+        _state = state;
+        _committer = committer;
+        _journal = journal;
+        _secrets = tokenSecrets;
         _counters = counters;
         _clock = new Clock(options.Clock, options.BootClock);
         _cluster = keys.Cluster;
@@ -318,10 +321,15 @@ public sealed partial class KeyTokenRequests
 
     private static bool IsSymmetric(KeyToken key) => key.Key is SecretKey;
 
-    private static Outcome<SecretBuffer> Opened(KeyToken key, ReadOnlyMemory<byte> context, ReadOnlyMemory<byte> ciphertext) =>
-        !IsSymmetric(key) ? Refusals.KmsAlgorithm
-        : KmsCiphertext.Open(key, context.Span, ciphertext.Span) is { } data ? data
-        : Refusals.KmsCiphertext;
+    private static Outcome<SecretBuffer> Opened(KeyToken key, ReadOnlyMemory<byte> context, ReadOnlyMemory<byte> ciphertext)
+    {
+        if (!IsSymmetric(key))
+        {
+            return Refusals.KmsAlgorithm;
+        }
+
+        return KmsCiphertext.Open(key, context.Span, ciphertext.Span) is { } data ? data : Refusals.KmsCiphertext;
+    }
 
     // Uses the key of a token, and counts and logs the result.
     private Outcome<T> With<T>(CallingInstance caller, TokenUse use, KmsCall call, ReadOnlyMemory<byte> token, string? usage, Func<KeyToken, Outcome<T>> work)

@@ -38,8 +38,14 @@ public sealed class KmsRotationRequests
         PassedTime passed
     )
     {
-        (_state, _committer, _logins, _journal) = (state, committer, logins, journal);
-        (_enrolments, _ring, _epochs, _passed) = (new Enrolments(gate, journal), ring, epochs, passed);
+        _state = state;
+        _committer = committer;
+        _logins = logins;
+        _journal = journal;
+        _enrolments = new Enrolments(gate, journal);
+        _ring = ring;
+        _epochs = epochs;
+        _passed = passed;
     }
 
     /// <summary>The state of the rotation, for this HSM itself.</summary>
@@ -104,9 +110,17 @@ public sealed class KmsRotationRequests
 
         // The rotation is read before the epoch, so that the epoch is never the older one.
         ulong known = Current.Reached;
-        return !done.IsOk ? done.Cause
-            : caller.Server is not { } server ? Refusals.NotAKmsServer
-            : new RotationOrders(_state.Kms.MetadataEpoch, known, _state.Kms.Epochs.Keys.DefaultIfEmpty().Min(), server.NextKey, IsDue(server));
+        if (!done.IsOk)
+        {
+            return done.Cause;
+        }
+
+        if (caller.Server is not { } server)
+        {
+            return Refusals.NotAKmsServer;
+        }
+
+        return new RotationOrders(_state.Kms.MetadataEpoch, known, _state.Kms.Epochs.Keys.DefaultIfEmpty().Min(), server.NextKey, IsDue(server));
     }
 
     /// <summary>Confirms the caller's own key as the server's only identity. Enrols another key as its next identity, if one is due.</summary>

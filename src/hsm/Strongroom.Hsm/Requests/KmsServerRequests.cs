@@ -36,18 +36,18 @@ public sealed class KmsServerRequests
         KeyTokenSecrets tokenSecrets,
         TokenEpochs tokenEpochs,
         KeyTokenRequests tokens
-    ) =>
-        (_state, _committer, _logins, _journal, _words, _tokens, _enrolments, _secrets, _epochs) = (
-            state,
-            committer,
-            logins,
-            journal,
-            adminCredentials,
-            tokens,
-            new Enrolments(gate, journal),
-            tokenSecrets,
-            tokenEpochs
-        );
+    )
+    {
+        _state = state;
+        _committer = committer;
+        _logins = logins;
+        _journal = journal;
+        _words = adminCredentials;
+        _tokens = tokens;
+        _enrolments = new Enrolments(gate, journal);
+        _secrets = tokenSecrets;
+        _epochs = tokenEpochs;
+    }
 
     /// <summary>Returns the enrolled servers by name. For admins.</summary>
     public Outcome<IReadOnlyList<EnrolledKmsServer>> List(CallingInstance caller)
@@ -163,16 +163,24 @@ public sealed class KmsServerRequests
                 view.Version(KmsRecords.PathOfRotation);
                 view.Version(KmsRecords.PathOfEpoch(_state.Kms.NewestEpoch + 1));
                 MetadataRotation rotation = _state.Kms.Rotation with { Wanted = _state.Kms.NewestEpoch + 1 };
-                return view.Version(KmsRecords.PathOfServer(name)) is null ? Proposal.Refuse<Outcome>(Refusals.KmsServerUnknown)
-                    : replacesKey && _state.Membership.WrittenForm < KmsRecords.FormOfRotation ? Proposal.Refuse<Outcome>(Refusals.KmsRotationTooNew)
-                    : Proposal.Write(
-                        Outcome.Ok,
-                        [
-                            Change.Delete(KmsRecords.PathOfServer(name)),
-                            .. view.Version(KmsRecords.PathOfRenewal(name)) is null ? [] : (Change[])[Change.Delete(KmsRecords.PathOfRenewal(name))],
-                            .. replacesKey ? (Change[])[Change.Put(KmsRecords.PathOfRotation, KmsRecords.Write(rotation))] : [],
-                        ]
-                    );
+                if (view.Version(KmsRecords.PathOfServer(name)) is null)
+                {
+                    return Proposal.Refuse<Outcome>(Refusals.KmsServerUnknown);
+                }
+
+                if (replacesKey && _state.Membership.WrittenForm < KmsRecords.FormOfRotation)
+                {
+                    return Proposal.Refuse<Outcome>(Refusals.KmsRotationTooNew);
+                }
+
+                return Proposal.Write(
+                    Outcome.Ok,
+                    [
+                        Change.Delete(KmsRecords.PathOfServer(name)),
+                        .. view.Version(KmsRecords.PathOfRenewal(name)) is null ? [] : (Change[])[Change.Delete(KmsRecords.PathOfRenewal(name))],
+                        .. replacesKey ? (Change[])[Change.Put(KmsRecords.PathOfRotation, KmsRecords.Write(rotation))] : [],
+                    ]
+                );
             },
             cancel
         );
@@ -188,12 +196,27 @@ public sealed class KmsServerRequests
                     Change.Put(KmsRecords.PathOfServer(server.Name), KmsRecords.Write(server)),
                     .. _secrets.Draw(withEpoch: _state.Membership.WrittenForm < KmsRecords.FormOfKeptEpochs),
                 ];
-                return _state.Membership.WrittenForm < KmsRecords.Form ? Proposal.Refuse<Outcome>(Refusals.KmsHsmsTooOld)
-                    : _state.Kms.ServerWith(server.Key)?.Name == server.Name ? Proposal.Refuse(Outcome.Ok)
-                    : _state.Kms.Servers.ContainsKey(server.Name) || _state.Kms.ServerWith(server.Key) is not null
-                        ? Proposal.Refuse<Outcome>(Refusals.KmsServerThere)
-                    : _state.Kms.Servers.Count >= MaxServers ? Proposal.Refuse<Outcome>(Refusals.TooManyKmsServers)
-                    : Proposal.Write(Outcome.Ok, changes);
+                if (_state.Membership.WrittenForm < KmsRecords.Form)
+                {
+                    return Proposal.Refuse<Outcome>(Refusals.KmsHsmsTooOld);
+                }
+
+                if (_state.Kms.ServerWith(server.Key)?.Name == server.Name)
+                {
+                    return Proposal.Refuse(Outcome.Ok);
+                }
+
+                if (_state.Kms.Servers.ContainsKey(server.Name) || _state.Kms.ServerWith(server.Key) is not null)
+                {
+                    return Proposal.Refuse<Outcome>(Refusals.KmsServerThere);
+                }
+
+                if (_state.Kms.Servers.Count >= MaxServers)
+                {
+                    return Proposal.Refuse<Outcome>(Refusals.TooManyKmsServers);
+                }
+
+                return Proposal.Write(Outcome.Ok, changes);
             },
             cancel
         );

@@ -155,10 +155,17 @@ public sealed partial class MembershipRequests
             view.Version(KmsRecords.PathOfHolder(member.Hsm));
         }
 
-        return !_membership.Members.ContainsKey(hsm) ? Refusals.HsmUnknown
-            : !_membership.Members.ContainsKey(_options.Hsm) || !Staying(hsm).Any() ? Refusals.LastHsm
-            : !Staying(hsm).Any(HasTokenKeys) ? Refusals.LastHolder
-            : null;
+        if (!_membership.Members.ContainsKey(hsm))
+        {
+            return Refusals.HsmUnknown;
+        }
+
+        if (!_membership.Members.ContainsKey(_options.Hsm) || !Staying(hsm).Any())
+        {
+            return Refusals.LastHsm;
+        }
+
+        return !Staying(hsm).Any(HasTokenKeys) ? Refusals.LastHolder : null;
     }
 
     // Returns the members that have the cluster's keys after this one is removed. An HSM that agrees to the removal of another one stays

@@ -126,10 +126,17 @@ public sealed partial class MembershipRequests
                 : Refusals.HsmIdTaken;
         }
 
-        return _membership.Members.Values.Any(other => other.IdentityKey.Span.SequenceEqual(wanted.IdentityKey.Span)) ? Refusals.HsmIdTaken
-            : _membership.Members.Count >= ClusterLimits.MaxHsms ? Refusals.TooManyHsms
-            : wanted.RecordForm < _membership.WrittenForm ? Refusals.HsmTooOld
-            : null;
+        if (_membership.Members.Values.Any(other => other.IdentityKey.Span.SequenceEqual(wanted.IdentityKey.Span)))
+        {
+            return Refusals.HsmIdTaken;
+        }
+
+        if (_membership.Members.Count >= ClusterLimits.MaxHsms)
+        {
+            return Refusals.TooManyHsms;
+        }
+
+        return wanted.RecordForm < _membership.WrittenForm ? Refusals.HsmTooOld : null;
     }
 
     // Reads the latest state before the decision. A refusal writes nothing, so the store would not notice that it is based on outdated

@@ -30,7 +30,16 @@ public sealed class NewAdminRequests
         Accounts accounts,
         QuorumGate gate,
         Journal journal
-    ) => (_options, _keys, _users, _committer, _accounts, _gate, _journal) = (options, keys, state.Users, committer, accounts, gate, journal);
+    )
+    {
+        _options = options;
+        _keys = keys;
+        _users = state.Users;
+        _committer = committer;
+        _accounts = accounts;
+        _gate = gate;
+        _journal = journal;
+    }
 
     /// <summary>Encrypts a newcomer's password and key for <see cref="CreateAsync"/>. It needs no login, and stores nothing.</summary>
     /// <param name="signature">By the key, over <see cref="ApprovalActs.DigestOfNewAdmin"/>.</param>

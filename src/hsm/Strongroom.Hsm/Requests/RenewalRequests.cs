@@ -18,8 +18,13 @@ public sealed class RenewalRequests
     private readonly MtlsKeeper _mtls;
     private readonly Journal _journal;
 
-    internal RenewalRequests(string cluster, AdminCredentials credentials, MtlsKeeper mtls, Journal journal) =>
-        (_cluster, _credentials, _mtls, _journal) = (cluster, credentials, mtls, journal);
+    internal RenewalRequests(string cluster, AdminCredentials credentials, MtlsKeeper mtls, Journal journal)
+    {
+        _cluster = cluster;
+        _credentials = credentials;
+        _mtls = mtls;
+        _journal = journal;
+    }
 
     /// <summary>Replaces the cluster's certificate.</summary>
     /// <param name="certificates">The new certificate and its CA in PEM. The admins approve this text.</param>

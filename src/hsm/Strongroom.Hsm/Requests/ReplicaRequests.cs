@@ -41,8 +41,14 @@ public sealed class ReplicaRequests
         Accounts accounts
     )
     {
-        (_events, _accounts) = (events, accounts);
-        (_state, _keys, _sealedKeys, _committer, _gate, _journal) = (state, keys, sealedKeys, committer, gate, journal);
+        _events = events;
+        _accounts = accounts;
+        _state = state;
+        _keys = keys;
+        _sealedKeys = sealedKeys;
+        _committer = committer;
+        _gate = gate;
+        _journal = journal;
         _names = new(state.Users, keys);
         _history = new(state.Objects, () => state.Settings);
     }

@@ -12,15 +12,34 @@ public sealed class RightsRequests
     private readonly KeyTokenRing _ring;
     private readonly ApprovalRequests _requests;
 
-    internal RightsRequests(ClusterView state, KeyTokenRing ring, ApprovalRequests requests) => (_state, _ring, _requests) = (state, ring, requests);
+    internal RightsRequests(ClusterView state, KeyTokenRing ring, ApprovalRequests requests)
+    {
+        _state = state;
+        _ring = ring;
+        _requests = requests;
+    }
 
     /// <summary>Permits a KMS server to give out a right once, or opens a request for it.</summary>
     /// <param name="act">Describes the right. Empty only asks for the setting.</param>
     /// <returns>Whether the setting is on.</returns>
-    public async ValueTask<Outcome<bool>> PermitAsync(CallingInstance caller, string act, CancellationToken cancel) =>
-        _ring.Admit(caller) is { IsOk: false } refusal ? refusal.Cause
-        : !_state.Settings.ApproveRights || act is "" ? _state.Settings.ApproveRights
+    public async ValueTask<Outcome<bool>> PermitAsync(CallingInstance caller, string act, CancellationToken cancel)
+    {
+        if (_ring.Admit(caller) is { IsOk: false } refusal)
+        {
+            return refusal.Cause;
+        }
+
+        if (!_state.Settings.ApproveRights || act is "")
+        {
+            return _state.Settings.ApproveRights;
+        }
+
         // The prefix keeps a server from using up the approval of another kind of act.
-        : await _requests.TakeAsync($"in the KMS, {act.ReplaceLineEndings(" ")}", QuorumService.User, cancel) is { IsOk: false } waiting ? waiting.Cause
-        : true;
+        if (await _requests.TakeAsync($"in the KMS, {act.ReplaceLineEndings(" ")}", QuorumService.User, cancel) is { IsOk: false } waiting)
+        {
+            return waiting.Cause;
+        }
+
+        return true;
+    }
 }

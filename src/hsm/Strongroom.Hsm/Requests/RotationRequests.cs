@@ -36,7 +36,17 @@ public sealed class RotationRequests
         RotationWork work,
         QuorumGate gate,
         Journal journal
-    ) => (_state, _store, _keys, _newKeys, _oldKeys, _work, _gate, _journal) = (state, store, keys, newKeys, oldKeys, work, gate, journal);
+    )
+    {
+        _state = state;
+        _store = store;
+        _keys = keys;
+        _newKeys = newKeys;
+        _oldKeys = oldKeys;
+        _work = work;
+        _gate = gate;
+        _journal = journal;
+    }
 
     public RotationStatus Status =>
         new(
@@ -72,12 +82,20 @@ public sealed class RotationRequests
             {
                 view.Version(MemberRecord.PathOf(hsm));
                 Member? changed = _state.Membership.Members.GetValueOrDefault(hsm)?.WithWrappingKey(key);
-                return changed is null ? Proposal.Refuse<Outcome>(Refusals.HsmUnknown)
-                    : !_newKeys.IsSupported ? Proposal.Refuse<Outcome>(Refusals.RotationTooNew)
-                    : Proposal.Write(
-                        Outcome.Ok,
-                        [Change.Put(MemberRecord.PathOf(hsm), MemberRecord.Write(changed)), .. _newKeys.Begin(view, isOrdered: true, changed)]
-                    );
+                if (changed is null)
+                {
+                    return Proposal.Refuse<Outcome>(Refusals.HsmUnknown);
+                }
+
+                if (!_newKeys.IsSupported)
+                {
+                    return Proposal.Refuse<Outcome>(Refusals.RotationTooNew);
+                }
+
+                return Proposal.Write(
+                    Outcome.Ok,
+                    [Change.Put(MemberRecord.PathOf(hsm), MemberRecord.Write(changed)), .. _newKeys.Begin(view, isOrdered: true, changed)]
+                );
             },
             cancel
         );

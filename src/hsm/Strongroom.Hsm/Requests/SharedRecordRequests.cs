@@ -26,7 +26,11 @@ public sealed class SharedRecordRequests
 
     internal SharedRecordRequests(ClusterView state, Committer committer, Journal journal, ApprovalRequests requests, JobRules jobs, Clock clock)
     {
-        (_state, _committer, _journal, _requests, _clock) = (state, committer, journal, requests, clock);
+        _state = state;
+        _committer = committer;
+        _journal = journal;
+        _requests = requests;
+        _clock = clock;
         _guard = new(state, requests, jobs, clock);
     }
 

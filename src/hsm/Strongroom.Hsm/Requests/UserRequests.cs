@@ -62,7 +62,8 @@ public sealed class UserRequests
     /// <summary>Deletes a user. Refused while the user owns keys, and for the last admin who could log in.</summary>
     public async ValueTask<Outcome> DeleteAsync(CallingInstance caller, string name, Role role, CancellationToken cancel)
     {
-        (AuditSubject who, string? known) = (caller.Subject, _users.NameForAudit(name, role));
+        AuditSubject who = caller.Subject;
+        string? known = _users.NameForAudit(name, role);
         Outcome done = await _gate.RunAsync(
             caller,
             Permission.DeleteUsers,
@@ -76,11 +77,9 @@ public sealed class UserRequests
     /// <returns>How many objects the new owner got.</returns>
     public async ValueTask<Outcome<int>> DeleteAsync(CallingInstance caller, string name, string newOwner, CancellationToken cancel)
     {
-        (AuditSubject who, string? known, string? heir) = (
-            caller.Subject,
-            _users.NameForAudit(name, Role.CryptoUser),
-            _users.NameForAudit(newOwner, Role.CryptoUser)
-        );
+        AuditSubject who = caller.Subject;
+        string? known = _users.NameForAudit(name, Role.CryptoUser);
+        string? heir = _users.NameForAudit(newOwner, Role.CryptoUser);
         Outcome<int> done = await _gate.RunAsync(
             caller,
             Permission.DeleteUsers,
@@ -112,7 +111,8 @@ public sealed class UserRequests
         CancellationToken cancel
     )
     {
-        (AuditSubject who, string? known) = (caller.Subject, _users.NameForAudit(name, role));
+        AuditSubject who = caller.Subject;
+        string? known = _users.NameForAudit(name, role);
         bool wasLocked = IsLocked(known, role);
         Login? login = _logins.Current(caller);
         bool own = login is not null && login.Role == role && role != Role.Admin && string.Equals(login.Name, name, StringComparison.OrdinalIgnoreCase);
@@ -136,7 +136,8 @@ public sealed class UserRequests
         CancellationToken cancel
     )
     {
-        (AuditSubject who, string? known) = (caller.Subject, _users.NameForAudit(name, Role.CryptoUser));
+        AuditSubject who = caller.Subject;
+        string? known = _users.NameForAudit(name, Role.CryptoUser);
         bool wasLocked = IsLocked(known, Role.CryptoUser);
         Outcome<UserRecord> done = await _gate.RunAsync(
             caller,
@@ -173,10 +174,22 @@ public sealed class UserRequests
         // First check the caller, so that callers who are not admins learn nothing about the PIN.
         Outcome permitted = Permissions.CheckRole(_logins.Current(caller), Permission.CreateUsers);
         Outcome<(string Name, ReadOnlyMemory<byte> Password)> split = _users.SplitPin(pin, Role.CryptoUser);
-        return !permitted.IsOk ? ValueTask.FromResult(permitted)
-            : !split.IsOk ? ValueTask.FromResult((Outcome)Refusals.NewPinForm)
-            : _users.Find(Role.CryptoUser, split.Value.Name) is null ? CreateAsync(caller, split.Value.Name, Role.CryptoUser, split.Value.Password, cancel)
-            : ChangePasswordAsync(caller, split.Value.Name, Role.CryptoUser, split.Value.Password, cancel);
+        if (!permitted.IsOk)
+        {
+            return ValueTask.FromResult(permitted);
+        }
+
+        if (!split.IsOk)
+        {
+            return ValueTask.FromResult((Outcome)Refusals.NewPinForm);
+        }
+
+        if (_users.Find(Role.CryptoUser, split.Value.Name) is null)
+        {
+            return CreateAsync(caller, split.Value.Name, Role.CryptoUser, split.Value.Password, cancel);
+        }
+
+        return ChangePasswordAsync(caller, split.Value.Name, Role.CryptoUser, split.Value.Password, cancel);
     }
 
     /// <summary>Returns a challenge of 32 bytes that a user signs to register a key as second factor. For the user and for admins.</summary>
@@ -188,7 +201,8 @@ public sealed class UserRequests
     /// </summary>
     public async ValueTask<Outcome> ChangeMfaAsync(CallingInstance caller, string name, Role role, MfaChange change, CancellationToken cancel)
     {
-        (AuditSubject who, string? known) = (caller.Subject, _users.NameForAudit(name, role));
+        AuditSubject who = caller.Subject;
+        string? known = _users.NameForAudit(name, role);
         Outcome done = await _loginService.ChangeMfaAsync(caller, name, role, change, cancel);
         string detail = change.Key is null ? "off" : "on";
         detail += change is { Key: not null, ChangeQuorum: true } ? ", also as approval key" : "";

@@ -14,8 +14,14 @@ public sealed class ZeroizationRequests
     private readonly QuorumGate _gate;
     private readonly MembershipRequests _membership;
 
-    internal ZeroizationRequests(ModuleOptions options, Committer committer, Journal journal, QuorumGate gate, MembershipRequests membership) =>
-        (_options, _committer, _journal, _gate, _membership) = (options, committer, journal, gate, membership);
+    internal ZeroizationRequests(ModuleOptions options, Committer committer, Journal journal, QuorumGate gate, MembershipRequests membership)
+    {
+        _options = options;
+        _committer = committer;
+        _journal = journal;
+        _gate = gate;
+        _membership = membership;
+    }
 
     /// <summary>Checks the caller's role and approvals, zeroizes the HSM if another HSM keeps the cluster's keys, and logs the result.</summary>
     /// <param name="hsm">The id of this HSM, to confirm it.</param>

@@ -10,8 +10,8 @@ namespace Strongroom.Hsm.Sessions;
 /// </summary>
 public sealed class CallingInstance
 {
-    private const int ForAnyUse = 1,
-        ForSingleCall = 2;
+    private const int ForAnyUse = 1;
+    private const int ForSingleCall = 2;
 
     // Written by login and logout, which hold LoginGate. Read by every request.
     private volatile Login? _login;
@@ -95,7 +95,9 @@ public sealed class CallingInstance
     {
         get
         {
-            (Login? login, string address, EnrolledKmsServer? server) = (_login, _address, Server);
+            Login? login = _login;
+            string address = _address;
+            EnrolledKmsServer? server = Server;
             if (_named is { } known && ReferenceEquals(known.Login, login) && ReferenceEquals(known.Address, address) && ReferenceEquals(known.Server, server))
             {
                 return known.Subject;

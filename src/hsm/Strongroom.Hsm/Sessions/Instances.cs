@@ -15,8 +15,8 @@ internal sealed class Instances(BootClock clock, Budget budget, Action<CallingIn
     private readonly Dictionary<InstanceKey, LinkedListNode<CallingInstance>> _callers = [];
 
     // The instances without connections. The first one has been without them for the longest time.
-    private readonly LinkedList<CallingInstance> _left = [],
-        _cutOff = [];
+    private readonly LinkedList<CallingInstance> _left = [];
+    private readonly LinkedList<CallingInstance> _cutOff = [];
     private ulong _evicted;
     private ulong _refused;
 

@@ -34,7 +34,12 @@ public sealed class KeptReplies
     private bool _isClosed;
 
     /// <param name="minCount">How many replies are kept while the HSM has little room for them.</param>
-    internal KeptReplies(Tally bytes, int minCount, int maxCount) => (_bytes, _minCount, _maxCount) = (bytes, minCount, maxCount);
+    internal KeptReplies(Tally bytes, int minCount, int maxCount)
+    {
+        _bytes = bytes;
+        _minCount = minCount;
+        _maxCount = maxCount;
+    }
 
     /// <summary>Returns null if the request is a repetition. Otherwise the caller executes it, and must then call <see cref="End"/>.</summary>
     public KeptReply? TryBegin(ulong request, ulong function, ReplyKind kind)
@@ -160,7 +165,9 @@ public sealed class KeptReplies
             bool fits = former.Buffer.Length >= length;
             if (fits)
             {
-                (reply.Buffer, reply.Charged, former.Charged) = (former.Buffer, former.Charged, 0);
+                reply.Buffer = former.Buffer;
+                reply.Charged = former.Charged;
+                former.Charged = 0;
             }
 
             Remove(former);

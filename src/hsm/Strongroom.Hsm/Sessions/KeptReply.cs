@@ -3,7 +3,13 @@ namespace Strongroom.Hsm.Sessions;
 /// <summary>A request in <see cref="KeptReplies"/>, whose lock guards it.</summary>
 public sealed class KeptReply
 {
-    internal KeptReply(KeptReplies owner, ulong request, ulong function, ReplyKind kind) => (Owner, Request, Function, Kind) = (owner, request, function, kind);
+    internal KeptReply(KeptReplies owner, ulong request, ulong function, ReplyKind kind)
+    {
+        Owner = owner;
+        Request = request;
+        Function = function;
+        Kind = kind;
+    }
 
     public KeptReplies Owner { get; }
 

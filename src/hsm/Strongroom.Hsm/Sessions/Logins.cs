@@ -44,12 +44,25 @@ internal sealed class Logins(ClusterView state, Clock clock, Action<ObjectHandle
     /// Returns why a login is no longer valid, or null if it is valid. Locking a user does not end the user's logins. Otherwise anyone
     /// could stop a server by sending five wrong passwords.
     /// </summary>
-    public Cause? EndOf(Login login) =>
-        state.Users.Find(login.User) is not { } user ? Refusals.LoginOfDeletedUser
-        : !login.IsOf(user) && FormerPassword.Of(user, state, clock.Wall)?.Generation != login.Generation ? Refusals.LoginOfOldPassword
-        : login.Epoch < LoginCutoff.Of(state) ? Refusals.LoginEndedByAdmins
-        : state.Settings.LoginAge is { } age && AgeOf(login) >= age ? Refusals.LoginTooOld
-        : null;
+    public Cause? EndOf(Login login)
+    {
+        if (state.Users.Find(login.User) is not { } user)
+        {
+            return Refusals.LoginOfDeletedUser;
+        }
+
+        if (!login.IsOf(user) && FormerPassword.Of(user, state, clock.Wall)?.Generation != login.Generation)
+        {
+            return Refusals.LoginOfOldPassword;
+        }
+
+        if (login.Epoch < LoginCutoff.Of(state))
+        {
+            return Refusals.LoginEndedByAdmins;
+        }
+
+        return state.Settings.LoginAge is { } age && AgeOf(login) >= age ? Refusals.LoginTooOld : null;
+    }
 
     /// <summary>Returns the time since the user gave the password.</summary>
     public TimeSpan AgeOf(Login login) => clock.Now.Since(login.PasswordGiven);

@@ -19,8 +19,8 @@ internal sealed class JobRules(ClusterView state, string hsm)
     /// <summary>The record which shows that the share holders have agreed to the open job.</summary>
     public const string ConsentPath = MarkPrefix + JobNames.Shares + "/holders";
 
-    private const string PartPrefix = "job-parts/",
-        IdentityPrefix = "hsm-identities/";
+    private const string PartPrefix = "job-parts/";
+    private const string IdentityPrefix = "hsm-identities/";
 
     private static readonly Cause NotOwnPart = new(Rv.ActionProhibited, "only an HSM's own machine can report its part of a job");
     private static readonly Cause Unfinished = new(Rv.ActionProhibited, "an HSM has not finished its part of the job");

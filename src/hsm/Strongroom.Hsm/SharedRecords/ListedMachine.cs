@@ -19,10 +19,10 @@ internal sealed record ListedMachine(
     string[] Hsms
 )
 {
-    public const string Prefix = "machines/",
-        Joining = "Joining",
-        Member = "Member",
-        Leaving = "Leaving";
+    public const string Prefix = "machines/";
+    public const string Joining = "Joining";
+    public const string Member = "Member";
+    public const string Leaving = "Leaving";
 
     /// <summary>The store of a machine whose removal has finished.</summary>
     public const string Removed = "removed";

@@ -11,14 +11,14 @@ internal static class RetentionRules
 {
     public const string Regions = SharedJson.Settings + "regions/";
 
-    private const string Deletion = "deletions/newest",
-        OfApi = SharedJson.Settings + "api/",
-        Backups = OfApi + "backup-";
+    private const string Deletion = "deletions/newest";
+    private const string OfApi = SharedJson.Settings + "api/";
+    private const string Backups = OfApi + "backup-";
 
     // The defaults of the programs that use these records.
-    private const int BackupDays = 90,
-        TrailDays = 400,
-        TrailGigabytes = 16;
+    private const int BackupDays = 90;
+    private const int TrailDays = 400;
+    private const int TrailGigabytes = 16;
 
     /// <summary>Whether a restore can replace this record by a setting of the new machine.</summary>
     public static bool IsSetByRestore(string name) =>

@@ -7,8 +7,12 @@ internal readonly struct SecondFactor
     private readonly ReadOnlyMemory<byte> _challenge;
     private readonly ReadOnlyMemory<byte> _signature;
 
-    private SecondFactor(Kind kind, ReadOnlyMemory<byte> challenge, ReadOnlyMemory<byte> signature) =>
-        (_kind, _challenge, _signature) = (kind, challenge, signature);
+    private SecondFactor(Kind kind, ReadOnlyMemory<byte> challenge, ReadOnlyMemory<byte> signature)
+    {
+        _kind = kind;
+        _challenge = challenge;
+        _signature = signature;
+    }
 
     private enum Kind
     {

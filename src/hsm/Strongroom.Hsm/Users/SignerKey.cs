@@ -134,8 +134,8 @@ internal static class SignerKey
     private static EvpKey? OpenRsa(byte[] bits)
     {
         AsnReader numbers = new AsnReader(bits, AsnEncodingRules.DER).ReadSequence();
-        System.Numerics.BigInteger modulus = numbers.ReadInteger(),
-            exponent = numbers.ReadInteger();
+        System.Numerics.BigInteger modulus = numbers.ReadInteger();
+        System.Numerics.BigInteger exponent = numbers.ReadInteger();
         return
             modulus.Sign > 0
             && modulus.GetBitLength() is >= MinRsaBits and <= MaxRsaBits

@@ -19,7 +19,10 @@ internal sealed class Receivers : IAsyncDisposable
     /// <summary>Starts forwarding to every receiver in the settings.</summary>
     public Receivers(StateDirectory state, string folder, Module module, ILoggerFactory loggers)
     {
-        (_state, _folder, _module, _logger) = (state, folder, module, loggers.CreateLogger("Strongroom.Forwarding"));
+        _state = state;
+        _folder = folder;
+        _module = module;
+        _logger = loggers.CreateLogger("Strongroom.Forwarding");
         foreach (var settings in state.Hsm.Audit.Forward)
         {
             Start(settings);

@@ -18,9 +18,9 @@ internal sealed record BackupHeader(string Cluster, string Hsm, string Mode, str
     public const int MaxLength = 256;
 
     private const string Name = "strongroom-backup";
-    private const int FirstForm = 1,
-        FormWithTokenKeys = 2,
-        FormWithKms = 3;
+    private const int FirstForm = 1;
+    private const int FormWithTokenKeys = 2;
+    private const int FormWithKms = 3;
     private const string Time = "yyyy-MM-ddTHH:mm:ssZ";
 
     /// <summary>
@@ -34,10 +34,18 @@ internal sealed record BackupHeader(string Cluster, string Hsm, string Mode, str
     /// </summary>
     public bool HasKms { get; init; }
 
-    private int Form =>
-        HasKms ? FormWithKms
-        : HasTokenKeys ? FormWithTokenKeys
-        : FirstForm;
+    private int Form
+    {
+        get
+        {
+            if (HasKms)
+            {
+                return FormWithKms;
+            }
+
+            return HasTokenKeys ? FormWithTokenKeys : FirstForm;
+        }
+    }
 
     /// <summary>Reads the line, which must be given without its line feed.</summary>
     /// <exception cref="StateException">The line is not such a header.</exception>

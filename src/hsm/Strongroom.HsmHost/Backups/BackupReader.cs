@@ -40,7 +40,8 @@ internal sealed class BackupReader : IDisposable
 
     private BackupReader(string path, FileStream file)
     {
-        (_path, _file) = (path, file);
+        _path = path;
+        _file = file;
         Header = BackupHeader.Parse(Line(), path);
         _opener = Frame();
         _sealedKey = Frame();

@@ -31,7 +31,8 @@ internal sealed class BackupWriter : IDisposable
     /// <exception cref="StateException">The file already exists or can't be written.</exception>
     public BackupWriter(string path, BackupHeader header, byte[] opener, byte[] sealedKey, BackupSeal seal)
     {
-        (_path, _seal) = (path, seal);
+        _path = path;
+        _seal = seal;
         if (File.Exists(path))
         {
             throw new StateException($"{path} already exists; a backup never overwrites a file");

@@ -25,7 +25,10 @@ internal sealed class ClusterService : IAsyncDisposable
     /// <param name="logger">The log for the HSM's life cycle.</param>
     public ClusterService(OpenCluster cluster, StateDirectory state, ILoggerFactory loggers, ILogger logger, Action<Exception> fail)
     {
-        (_cluster, _loggers, _logger, _fail) = (cluster, loggers, logger, fail);
+        _cluster = cluster;
+        _loggers = loggers;
+        _logger = logger;
+        _fail = fail;
         Receivers = new Receivers(state, cluster.AuditFolder, cluster.Module, loggers);
         _ = WatchAsync();
         cluster.Module.Membership.Changed += () => _ = Task.Run(FollowMembership);

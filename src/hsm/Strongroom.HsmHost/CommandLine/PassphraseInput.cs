@@ -79,10 +79,22 @@ internal static class PassphraseInput
     private static Memory<byte>[] FromPipe(bool isNew)
     {
         using var line = SecretLine.Read(SecretPipe.Shared, MaxLength) ?? throw new PassphraseException($"a passphrase can have at most {MaxLength} bytes");
-        return line.Text.IsEmpty ? throw new PassphraseException("no passphrase was given")
-            : isNew && SavedText.FaultOf(line.SavedBytes.Span) is { } fault ? throw new PassphraseException($"the passphrase can't be read: {fault}")
-            : line.Text.Span.SequenceEqual(line.SavedBytes.Span) ? Forms(line.Text.Span)
-            : [.. Forms(line.Text.Span), Pinned(line.SavedBytes.Span)];
+        if (line.Text.IsEmpty)
+        {
+            throw new PassphraseException("no passphrase was given");
+        }
+
+        if (isNew && SavedText.FaultOf(line.SavedBytes.Span) is { } fault)
+        {
+            throw new PassphraseException($"the passphrase can't be read: {fault}");
+        }
+
+        if (line.Text.Span.SequenceEqual(line.SavedBytes.Span))
+        {
+            return Forms(line.Text.Span);
+        }
+
+        return [.. Forms(line.Text.Span), Pinned(line.SavedBytes.Span)];
     }
 
     // The file's byte-order mark is already removed. Any further one has always been part of the passphrase.

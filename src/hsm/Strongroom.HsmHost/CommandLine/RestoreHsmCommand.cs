@@ -73,7 +73,8 @@ internal static class RestoreHsmCommand
             throw new UsageException($"{path} was made by {reader.Header.Hsm}, whose root of trust is a file: give a copy of its root.key with --root-key");
         }
 
-        var (kmsStore, kmsFiles) = (arguments.Find("--kms-store"), arguments.Find("--kms-files"));
+        var kmsStore = arguments.Find("--kms-store");
+        var kmsFiles = arguments.Find("--kms-files");
         if ((kmsStore is null) != (kmsFiles is null))
         {
             throw new UsageException("--kms-store and --kms-files must be used together");
@@ -113,8 +114,11 @@ internal static class RestoreHsmCommand
         };
         var refused = await PassphraseInput.SendEachAsync(secrets, atLeast is null ? SendAsync : CheckAndSendAsync);
         await Console.Error.WriteLineAsync(refused is null ? "restored; it serves once an admin has accepted it" : $"strongroom-hsm: {refused}");
-        return refused is null ? 0
-            : isUnusable ? Unusable
-            : 1;
+        if (refused is null)
+        {
+            return 0;
+        }
+
+        return isUnusable ? Unusable : 1;
     }
 }

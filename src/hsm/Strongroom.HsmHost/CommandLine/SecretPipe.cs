@@ -11,9 +11,9 @@ internal sealed class SecretPipe : Stream
 
     // The bytes read since Keep. _next is the next byte to return. If the input ends at _restart, it begins again.
     private SecretBuffer? _kept;
-    private int _length,
-        _next,
-        _restart = -1;
+    private int _length;
+    private int _next;
+    private int _restart = -1;
 
     private SecretPipe() { }
 
@@ -53,7 +53,8 @@ internal sealed class SecretPipe : Stream
             _kept.Span[_length < MaxKept ? _length++ : throw new PassphraseException("standard input is too long for passphrases and shares")] = (byte)read;
         }
 
-        (_next, _restart) = (_next == _length && _next == _restart ? 0 : _next, -1);
+        _next = _next == _length && _next == _restart ? 0 : _next;
+        _restart = -1;
         return _next < _length ? _kept.Span[_next++] : -1;
     }
 

@@ -11,7 +11,8 @@ internal static class SetHsmRootCommand
 {
     public static async Task<int> RunAsync(Arguments arguments)
     {
-        var (state, fromPipe) = (Path.GetFullPath(arguments["--state"]), arguments.Has("--passphrase-stdin"));
+        var state = Path.GetFullPath(arguments["--state"]);
+        var fromPipe = arguments.Has("--passphrase-stdin");
         var hsm = HsmFile.Read(Path.Combine(state, StateDirectory.HsmFileName));
         var present = RootOfTrust.Of(hsm.RootOfTrust, state, hsm.Hsm);
         var choice = CreateCommand.ReadChoice(arguments, present.Kind, present.Described);
@@ -30,9 +31,9 @@ internal static class SetHsmRootCommand
         var usesPassphrase = present.Kind.HasPassphrase() && !usesShares;
         var keepsPassphrase = usesPassphrase && choice.Kind == present.Kind && (arguments.Find("--pcrs") ?? arguments.Find("--share-set")) is not null;
         Memory<byte>[] passphrases = [default];
-        Memory<byte> shares = default,
-            newPassphrase = default,
-            newShares = default;
+        Memory<byte> shares = default;
+        Memory<byte> newPassphrase = default;
+        Memory<byte> newShares = default;
         try
         {
             passphrases = usesPassphrase ? PassphraseInput.ReadExisting(fromPipe, "Present passphrase: ") : passphrases;

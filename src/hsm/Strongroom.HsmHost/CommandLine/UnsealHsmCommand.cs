@@ -14,7 +14,8 @@ internal static class UnsealHsmCommand
 
     public static async Task<int> RunAsync(Arguments arguments)
     {
-        var (state, fromPipe) = (Path.TrimEndingDirectorySeparator(Path.GetFullPath(arguments["--state"])), arguments.Has("--passphrase-stdin"));
+        var state = Path.TrimEndingDirectorySeparator(Path.GetFullPath(arguments["--state"]));
+        var fromPipe = arguments.Has("--passphrase-stdin");
         if (RootFile.Find(state) is { Shares.Set: var set } file && (arguments.Has("--shares") || !file.Kind.HasPassphrase()))
         {
             return await GiveSharesAsync([state, .. arguments.Has("--siblings") ? Siblings(state, set) : []], set, fromPipe);
@@ -42,9 +43,17 @@ internal static class UnsealHsmCommand
             var publicText = PublicText.Describe(forms[0].Span);
             var isGuess = !isUnattended && publicText is null;
             var right = isGuess && forms.Length == 1 ? null : await FindRightFormAsync(state, forms, isGuess);
-            return right is not null || isGuess ? await OwnRequests.SendAsync<UnsealRequest, UnsealReply>(state, new UnsealRequest(right ?? forms[0]))
-                : publicText is null ? StoredIsWrong
-                : $"this HSM needs its passphrase, but the input is {publicText}. To use recovery shares, add --shares";
+            if (right is not null || isGuess)
+            {
+                return await OwnRequests.SendAsync<UnsealRequest, UnsealReply>(state, new UnsealRequest(right ?? forms[0]));
+            }
+
+            if (publicText is null)
+            {
+                return StoredIsWrong;
+            }
+
+            return $"this HSM needs its passphrase, but the input is {publicText}. To use recovery shares, add --shares";
         }
         finally
         {
@@ -88,7 +97,8 @@ internal static class UnsealHsmCommand
             }
         }
 
-        var (isAnyAccepted, isLastRefused) = (false, false);
+        var isAnyAccepted = false;
+        var isLastRefused = false;
         while (waiting.Count > 0 && !(fromPipe && isLastRefused))
         {
             using var text = ShareInput.Read(fromPipe, $"Share of {set.Summary}, or Enter to stop: ");
@@ -102,7 +112,8 @@ internal static class UnsealHsmCommand
             foreach (var state in waiting.ToArray())
             {
                 var (reply, refused) = await OwnRequests.CallAsync<GiveShareRequest, GiveShareReply>(state, new(share));
-                (isAnyAccepted, isLastRefused) = (isAnyAccepted || refused is null, isLastRefused || refused is not null);
+                isAnyAccepted = isAnyAccepted || refused is null;
+                isLastRefused = isLastRefused || refused is not null;
                 var isUnsealed = refused is null && reply.Given >= reply.Needed && waiting.Remove(state);
                 var result = refused ?? $"took the share of {reply.Holder}, {reply.Given} of {reply.Needed}{(isUnsealed ? "; unsealed" : "")}";
                 await Console.Error.WriteLineAsync($"{Path.GetFileName(state)}: {result}");

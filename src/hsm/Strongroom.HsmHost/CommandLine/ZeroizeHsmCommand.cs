@@ -12,7 +12,8 @@ internal static class ZeroizeHsmCommand
 
     public static async Task<int> RunAsync(Arguments arguments)
     {
-        var (state, hsm) = (Path.TrimEndingDirectorySeparator(Path.GetFullPath(arguments["--state"])), arguments["--hsm"]);
+        var state = Path.TrimEndingDirectorySeparator(Path.GetFullPath(arguments["--state"]));
+        var hsm = arguments["--hsm"];
         var reason = arguments.Find("--reason") is { } given
             ? $"because of: {string.Concat(given.Where(letter => !char.IsControl(letter)).Take(60))}"
             : "by a command";

@@ -10,20 +10,20 @@ namespace Strongroom.HsmHost.Connections;
 /// </summary>
 internal sealed class Admission(ConnectionLimits limits, ListenerCounters counters, ILogger logger)
 {
-    private readonly LogThrottle _refusals = new(),
-        _evictions = new();
+    private readonly LogThrottle _refusals = new();
+    private readonly LogThrottle _evictions = new();
 
     // Guards the three lists. Each place is in one of them, and the oldest is the first.
     private readonly Lock _gate = new();
-    private readonly LinkedList<Place> _handshakes = [],
-        _open = [],
-        _closing = [];
+    private readonly LinkedList<Place> _handshakes = [];
+    private readonly LinkedList<Place> _open = [];
+    private readonly LinkedList<Place> _closing = [];
 
     /// <summary>Returns null if a limit is reached and no connection can be closed.</summary>
     public Place? Admit(Socket connection)
     {
-        Place? admitted = null,
-            evicted = null;
+        Place? admitted = null;
+        Place? evicted = null;
         LimitCounters? reached;
         lock (_gate)
         {
@@ -72,7 +72,8 @@ internal sealed class Admission(ConnectionLimits limits, ListenerCounters counte
         {
             if (place.Socket!.WaitingSince is var since && since < before && LosesNothing(place.Connection!))
             {
-                (oldest, before) = (place, since);
+                oldest = place;
+                before = since;
             }
         }
 
@@ -92,7 +93,8 @@ internal sealed class Admission(ConnectionLimits limits, ListenerCounters counte
     {
         place.Node.List?.Remove(place.Node);
         to?.AddLast(place.Node);
-        (counters.HandshakeLimit.Used, counters.ConnectionLimit.Used) = (_handshakes.Count, _handshakes.Count + _open.Count);
+        counters.HandshakeLimit.Used = _handshakes.Count;
+        counters.ConnectionLimit.Used = _handshakes.Count + _open.Count;
     }
 
     /// <summary>A connection that counts towards the limits. Dispose it when the connection has ended.</summary>
@@ -100,7 +102,11 @@ internal sealed class Admission(ConnectionLimits limits, ListenerCounters counte
     {
         private readonly Admission _admission;
 
-        public Place(Admission admission) => (_admission, Node) = (admission, new(this));
+        public Place(Admission admission)
+        {
+            _admission = admission;
+            Node = new(this);
+        }
 
         public LinkedListNode<Place> Node { get; }
 

@@ -22,8 +22,8 @@ internal sealed class DataListener : IAsyncDisposable
     private readonly ClientTrust _clients;
     private readonly Admission _admission;
     private readonly LogThrottle _failedHandshakes = new();
-    private readonly CancellationTokenSource _stopping = new(),
-        _aborting = new();
+    private readonly CancellationTokenSource _stopping = new();
+    private readonly CancellationTokenSource _aborting = new();
     private readonly Task _serving;
 
     // Replaced after a renewal. The old context is finalized when its last connection has ended.
@@ -42,7 +42,9 @@ internal sealed class DataListener : IAsyncDisposable
         TimeProvider clock
     )
     {
-        (_hsm, _logger, _clock) = (hsm, loggers.CreateLogger("Strongroom.Data"), clock);
+        _hsm = hsm;
+        _logger = loggers.CreateLogger("Strongroom.Data");
+        _clock = clock;
         _presented = new(certificate, chain, hsm.Module.Mode);
         _listener = TcpPort.Listen(endPoint, KeepAlive);
         _clients = new ClientTrust(hsm.Module, clock);

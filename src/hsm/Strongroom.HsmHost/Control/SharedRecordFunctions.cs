@@ -10,8 +10,8 @@ namespace Strongroom.HsmHost.Control;
 /// <summary>Functions for the records that the cluster's machines share. These are not steps of the life cycle, so they don't wait for a backup.</summary>
 internal sealed class SharedRecordFunctions(RunningHsm running)
 {
-    private const int PageRecords = 1000,
-        PageBytes = 512 << 10;
+    private const int PageRecords = 1000;
+    private const int PageBytes = 512 << 10;
 
     private Module? Serving => running.State == HsmState.Active ? running.Cluster?.Module : null;
 
@@ -31,7 +31,9 @@ internal sealed class SharedRecordFunctions(RunningHsm running)
         }
 
         var (version, age, records) = module.SharedRecords.Read();
-        var (page, bytes, isFull) = (new List<WireSharedRecord>(), 0, false);
+        var page = new List<WireSharedRecord>();
+        var bytes = 0;
+        var isFull = false;
         foreach (var record in version == request.Known ? [] : records.Where(record => string.CompareOrdinal(record.Name, request.After) > 0))
         {
             isFull = page.Count == PageRecords || bytes >= PageBytes;

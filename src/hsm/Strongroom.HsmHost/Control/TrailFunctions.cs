@@ -24,15 +24,25 @@ internal sealed class TrailFunctions(RunningHsm running)
             return new(added.Cause.Text, default, "");
         }
 
-        var (anchor, id) = (added.Value, cluster.Identity.Cluster.Value);
+        var anchor = added.Value;
+        var id = cluster.Identity.Cluster.Value;
         var signature = identity.AuditSigner.Sign(AuditHead.SignedBytes(id, anchor.Log, 0, anchor.Sequence, anchor.Chain, anchor.Time));
         return new("", anchor.Previous.ToArray(), new AuditHead(id, anchor.Log, 0, anchor.Sequence, anchor.Chain, anchor.Time, signature).ToJson());
     }
 
-    public async Task<ListTrailsReply> ListAsync(CancellationToken cancel) =>
-        running is not { State: HsmState.Active, Cluster.Module: var module } ? new(NotServing(), [])
-        : await module.FindStoreTroubleAsync(cancel) is not null ? new("the HSM can't read the cluster's store", [])
-        : new(
+    public async Task<ListTrailsReply> ListAsync(CancellationToken cancel)
+    {
+        if (running is not { State: HsmState.Active, Cluster.Module: var module })
+        {
+            return new(NotServing(), []);
+        }
+
+        if (await module.FindStoreTroubleAsync(cancel) is not null)
+        {
+            return new("the HSM can't read the cluster's store", []);
+        }
+
+        return new(
             "",
             [
                 .. module.TrailAnchors.All.Select(anchor => new WireTrailAnchor(
@@ -46,6 +56,7 @@ internal sealed class TrailFunctions(RunningHsm running)
                 )),
             ]
         );
+    }
 
     public async Task<ListDeparturesReply> ListDeparturesAsync(CancellationToken cancel)
     {

@@ -127,11 +127,12 @@ public static partial class ClosedStart
         catch (UnauthorizedAccessException)
         {
             // A program that its user can't read starts undumpable, and then only root can open that file. See proc_pid_stat(5) for the fields 50 and 51.
-            const int FirstAfterName = 3,
-                EnvironmentStart = 50;
+            const int FirstAfterName = 3;
+            const int EnvironmentStart = 50;
             var status = File.ReadAllText("/proc/self/stat");
             var bounds = status[(status.LastIndexOf(')') + 2)..].Split(' ')[(EnvironmentStart - FirstAfterName)..];
-            var (start, end) = (nuint.Parse(bounds[0], CultureInfo.InvariantCulture), nuint.Parse(bounds[1], CultureInfo.InvariantCulture));
+            var start = nuint.Parse(bounds[0], CultureInfo.InvariantCulture);
+            var end = nuint.Parse(bounds[1], CultureInfo.InvariantCulture);
             return Encoding.UTF8.GetString((byte*)start, checked((int)(end - start)));
         }
     }

@@ -26,8 +26,8 @@ internal sealed partial class InstalledProgram(string path)
     /// <summary>Opens the present file without reading it, so that the process can run it later. The handle is invalid if the file is missing.</summary>
     public SafeFileHandle Pin()
     {
-        const int PathOnly = 0x200000,
-            CloseOnExec = 0x80000; // open(2)
+        const int PathOnly = 0x200000;
+        const int CloseOnExec = 0x80000; // open(2)
         return new(open(path, PathOnly | CloseOnExec), ownsHandle: true);
     }
 

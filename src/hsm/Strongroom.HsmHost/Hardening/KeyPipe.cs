@@ -11,8 +11,8 @@ internal static partial class KeyPipe
     // A pipe takes this much without a reader. See pipe(7).
     private const int MaxLength = 4096;
 
-    private const int CloseOnExec = 0x80000,
-        SetDescriptorFlags = 2;
+    private const int CloseOnExec = 0x80000;
+    private const int SetDescriptorFlags = 2;
 
     /// <summary>Returns the end for reading. No child process inherits it.</summary>
     public static SafeFileHandle Fill(ReadOnlySpan<byte> key, string text)

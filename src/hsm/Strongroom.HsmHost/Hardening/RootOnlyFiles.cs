@@ -21,7 +21,8 @@ internal static partial class RootOnlyFiles
 
     private static string? Walk(string path, int linksLeft)
     {
-        var (names, reached) = (path.Split('/', StringSplitOptions.RemoveEmptyEntries), "/");
+        var names = path.Split('/', StringSplitOptions.RemoveEmptyEntries);
+        var reached = "/";
         if (!path.StartsWith('/'))
         {
             return path;
@@ -54,11 +55,11 @@ internal static partial class RootOnlyFiles
 
     private static (uint Owner, UnixFileMode Mode)? ReadStatus(string path)
     {
-        const int WorkingDirectory = -100,
-            NoFollow = 0x100,
-            OwnerAt = 20,
-            ModeAt = 28,
-            TypeModeAndOwner = 0xB; // statx(2)
+        const int WorkingDirectory = -100;
+        const int NoFollow = 0x100;
+        const int OwnerAt = 20;
+        const int ModeAt = 28;
+        const int TypeModeAndOwner = 0xB; // statx(2)
         Span<byte> status = stackalloc byte[256];
         if (statx(WorkingDirectory, path, NoFollow, TypeModeAndOwner, status) != 0)
         {

@@ -43,7 +43,9 @@ internal sealed class HandedKey : IDisposable
         )
         {
             new SafeFileHandle(int.Parse(program, CultureInfo.InvariantCulture), ownsHandle: true).Dispose();
-            (handed.RootOfTrust, handed.IsRecovered, handed.Anchor) = (rootOfTrust, recovered == bool.TrueString, HeadId.Parse(anchor)!.Value);
+            handed.RootOfTrust = rootOfTrust;
+            handed.IsRecovered = recovered == bool.TrueString;
+            handed.Anchor = HeadId.Parse(anchor)!.Value;
             return handed;
         }
 

@@ -41,7 +41,8 @@ internal sealed class HeadCounting(RunningHsm running, TrustInUse trust, StepRun
         try
         {
             counter.Advance(head);
-            (_counted, trust.Trouble) = (head.Position, null);
+            _counted = head.Position;
+            trust.Trouble = null;
         }
         catch (Exception failed) when (failed is TpmException or StateException)
         {

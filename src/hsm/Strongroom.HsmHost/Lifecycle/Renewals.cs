@@ -77,7 +77,8 @@ internal sealed class Renewals(HardwareIdentity identity, OpenCluster cluster, V
             return Outcome.Ok;
         }
 
-        var (certificate, anchor) = ((string)arguments["cluster"]!, (string)arguments["customer_ca"]!);
+        var certificate = (string)arguments["cluster"]!;
+        var anchor = (string)arguments["customer_ca"]!;
         if (!NamesAndKeysOf(certificate + anchor).SequenceEqual(NamesAndKeysOf(cluster.Identity.Certificate + cluster.Identity.Anchor)))
         {
             throw new IdentityException("the job's certificate of the cluster has another key, name or CA than the present one");
@@ -104,8 +105,8 @@ internal sealed class Renewals(HardwareIdentity identity, OpenCluster cluster, V
 
     private static bool EndsLater(string renewedPem, string presentPem)
     {
-        using X509Certificate2 renewed = Pem.OneCertificate(renewedPem, "the job's certificate"),
-            present = Pem.OneCertificate(presentPem, "the present certificate");
+        using X509Certificate2 renewed = Pem.OneCertificate(renewedPem, "the job's certificate");
+        using X509Certificate2 present = Pem.OneCertificate(presentPem, "the present certificate");
         return renewed.NotAfter > present.NotAfter;
     }
 

@@ -54,7 +54,8 @@ internal sealed class RootOfTrustSteps(
             {
                 _ = running.Unsealed();
                 var change = $"root of trust of {state.Hsm.Hsm}: from {trust.Current.Name} to ";
-                var (wanted, previous) = (RootOfTrustKinds.Find(request.RootOfTrust)?.Name() ?? "an unknown type", trust.Current);
+                var wanted = RootOfTrustKinds.Find(request.RootOfTrust)?.Name() ?? "an unknown type";
+                var previous = trust.Current;
                 try
                 {
                     var choice = ChoiceOf(request, external);
@@ -171,7 +172,8 @@ internal sealed class RootOfTrustSteps(
 
     private async Task RequireNewSharesAsync(SetRootOfTrustRequest request, RootChoice choice, bool isOfJob, CancellationToken cancel)
     {
-        var (present, jobs) = (trust.Current.Described?.Shares?.Set, running.Cluster?.Module.Jobs);
+        var present = trust.Current.Described?.Shares?.Set;
+        var jobs = running.Cluster?.Module.Jobs;
         if (isOfJob)
         {
             if (jobs?.HaveHoldersAgreed(present!.Statement, choice.Set!.Statement) != true)

@@ -206,7 +206,8 @@ internal sealed class RunningHsm(
                     Log.Waits(logger, cause);
                 }
 
-                (WaitsFor, _isWaiting) = (cause, true);
+                WaitsFor = cause;
+                _isWaiting = true;
 
                 await Task.Delay(AgainAfter, clock, cancel);
             }

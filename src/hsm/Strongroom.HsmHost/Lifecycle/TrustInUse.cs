@@ -41,5 +41,10 @@ internal sealed class TrustInUse
         set => Volatile.Write(ref field, value);
     }
 
-    public void Replace(RootOfTrust next) => (_trust, IsRecovered, Trouble) = (next, false, null);
+    public void Replace(RootOfTrust next)
+    {
+        _trust = next;
+        IsRecovered = false;
+        Trouble = null;
+    }
 }

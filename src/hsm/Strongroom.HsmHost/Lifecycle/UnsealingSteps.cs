@@ -121,7 +121,8 @@ internal sealed class UnsealingSteps(
             return;
         }
 
-        (trust.IsRecovered, running.HandedAnchor) = (handed.IsRecovered, handed.Anchor);
+        trust.IsRecovered = handed.IsRecovered;
+        running.HandedAnchor = handed.Anchor;
         await running.WhenPossibleAsync(() => OpenAsync(root, cancel), cancel);
         running.LogState();
     }

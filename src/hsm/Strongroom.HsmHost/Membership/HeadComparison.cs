@@ -50,7 +50,13 @@ internal sealed class HeadComparison : IAsyncDisposable
         ILogger logger
     )
     {
-        (_hsm, _identity, _cluster, _module, _clock, _guard, _lost) = (hsm, identity, cluster, module, clock, guard, lost);
+        _hsm = hsm;
+        _identity = identity;
+        _cluster = cluster;
+        _module = module;
+        _clock = clock;
+        _guard = guard;
+        _lost = lost;
         var began = clock.GetTimestamp();
         _comparing = Task.Run(() => FollowAsync(() => module.OwnCommits + Periods(), AnnounceAndCompareAsync, logger, clock, _stopping.Token));
 

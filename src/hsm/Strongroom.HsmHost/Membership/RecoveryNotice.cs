@@ -28,7 +28,8 @@ internal sealed class RecoveryNotice(string cluster, Module module, Anchor ancho
     /// <exception cref="StoreException">The notice was not stored.</exception>
     public async Task PublishAsync(string hsm, HardwareIdentity identity, CancellationToken cancel)
     {
-        var (version, epoch) = (module.SharedRecords.Read().Version, module.Position.Epoch);
+        var version = module.SharedRecords.Read().Version;
+        var epoch = module.Position.Epoch;
         if (version == 0 || module.Membership.WrittenForm < Form || (Verify(module.SharedRecords.Find(Record), above: 0) is { } known && known == (hsm, epoch)))
         {
             return;
@@ -94,7 +95,9 @@ internal sealed class RecoveryNotice(string cluster, Module module, Anchor ancho
             var (content, signature) = SignedStatement.Read(notice);
             var reader = new CborReader(content, CborConformanceMode.Canonical);
             reader.ReadStartArray();
-            var (named, hsm, epoch) = (reader.ReadTextString(), reader.ReadTextString(), reader.ReadUInt64());
+            var named = reader.ReadTextString();
+            var hsm = reader.ReadTextString();
+            var epoch = reader.ReadUInt64();
             if (named != cluster || epoch <= above || module.Membership.Members.FirstOrDefault(member => member.Hsm == hsm) is not { } signer)
             {
                 return null;

@@ -14,9 +14,9 @@ namespace Strongroom.HsmHost.Metrics;
 internal sealed class MetricsListener : IAsyncDisposable
 {
     private const int MaxRequestLength = 8192;
-    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(30),
-        RequestWithin = TimeSpan.FromSeconds(5),
-        StopWithin = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan RequestWithin = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan StopWithin = TimeSpan.FromSeconds(1);
 
     private readonly Func<CancellationToken, Task<string>> _read;
     private readonly OpenConnections _open;
@@ -30,11 +30,9 @@ internal sealed class MetricsListener : IAsyncDisposable
     /// <exception cref="IOException">The HSM can't listen on the address.</exception>
     public MetricsListener(IPEndPoint endPoint, OpenConnections open, Func<CancellationToken, Task<string>> read, ILogger logger)
     {
-        (_open, _read, _listener) = (
-            open,
-            read,
-            TcpPort.Listen(endPoint, endPoint.Address.Equals(IPAddress.IPv6Any) ? socket => socket.DualMode = true : null)
-        );
+        _open = open;
+        _read = read;
+        _listener = TcpPort.Listen(endPoint, endPoint.Address.Equals(IPAddress.IPv6Any) ? socket => socket.DualMode = true : null);
         _serving = Task.Run(() => AcceptLoop.ServeAsync(_listener.AcceptAsync, AnswerAsync, int.MaxValue, LogFailure, _stopping.Token));
 
         // Slow clients and those that disconnect are not worth a line in the log.

@@ -23,7 +23,8 @@ internal sealed class ClientTrust : IDisposable
 
     public ClientTrust(Module module, TimeProvider clock)
     {
-        (_module, _clock) = (module, clock);
+        _module = module;
+        _clock = clock;
         _module.Mtls.Changed += ReviewSoon;
         _module.Cluster.SettingsChanged += ReviewSoon;
     }

@@ -12,7 +12,9 @@ internal static class Health
     public static Outcome<GetHealthReply> Get(Exchange exchange, GetHealthRequest request)
     {
         _ = exchange.Caller;
-        var (hsm, position, audit) = (exchange.Peer.Hsm, exchange.Module.Position, exchange.Module.Audit.Trouble);
+        var hsm = exchange.Peer.Hsm;
+        var position = exchange.Module.Position;
+        var audit = exchange.Module.Audit.Trouble;
         return new GetHealthReply(
             hsm.Cluster,
             hsm.Hsm,

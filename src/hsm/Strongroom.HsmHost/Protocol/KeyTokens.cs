@@ -84,21 +84,29 @@ internal static class KeyTokens
     public static Outcome<UseKeyTokenReply> Use(Exchange exchange, UseKeyTokenRequest request)
     {
         var call = Call(request.Request, request.Key);
-        return !call.IsOk ? call.Cause
-            : request.Use is < (ulong)Hsm.Mechanisms.Use.Encrypt or > (ulong)Hsm.Mechanisms.Use.Decapsulate ? BadUse
-            : exchange
-                .Module.KeyTokens.Use(
-                    exchange.Caller,
-                    call.Value,
-                    request.Token,
-                    (Hsm.Mechanisms.Use)request.Use,
-                    request.Algorithm,
-                    request.IsDigest,
-                    request.Data,
-                    request.Signature,
-                    exchange.Scratch
-                )
-                .With(new UseKeyTokenReply(exchange.Scratch.Written));
+        if (!call.IsOk)
+        {
+            return call.Cause;
+        }
+
+        if (request.Use is < (ulong)Hsm.Mechanisms.Use.Encrypt or > (ulong)Hsm.Mechanisms.Use.Decapsulate)
+        {
+            return BadUse;
+        }
+
+        return exchange
+            .Module.KeyTokens.Use(
+                exchange.Caller,
+                call.Value,
+                request.Token,
+                (Hsm.Mechanisms.Use)request.Use,
+                request.Algorithm,
+                request.IsDigest,
+                request.Data,
+                request.Signature,
+                exchange.Scratch
+            )
+            .With(new UseKeyTokenReply(exchange.Scratch.Written));
     }
 
     public static ValueTask<Outcome<BeginKeyImportReply>> BeginImportAsync(Exchange exchange, BeginKeyImportRequest request, CancellationToken cancel) =>

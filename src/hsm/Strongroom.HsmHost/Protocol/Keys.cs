@@ -41,8 +41,12 @@ internal static class Keys
         CancellationToken stopping
     )
     {
-        var (keys, session, creation) = (exchange.Module.Keys, new SessionId(request.Session), new CreationNumber(request.Creation));
-        var (mechanism, template, terms) = (Templates.From(request.Mechanism), Templates.From(request.Template), KeyTerms.None with { IsUnique = true });
+        var keys = exchange.Module.Keys;
+        var session = new SessionId(request.Session);
+        var creation = new CreationNumber(request.Creation);
+        var mechanism = Templates.From(request.Mechanism);
+        var template = Templates.From(request.Template);
+        var terms = KeyTerms.None with { IsUnique = true };
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(stopping, exchange.Peer.Closed);
         try
         {
@@ -61,9 +65,12 @@ internal static class Keys
                             ended.Token
                         )
                     ).Then<ObjectHandle>(pair => pair.Private);
-            return made.IsOk ? new GenerateUniqueKeyReply(made.Value.Value)
-                : made.Cause == Refusals.LabelInUse ? new GenerateUniqueKeyReply(null)
-                : made.Cause;
+            if (made.IsOk)
+            {
+                return new GenerateUniqueKeyReply(made.Value.Value);
+            }
+
+            return made.Cause == Refusals.LabelInUse ? new GenerateUniqueKeyReply(null) : made.Cause;
         }
         catch (OperationCanceledException) when (!stopping.IsCancellationRequested)
         {

@@ -6,8 +6,8 @@ namespace Strongroom.HsmHost.Protocol;
 /// <summary>Functions that manage which KMS servers can use key tokens on this cluster.</summary>
 internal static class KmsServers
 {
-    private const int MaxEpochs = 128,
-        MaxNames = 1024;
+    private const int MaxEpochs = 128;
+    private const int MaxNames = 1024;
     public static readonly Cause KeyLength = new(Rv.ArgumentsBad, "a KMS server's public key has 32 bytes");
 
     public static async ValueTask<Outcome<EnrolKmsServerReply>> EnrolAsync(Exchange exchange, EnrolKmsServerRequest request, CancellationToken cancel) =>

@@ -154,10 +154,15 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
 
     // The passphrase is mixed in here and is not the TPM's password. So wrong guesses never lock the TPM, and a broken TPM chip does not
     // reveal the key.
-    private static RootKey? Wrapping(SecretBuffer? secret, SecretBuffer? known, string hsm) =>
-        secret is not null && known is not null ? new RootKey(Hkdf.DeriveKey(secret.Span, known.Span, "tpm2+passphrase"u8, Aead.KeySize), hsm)
-        : (secret ?? known) is { } only ? new RootKey(SecretBuffer.CopyOf(only.Span), hsm)
-        : null;
+    private static RootKey? Wrapping(SecretBuffer? secret, SecretBuffer? known, string hsm)
+    {
+        if (secret is not null && known is not null)
+        {
+            return new RootKey(Hkdf.DeriveKey(secret.Span, known.Span, "tpm2+passphrase"u8, Aead.KeySize), hsm);
+        }
+
+        return (secret ?? known) is { } only ? new RootKey(SecretBuffer.CopyOf(only.Span), hsm) : null;
+    }
 
     private ExternalEnvelope? Envelope() => file.External is { } slot ? new(1, slot.Wrapped, file.SealedKey!) : null;
 

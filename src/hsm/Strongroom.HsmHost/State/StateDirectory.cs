@@ -195,7 +195,8 @@ internal sealed partial class StateDirectory : IDisposable
             return FindCertificates(System.IO.Path.GetFullPath(System.IO.Path.Combine(state, "..", "..")), store);
         }
 
-        var (name, cluster) = (System.IO.Path.GetFileName(store), System.IO.Path.GetDirectoryName(store));
+        var name = System.IO.Path.GetFileName(store);
+        var cluster = System.IO.Path.GetDirectoryName(store);
         if (store.Contains("://", StringComparison.Ordinal) || System.IO.Path.GetFileName(System.IO.Path.GetDirectoryName(cluster)) != "clusters")
         {
             return store;

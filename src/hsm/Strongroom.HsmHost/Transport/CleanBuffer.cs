@@ -24,13 +24,15 @@ internal sealed class CleanBuffer : IBufferWriter<byte>, IDisposable
 
     public Memory<byte> GetMemory(int sizeHint = 0)
     {
-        var (length, needed) = (Length, Length + Math.Max(sizeHint, 1));
+        var length = Length;
+        var needed = Length + Math.Max(sizeHint, 1);
         if (needed > _block.Length)
         {
             var larger = CleanBlocks.Take(Math.Max(needed, _expected));
             Written.CopyTo(larger);
             Clear();
-            (_block, Length) = (larger, length);
+            _block = larger;
+            Length = length;
         }
 
         return _block.AsMemory(length);

@@ -26,7 +26,9 @@ internal sealed class ClientSocket : IDisposable
     {
         socket.Blocking = false;
         var descriptor = (int)socket.SafeHandle.DangerousGetHandle();
-        (_tcp, Address, Closed) = (socket, (IPEndPoint)socket.RemoteEndPoint!, _closed.Token);
+        _tcp = socket;
+        Address = (IPEndPoint)socket.RemoteEndPoint!;
+        Closed = _closed.Token;
         _tls = new TlsSession(context, descriptor, asksForCertificate);
         _wait = new SocketWait(descriptor);
     }
@@ -197,7 +199,8 @@ internal sealed class ClientSocket : IDisposable
     // A client fills each record of a batch but the last. libssl often reads only to the end of a record, which would split the batch.
     private bool MayHaveRecords(int length)
     {
-        var (part, hasReadAhead) = ((_partOfRecord + length) % RecordSize, _tls.HasReadAhead);
+        var part = (_partOfRecord + length) % RecordSize;
+        var hasReadAhead = _tls.HasReadAhead;
         _partOfRecord = hasReadAhead ? part : 0;
         return hasReadAhead || (length > 0 && part == 0);
     }

@@ -7,16 +7,16 @@ namespace Strongroom.HsmHost.Transport;
 internal sealed unsafe partial class Epoll
 {
     // poll(2) has the same numbers.
-    public const uint Readable = 1,
-        Writable = 4,
-        Broken = 8 | 16,
-        HungUp = 0x2000;
+    public const uint Readable = 1;
+    public const uint Writable = 4;
+    public const uint Broken = 8 | 16;
+    public const uint HungUp = 0x2000;
 
     private const uint OneShot = 1 << 30;
-    private const int CloseOnExec = 0x80000,
-        Add = 1,
-        Modify = 3,
-        EventSize = 16;
+    private const int CloseOnExec = 0x80000;
+    private const int Add = 1;
+    private const int Modify = 3;
+    private const int EventSize = 16;
 
     // struct epoll_event is packed only on x86-64.
     private static readonly int IdOffset = RuntimeInformation.ProcessArchitecture == Architecture.X64 ? 4 : 8;

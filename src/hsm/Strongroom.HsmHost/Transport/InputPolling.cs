@@ -6,11 +6,11 @@ namespace Strongroom.HsmHost.Transport;
 /// </summary>
 internal sealed class InputPolling(TimeProvider time, Predicate<int> hasInput)
 {
-    private const int MaxMisses = 10,
-        RestFactor = 100;
+    private const int MaxMisses = 10;
+    private const int RestFactor = 100;
 
-    private static readonly TimeSpan Limit = TimeSpan.FromMicroseconds(40),
-        LostCore = TimeSpan.FromMilliseconds(1);
+    private static readonly TimeSpan Limit = TimeSpan.FromMicroseconds(40);
+    private static readonly TimeSpan LostCore = TimeSpan.FromMilliseconds(1);
 
     private int _misses;
     private int _waitsToSkip;

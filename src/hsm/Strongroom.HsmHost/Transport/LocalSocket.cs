@@ -7,11 +7,11 @@ namespace Strongroom.HsmHost.Transport;
 /// <summary>A Unix socket to a client on this machine. It carries frames without TLS. Decision 21 explains its protections.</summary>
 internal sealed unsafe partial class LocalSocket : IDisposable
 {
-    private const int SocketLevel = 1, // socket(7)
-        NetworkNamespaceCookie = 71,
-        PassRights = 83,
-        NoSignal = 0x4000,
-        TryAgain = 11;
+    private const int SocketLevel = 1; // socket(7)
+    private const int NetworkNamespaceCookie = 71;
+    private const int PassRights = 83;
+    private const int NoSignal = 0x4000;
+    private const int TryAgain = 11;
 
     private LocalSocket() => Descriptor = (int)Socket.SafeHandle.DangerousGetHandle();
 
@@ -82,10 +82,20 @@ internal sealed unsafe partial class LocalSocket : IDisposable
 
     public void Dispose() => Socket.Dispose();
 
-    private static int? Result(nint result) =>
-        result >= 0 ? (int)result
-        : Marshal.GetLastPInvokeError() == TryAgain ? null
-        : throw new IOException($"The local socket has failed: {Marshal.GetLastPInvokeErrorMessage()}.");
+    private static int? Result(nint result)
+    {
+        if (result >= 0)
+        {
+            return (int)result;
+        }
+
+        if (Marshal.GetLastPInvokeError() == TryAgain)
+        {
+            return null;
+        }
+
+        throw new IOException($"The local socket has failed: {Marshal.GetLastPInvokeErrorMessage()}.");
+    }
 
     [LibraryImport("libc", SetLastError = true)]
     private static partial nint recv(int socket, byte* room, nuint size, int flags);

@@ -17,7 +17,11 @@ internal sealed class SocketWait : IDisposable
     private bool _isKnown;
     private volatile bool _isInputEnded;
 
-    public SocketWait(int socket) => (_socket, _id) = (socket, SocketThreads.Add(this));
+    public SocketWait(int socket)
+    {
+        _socket = socket;
+        _id = SocketThreads.Add(this);
+    }
 
     public bool IsInputEnded => _isInputEnded;
 
@@ -51,7 +55,8 @@ internal sealed class SocketWait : IDisposable
     {
         lock (_gate)
         {
-            (_socket, _isKnown) = (socket, false);
+            _socket = socket;
+            _isKnown = false;
         }
     }
 

@@ -24,7 +24,8 @@ internal sealed class KnownCluster(GetCertificatesReply certificates, HsmPlace[]
         {
             var files = new HsmClusterFiles(layout, hsm.Id);
             var places = Elsewhere(layout.Hsm(hsm.Id), here);
-            var (certificate, anchor) = (files.ReadCertificate() ?? "", files.ReadTrustAnchor() ?? "");
+            var certificate = files.ReadCertificate() ?? "";
+            var anchor = files.ReadTrustAnchor() ?? "";
             if (places.Length > 0 && certificate.Length > 0)
             {
                 return new(new GetCertificatesReply("", "", "", "", certificate, anchor), places);

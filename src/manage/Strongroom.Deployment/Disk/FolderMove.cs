@@ -73,7 +73,9 @@ internal sealed partial class FolderMove(Layout layout)
             return;
         }
 
-        var (text, result, copied) = (SavedText.ToUtf8(File.ReadAllBytes(file)), new List<byte>(), 0);
+        var text = SavedText.ToUtf8(File.ReadAllBytes(file));
+        var result = new List<byte>();
+        var copied = 0;
         var reader = new Utf8JsonReader(text, new JsonReaderOptions { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip });
         try
         {
@@ -115,7 +117,8 @@ internal sealed partial class FolderMove(Layout layout)
 
     private void FollowInApplications(string old)
     {
-        var (before, now) = (Applications.SourceLine(new(old)), Applications.SourceLine(layout));
+        var before = Applications.SourceLine(new(old));
+        var now = Applications.SourceLine(layout);
         foreach (var file in Directory.Exists(layout.Customer) ? Directory.GetFiles(layout.Customer, "*.env") : [])
         {
             var lines = File.ReadAllLines(file);

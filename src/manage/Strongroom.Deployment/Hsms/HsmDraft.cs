@@ -17,7 +17,8 @@ internal sealed class HsmDraft
     public HsmDraft(Layout layout, HsmId hsm)
     {
         DeleteLeft(layout);
-        (_folders, _hsm) = (new(layout), hsm);
+        _folders = new(layout);
+        _hsm = hsm;
         Path = _folders.CreateDraft(hsm);
     }
 

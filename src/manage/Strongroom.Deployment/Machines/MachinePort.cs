@@ -26,8 +26,8 @@ public sealed class MachinePort(IPAddress address, byte[] pin)
     /// <summary>The ports on which machines reach each other.</summary>
     internal static readonly int[] AllPorts = [HsmAddress.Port, Port, MemberProgram.ClientPort, MemberProgram.PeerPort];
 
-    private static readonly TimeSpan StateWithin = TimeSpan.FromSeconds(3),
-        AnswerWithin = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan StateWithin = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(60);
 
     // Long enough for the kernel to repeat one lost packet.
     private static readonly TimeSpan KnockWithin = TimeSpan.FromSeconds(1.5);
@@ -123,7 +123,8 @@ public sealed class MachinePort(IPAddress address, byte[] pin)
 
     private async Task<T> SendAsync<T>(string path, HttpContent? content, JsonTypeInfo<T> type, TimeSpan within, CancellationToken cancel)
     {
-        var (place, isOther) = (new IPEndPoint(address, Port), false);
+        var place = new IPEndPoint(address, Port);
+        var isOther = false;
         using var deadline = new AnswerDeadline(within, cancel);
         using var handler = new Outgoing { ConnectWithin = StateWithin }.CreateHandler();
         handler.ConnectTimeout = TimeSpan.FromSeconds(15); // includes the handshake

@@ -11,10 +11,10 @@ namespace Strongroom.Deployment.Machines;
 /// <param name="OffSiteBackup">When it made its newest backup that is whole in the backup repository. Null if there is none.</param>
 public sealed record MachineState(string Version, string Hsm, string Apis, string Trust, bool IsBusy, DateTimeOffset? OffSiteBackup, bool AreBackupsFailing)
 {
-    public const string Active = "active",
-        WithoutStore = "no store",
-        Failing = "failing",
-        NoApis = "none";
+    public const string Active = "active";
+    public const string WithoutStore = "no store";
+    public const string Failing = "failing";
+    public const string NoApis = "none";
 
     /// <summary>The hashes of the certificates of the machines that it counts as a part of the cluster.</summary>
     public string[] Trusts { get; init; } = [];

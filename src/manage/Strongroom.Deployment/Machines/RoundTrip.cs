@@ -12,10 +12,10 @@ internal sealed record RoundTrip(TimeSpan? Time)
     public static readonly TimeSpan MaxTested = TimeSpan.FromMilliseconds(80);
 
     // IPPROTO_TCP and TCP_INFO, and the offsets of tcpi_rtt and tcpi_total_retrans in struct tcp_info.
-    private const int Tcp = 6,
-        Info = 11,
-        MicrosecondsAt = 68,
-        RepetitionsAt = 100;
+    private const int Tcp = 6;
+    private const int Info = 11;
+    private const int MicrosecondsAt = 68;
+    private const int RepetitionsAt = 100;
 
     public static string WhenTooFar => $"Up to {TextOf(MaxTested)} are tested. Expect slow changes, or move the machines closer together.";
 

@@ -7,8 +7,8 @@ namespace Strongroom.Deployment.Processes;
 /// <param name="Parts">The programs that it runs.</param>
 public sealed record LauncherUnit(string Name, string Title, string Folder, IReadOnlyList<string> Parts)
 {
-    public const string EtcdPart = "etcd",
-        PortPart = "machine-port";
+    public const string EtcdPart = "etcd";
+    public const string PortPart = "machine-port";
 
     private static readonly string[] OfLibraries = ["SSL_CERT_", "OPENSSL_", "DOTNET_"];
     private static readonly string[] OfProxies = ["HTTP_PROXY", "HTTPS_PROXY", "ALL_PROXY", "NO_PROXY"];

@@ -32,7 +32,8 @@ internal sealed partial class ProcessHandle : SafeHandleMinusOneIsInvalid
     private ProcessHandle(int id, nint descriptor, string? started = null)
         : base(ownsHandle: true)
     {
-        (Id, _started) = (id, started);
+        Id = id;
+        _started = started;
         SetHandle(descriptor);
     }
 

@@ -40,7 +40,8 @@ public static class RootCaller
         using var process = ChildProcess.Start(start);
         requests.DisposeLocalCopyOfClientHandle();
         answers.DisposeLocalCopyOfClientHandle();
-        var (ended, request) = (process.WaitForExitAsync(), new byte[1]);
+        var ended = process.WaitForExitAsync();
+        var request = new byte[1];
         while (requests.ReadAsync(request).AsTask() is { } read && await Task.WhenAny(read, ended) == read && await read == 1)
         {
             var isDone = await answer((RootRequest)request[0]);
@@ -54,7 +55,8 @@ public static class RootCaller
     /// <exception cref="RefusalException">systemctl has failed.</exception>
     internal static async Task AskAsync(RootRequest request, CancellationToken cancel)
     {
-        var ((requests, answers), answer) = (_pipes!.Value, new byte[1]);
+        var (requests, answers) = _pipes!.Value;
+        var answer = new byte[1];
         await requests.WriteAsync(new[] { (byte)request }, cancel);
         if (await answers.ReadAsync(answer, cancel) != 1 || answer[0] != 1)
         {

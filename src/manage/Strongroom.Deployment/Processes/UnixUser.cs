@@ -6,8 +6,8 @@ namespace Strongroom.Deployment.Processes;
 /// <summary>Finds the ids of this machine's users.</summary>
 public static unsafe partial class UnixUser
 {
-    private const int SocketLevel = 1,
-        PeerCredentials = 17;
+    private const int SocketLevel = 1;
+    private const int PeerCredentials = 17;
 
     public static uint Own => geteuid();
 
@@ -15,7 +15,8 @@ public static unsafe partial class UnixUser
     internal static uint? Named(string name)
     {
         // struct passwd begins with two pointers, and has 48 bytes.
-        var (entry, texts) = (new byte[64], new byte[16 << 10]);
+        var entry = new byte[64];
+        var texts = new byte[16 << 10];
         fixed (
             byte* place = entry,
                 room = texts

@@ -171,7 +171,8 @@ public sealed class ClusterSetup(Layout layout, SetupChoices choices, HsmProvisi
     private async Task AddHsmsAsync(CancellationToken cancel)
     {
         await Customer.AsAdminAsync(cancel);
-        var (passphrase, admins) = (choices.ReadRootsPassphrase(), await Customer.PermitJoiningAsync(cancel));
+        var passphrase = choices.ReadRootsPassphrase();
+        var admins = await Customer.PermitJoiningAsync(cancel);
         do
         {
             var wanted = choices.ChooseHsm(_cluster, Hsms.Length) with { Zone = $"{"abc"[Hsms.Length % 3]}" };
@@ -210,7 +211,8 @@ public sealed class ClusterSetup(Layout layout, SetupChoices choices, HsmProvisi
 
     private async Task EnrolKmsAsync(CancellationToken cancel)
     {
-        var (admin, files) = (await Customer.AsAdminAsync(cancel), new KmsFiles(layout));
+        var admin = await Customer.AsAdminAsync(cancel);
+        var files = new KmsFiles(layout);
         var server = await files.ServerNameAsync(_cluster, admin, cancel);
         await Customer.ApproveAsync(() => files.CreateAsync(_cluster, admin, cancel), cancel);
         progress.Done($"the KMS makes its keys in {_cluster.Cluster}");

@@ -48,7 +48,8 @@ public sealed class DevelopmentSetup(Layout layout, IPEndPoint endpoint, TimePro
             await CreateAsync(cancel);
         }
 
-        var (files, clusters) = (new EndpointFiles(Layout), new ClusterControl(Layout));
+        var files = new EndpointFiles(Layout);
+        var clusters = new ClusterControl(Layout);
         files.Write((files.Read() ?? throw EndpointFiles.Missing(Layout)) with { Address = endpoint.Address.ToString(), Port = endpoint.Port });
         new EndpointSetup(Layout, time).AddNames(["localhost", IPAddress.Loopback.ToString(), endpoint.Address.ToString()]);
         var cluster = clusters.Find(new KmsFiles(Layout).Require().Cluster);

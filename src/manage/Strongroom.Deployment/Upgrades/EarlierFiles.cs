@@ -17,17 +17,17 @@ internal sealed class EarlierFiles(Layout layout)
     /// <summary>The kind of the console's passwords.</summary>
     public const string ConsoleLogins = "console-logins";
 
-    private const string Identities = "endpoint/identities.sealed",
-        Common = "endpoint/identities-common.sealed",
-        Frozen = "endpoint/identities.frozen";
-    private const string Sessions = "endpoint/sessions.key",
-        Logins = "endpoint/console-logins.sealed";
-    private const string Authority = "endpoint/authority.crt",
-        AuthorityKey = "endpoint/authority.key";
-    private const string Vault = "vault/vault.sealed",
-        Kmip = "kmip/kmip.sealed",
-        Xks = "xks/xks.sealed",
-        Root = "endpoint/root.key";
+    private const string Identities = "endpoint/identities.sealed";
+    private const string Common = "endpoint/identities-common.sealed";
+    private const string Frozen = "endpoint/identities.frozen";
+    private const string Sessions = "endpoint/sessions.key";
+    private const string Logins = "endpoint/console-logins.sealed";
+    private const string Authority = "endpoint/authority.crt";
+    private const string AuthorityKey = "endpoint/authority.key";
+    private const string Vault = "vault/vault.sealed";
+    private const string Kmip = "kmip/kmip.sealed";
+    private const string Xks = "xks/xks.sealed";
+    private const string Root = "endpoint/root.key";
 
     // The last one is the sign that the others are there. The file of the XKS proxy stays in use, for its settings.
     private static readonly string[] Retired =

@@ -5,14 +5,15 @@ namespace Strongroom.Deployment.Upgrades;
 /// <summary>Reads the files in which releases up to 0.9.0 recorded a restore, as entries of the journal.</summary>
 internal static class RestoreMarkers
 {
-    private const string Options = "restore-options",
-        Fingerprint = "restore-fingerprint";
+    private const string Options = "restore-options";
+    private const string Fingerprint = "restore-fingerprint";
 
     public static IEnumerable<JournalEntry> Read(Layout layout)
     {
         foreach (var folder in ListMarked(layout))
         {
-            var (cluster, fingerprint) = (Path.GetFileName(folder), Path.Combine(folder, Fingerprint));
+            var cluster = Path.GetFileName(folder);
+            var fingerprint = Path.Combine(folder, Fingerprint);
             var options = File.ReadAllText(Path.Combine(folder, Options)).Split('\0');
             var isLoaded = DeploymentFile.Read(layout).Hsms.Any(hsm => hsm.Cluster == cluster && layout.HasJoined(hsm.Id));
             var entry = new JournalEntry(LoadedBackup.Command, cluster, options, "load the backup") { IsPaused = isLoaded };

@@ -29,7 +29,8 @@ public static class ExternalKeyCall
     {
         await using var output = KeyProcess.Isolate();
         var given = ReadAll(input);
-        var (status, answer) = ((byte)0, Array.Empty<byte>());
+        var status = (byte)0;
+        var answer = Array.Empty<byte>();
         try
         {
             answer = await RunAsync(arguments, given, cancel);
@@ -47,7 +48,8 @@ public static class ExternalKeyCall
             )
         {
             var cause = Printable.Text($"{failed.Message} {(failed as RefusalException)?.Remedy}").TrimEnd(' ', '.');
-            (status, answer) = (1, Encoding.ASCII.GetBytes(cause[..Math.Min(cause.Length, MaxCauseLength)]));
+            status = 1;
+            answer = Encoding.ASCII.GetBytes(cause[..Math.Min(cause.Length, MaxCauseLength)]);
         }
 
         await output.WriteAsync((byte[])[status, (byte)(answer.Length >> 8), (byte)answer.Length, .. answer], cancel);

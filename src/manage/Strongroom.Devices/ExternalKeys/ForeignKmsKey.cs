@@ -7,10 +7,10 @@ namespace Strongroom.Devices.ExternalKeys;
 /// <summary>A symmetric key in AWS's KMS or in another deployment's. Endpoint and credentials come only from the file of variables.</summary>
 internal sealed class ForeignKmsKey(KeyUse use) : IExternalKey
 {
-    private const string Endpoint = "AWS_ENDPOINT_URL",
-        KeyId = "AWS_ACCESS_KEY_ID",
-        Secret = "AWS_SECRET_ACCESS_KEY",
-        Authorities = "AWS_CA_BUNDLE";
+    private const string Endpoint = "AWS_ENDPOINT_URL";
+    private const string KeyId = "AWS_ACCESS_KEY_ID";
+    private const string Secret = "AWS_SECRET_ACCESS_KEY";
+    private const string Authorities = "AWS_CA_BUNDLE";
 
     public Task<byte[]> WrapAsync(byte[] secret, CancellationToken cancel) => CallAsync("Encrypt", "Plaintext", secret, "CiphertextBlob", cancel);
 

@@ -44,7 +44,8 @@ internal sealed class PinGuard : IDisposable
 
         // Two bytes tell a corrected PIN from the refused one, and are too few to identify a PIN.
         var name = Path.Combine(_folder, $"{Hash($"{token.Manufacturer}\n{token.Serial}\n{token.Label}", 8)}-{Hash(pin, 2)}");
-        var (accepted, refused) = (name + ".accepted", name + ".refused");
+        var accepted = name + ".accepted";
+        var refused = name + ".refused";
         var spaces = pin == pin.Trim() ? "" : ", whose PIN begins or ends with white space";
         var remedy = $"Correct {pinFile}{spaces}. If that PIN is right, delete {refused}.";
         if (File.Exists(refused))

@@ -8,7 +8,8 @@ internal sealed partial class Pkcs11Token
     public List<ulong> Find(ObjectAttributes template)
     {
         using var memory = new NativeArguments();
-        var (handles, count) = (memory.Room(HandlesAtOnce * sizeof(ulong)), memory.Words(0));
+        var handles = memory.Room(HandlesAtOnce * sizeof(ulong));
+        var count = memory.Words(0);
         List<ulong> found = [];
         Call(Ck.Function.C_FindObjectsInit, _session, memory.Template(template), (ulong)template.Values.Count);
         do

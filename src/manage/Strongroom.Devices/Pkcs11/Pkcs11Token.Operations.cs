@@ -36,7 +36,8 @@ internal sealed partial class Pkcs11Token
 
     private byte[] Output(Ck.Function function, NativeArguments memory, params ReadOnlySpan<ulong> before)
     {
-        var (room, length) = (memory.Room(MaxOutputLength), memory.Words(MaxOutputLength));
+        var room = memory.Room(MaxOutputLength);
+        var length = memory.Words(MaxOutputLength);
         Call(function, [_session, .. before, room, length]);
         return NativeArguments.Read(room, Math.Min(NativeArguments.Word(length), MaxOutputLength));
     }

@@ -70,7 +70,9 @@ internal sealed unsafe partial class Pkcs11Token : IDisposable
     public List<PresentToken> ListTokens()
     {
         using var memory = new NativeArguments();
-        var (slots, count, info) = (memory.Room(MaxSlots * sizeof(ulong)), memory.Words(MaxSlots), memory.Room(PresentToken.SizeOfInfo));
+        var slots = memory.Room(MaxSlots * sizeof(ulong));
+        var count = memory.Words(MaxSlots);
+        var info = memory.Room(PresentToken.SizeOfInfo);
         Call(Ck.Function.C_GetSlotList, 1, slots, count);
         List<PresentToken> tokens = [];
         for (var index = 0; index < (int)Math.Min(NativeArguments.Word(count), MaxSlots); index++)
@@ -151,7 +153,8 @@ internal sealed unsafe partial class Pkcs11Token : IDisposable
         }
 
         using var memory = new NativeArguments();
-        var (text, length) = (memory.Room(MaxCauseLength), memory.Words(MaxCauseLength));
+        var text = memory.Room(MaxCauseLength);
+        var length = memory.Words(MaxCauseLength);
         var cause =
             _lastCause != 0 && Invoke(_lastCause, text, length) == 0 && NativeArguments.Word(length) > 0
                 ? $" ({Encoding.UTF8.GetString(NativeArguments.Read(text, NativeArguments.Word(length)))})"

@@ -45,7 +45,9 @@ internal sealed record CollectedTrail(
             Since = period.Since ?? DateTimeOffset.MinValue,
         };
         var lines = logs.Where(log => log.Verdict.Break is null).SelectMany(log => (noteCounted?.Invoke(search) ?? search).Read(log.Source));
-        var (changes, exports, size) = (new List<JsonObject>(), new KmipExports(), 0L);
+        var changes = new List<JsonObject>();
+        var exports = new KmipExports();
+        var size = 0L;
         HashSet<UInt128> seen = [];
         foreach (var line in lines)
         {

@@ -45,7 +45,8 @@ internal sealed class LogBackfill(AuditArchive archive, DateTimeOffset? since)
                 break;
             }
 
-            (next, bytes) = (opening ?? next, bytes + added);
+            next = opening ?? next;
+            bytes = bytes + added;
         }
 
         return next?.Segment < oldest;
@@ -61,14 +62,16 @@ internal sealed class LogBackfill(AuditArchive archive, DateTimeOffset? since)
     )
     {
         var best = file is null ? new SegmentScan() : SegmentScan.Of(LogFiles.Open(file));
-        var (draft, added) = (Path.Combine(folder, "download"), 0L);
+        var draft = Path.Combine(folder, "download");
+        var added = 0L;
         foreach (var copy in copies.TakeWhile(_ => !best.IsClosed))
         {
             await TryFetchAsync(draft, to => copy.CopyAsync(to, long.MaxValue, cancel));
             var scan = SegmentScan.Of(SegmentReader.Open(draft));
             if (scan.Records > best.Records && fits(scan))
             {
-                (best, added) = (scan, new FileInfo(draft).Length);
+                best = scan;
+                added = new FileInfo(draft).Length;
                 Replace(folder, copy.Number, draft);
             }
 

@@ -18,7 +18,8 @@ internal sealed class LogHistory
 
     public LogHistory(IReadOnlyList<CopiedLog> logs, Period period)
     {
-        (Logs, Period) = (logs, period);
+        Logs = logs;
+        Period = period;
         foreach (var log in logs)
         {
             Read(log);

@@ -17,7 +17,8 @@ internal static class KeyAccessStatements
 
     private static EvidenceStatement Known(string key, JsonObject report)
     {
-        var (own, others) = (report["Access"]!.AsArray(), report["OtherAccounts"]!.AsArray());
+        var own = report["Access"]!.AsArray();
+        var others = report["OtherAccounts"]!.AsArray();
         var outside = others.Count == 0 ? "" : $" Other accounts can get at most: {Describe(others)}.";
         outside += report.Texts("MissingPermissions") is [_, ..] missing
             ? $" Grants or KMIP clients can give more access. Listing them needs {string.Join(" and ", missing)}."

@@ -69,7 +69,8 @@ internal static class LogStatements
 
     private static EvidenceStatement Of(CopiedLog log, AuditEntry? first)
     {
-        var (report, end) = (log.Report, log.Report.CompleteUpTo);
+        var report = log.Report;
+        var end = log.Report.CompleteUpTo;
         var signed =
             end is null || first is null ? "No entry is signed." : $"Entries {first.Event.Sequence} to {end.Sequence} were signed at {Period.Text(end.Time)}.";
         string[] remarks = [.. report.Findings.Select(finding => $"Fault: {finding}."), .. report.Notes.Select(note => $"Note: {note}.")];

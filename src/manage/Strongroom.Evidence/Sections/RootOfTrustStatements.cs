@@ -11,10 +11,20 @@ namespace Strongroom.Evidence.Sections;
 internal static partial class RootOfTrustStatements
 {
     /// <summary>Returns why an auditor should look at a root of trust, as a sentence after a space. Returns "" if there is no reason.</summary>
-    public static string Weakness(string root) =>
-        root == RootsOfTrust.InFile ? " This is only for development: anybody with a copy of the HSM's directory has its keys."
-        : root.EndsWith("PCRs none", StringComparison.Ordinal) ? " Any system that boots on that machine can get the TPM's secret."
-        : "";
+    public static string Weakness(string root)
+    {
+        if (root == RootsOfTrust.InFile)
+        {
+            return " This is only for development: anybody with a copy of the HSM's directory has its keys.";
+        }
+
+        if (root.EndsWith("PCRs none", StringComparison.Ordinal))
+        {
+            return " Any system that boots on that machine can get the TPM's secret.";
+        }
+
+        return "";
+    }
 
     /// <summary>Returns one statement for each time in the period in which an HSM had one root of trust.</summary>
     /// <param name="present">The root of trust of each HSM that answers now.</param>

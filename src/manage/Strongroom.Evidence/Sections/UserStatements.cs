@@ -50,7 +50,9 @@ internal static class UserStatements
         foreach (var group in history.InPeriod(Topic.FailedLogins).GroupBy(entry => (entry.Event.Target, entry.Subject.Address, entry.Event.Result)))
         {
             AuditEntry[] entries = [.. group];
-            var (first, last, result) = (entries[0].Event.Time, entries[^1].Event.Time, StandardNames.OfResult(group.Key.Result));
+            var first = entries[0].Event.Time;
+            var last = entries[^1].Event.Time;
+            var result = StandardNames.OfResult(group.Key.Result);
             var when = entries.Length == 1 ? $"once, at {Period.Text(first)}" : $"{entries.Length} times between {Period.Text(first)} and {Period.Text(last)}";
             yield return new EvidenceStatement(
                 $"The login as {EventStatement.Target(entries[0])} from {(group.Key.Address is "" ? "the HSM's own machine" : group.Key.Address)} failed with {result} {when}.",

@@ -67,7 +67,8 @@ internal sealed class KmipConnection(KmipAddress address, CancellationToken canc
         limit.CancelAfter(AnswerWithin);
         try
         {
-            var (tls, head) = (_tls ?? await ConnectAsync(limit.Token), new byte[TtlvCodec.HeadSize]);
+            var tls = _tls ?? await ConnectAsync(limit.Token);
+            var head = new byte[TtlvCodec.HeadSize];
             await tls.WriteAsync(request, limit.Token);
             await tls.ReadExactlyAsync(head, limit.Token);
             var response = BinaryPrimitives.ReadInt32BigEndian(head.AsSpan(4)) is >= 0 and <= TtlvCodec.MaxSize and var length
@@ -97,7 +98,8 @@ internal sealed class KmipConnection(KmipAddress address, CancellationToken canc
             throw new RefusalException($"'{address.Server}' does not have the form HOST:PORT.");
         }
 
-        var (own, chain) = (Path.Combine(address.Folder, "client.pem"), new X509Certificate2Collection());
+        var own = Path.Combine(address.Folder, "client.pem");
+        var chain = new X509Certificate2Collection();
         chain.ImportFromPemFile(own);
         _certificate = X509Certificate2.CreateFromPemFile(own);
         var options = new SslClientAuthenticationOptions

@@ -16,11 +16,16 @@ public sealed class KmipMigration
     // The beginnings of attributes that only repeat a part of the object.
     private static readonly string[] Derived = ["Certificate ", "X.509 ", "Digital Signature Algorithm", "Random Number Generator", "Key Value Present"];
 
-    private readonly KmipConnection _source,
-        _target;
+    private readonly KmipConnection _source;
+    private readonly KmipConnection _target;
     private readonly MigrationReport _report;
 
-    private KmipMigration(KmipConnection source, KmipConnection target, MigrationReport report) => (_source, _target, _report) = (source, target, report);
+    private KmipMigration(KmipConnection source, KmipConnection target, MigrationReport report)
+    {
+        _source = source;
+        _target = target;
+        _report = report;
+    }
 
     public static async Task RunAsync(KmipAddress from, KmipAddress to, MigrationReport report, CancellationToken cancel)
     {
@@ -37,7 +42,8 @@ public sealed class KmipMigration
     // Also returns the names of the attributes that Strongroom does not have.
     private static async Task<(AttributeSet Known, List<string> Unknown)> ReadAttributesAsync(KmipConnection server, Ttlv id, KmipBatch secrets)
     {
-        var (known, unknown) = (new AttributeSet(), new List<string>());
+        var known = new AttributeSet();
+        var unknown = new List<string>();
         foreach (var item in (await server.CallAsync(secrets, Operation.GetAttributes, id)).All(KmipTag.Attribute))
         {
             try
@@ -65,7 +71,9 @@ public sealed class KmipMigration
     // A server can return fewer objects than it was asked for, so only an empty page ends the list.
     private async Task<List<string>> ListAsync()
     {
-        var (all, seen, hasPages) = (new List<string>(), new HashSet<string>(), _source.Version >= 13);
+        var all = new List<string>();
+        var seen = new HashSet<string>();
+        var hasPages = _source.Version >= 13;
         try
         {
             for (var offset = 0; ; )
@@ -117,7 +125,8 @@ public sealed class KmipMigration
     private async Task MoveAsync(Ttlv id)
     {
         using var secrets = new KmipBatch();
-        var (kind, name) = ("object", id.Text);
+        var kind = "object";
+        var name = id.Text;
         try
         {
             var (attributes, unknown) = await ReadAttributesAsync(_source, id, secrets);

@@ -93,8 +93,18 @@ internal sealed class Counterparts
 
     /// <summary>Returns how the target has withdrawn an earlier counterpart, or null. A new one would undo that.</summary>
     /// <param name="likelyIds">The original's id, and the ids that its aliases name in the target.</param>
-    public string? WithdrawalOf(string originalArn, IEnumerable<string> likelyIds) =>
-        _ending.TryGetValue(originalArn, out var arn) ? $"the deletion of its copy {arn} is scheduled"
-        : likelyIds.FirstOrDefault(_unreadable.Contains) is { } id ? $"you may not read the key {id}, which has its id or alias"
-        : null;
+    public string? WithdrawalOf(string originalArn, IEnumerable<string> likelyIds)
+    {
+        if (_ending.TryGetValue(originalArn, out var arn))
+        {
+            return $"the deletion of its copy {arn} is scheduled";
+        }
+
+        if (likelyIds.FirstOrDefault(_unreadable.Contains) is { } id)
+        {
+            return $"you may not read the key {id}, which has its id or alias";
+        }
+
+        return null;
+    }
 }

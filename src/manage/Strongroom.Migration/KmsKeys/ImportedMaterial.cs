@@ -21,10 +21,23 @@ internal sealed class ImportedMaterial(MigrationKms source, MigrationKms target,
 
     private bool IsSecretKey => SpecOf(key) == Symmetric || key.Field("KeyUsage") == "GENERATE_VERIFY_MAC";
 
-    private string? WhyIncomparable =>
-        SpecOf(key) == Symmetric ? "each KMS has its own ciphertexts; re-encrypt its data"
-        : key.Field("KeyState") != "Enabled" ? "the key is not enabled; to verify it, enable the key and its copy for one run"
-        : null;
+    private string? WhyIncomparable
+    {
+        get
+        {
+            if (SpecOf(key) == Symmetric)
+            {
+                return "each KMS has its own ciphertexts; re-encrypt its data";
+            }
+
+            if (key.Field("KeyState") != "Enabled")
+            {
+                return "the key is not enabled; to verify it, enable the key and its copy for one run";
+            }
+
+            return null;
+        }
+    }
 
     public static string SpecOf(JsonObject key) => new[] { key.Field("KeySpec"), key.Field("CustomerMasterKeySpec"), Symmetric }.First(spec => spec.Length > 0);
 
@@ -88,13 +101,24 @@ internal sealed class ImportedMaterial(MigrationKms source, MigrationKms target,
         }
 
         var outcome = isMissing ? MoveOutcome.Moved : MoveOutcome.Present;
-        return (WhyIncomparable ?? (copy?.Field("KeyState") == "Disabled" ? "the copy is not enabled" : null)) is { } reason
-                ? new(outcome, $"{where}not verified, because {reason}", NeedsOriginal: true)
-            : isMissing && isDryRun ? new(outcome, "")
-            : await VerifyAsync(copy!, isDryRun) ? new(outcome, $"{where}verified by {(IsSecretKey ? "a MAC" : "its public key")}")
-            : MoveResult.Failed(
-                $"{where}the copy has other material{(isDryRun ? "" : ", so it was disabled")}; schedule its deletion, correct {FileName}, and add --loosen"
-            );
+        if ((WhyIncomparable ?? (copy?.Field("KeyState") == "Disabled" ? "the copy is not enabled" : null)) is { } reason)
+        {
+            return new(outcome, $"{where}not verified, because {reason}", NeedsOriginal: true);
+        }
+
+        if (isMissing && isDryRun)
+        {
+            return new(outcome, "");
+        }
+
+        if (await VerifyAsync(copy!, isDryRun))
+        {
+            return new(outcome, $"{where}verified by {(IsSecretKey ? "a MAC" : "its public key")}");
+        }
+
+        return MoveResult.Failed(
+            $"{where}the copy has other material{(isDryRun ? "" : ", so it was disabled")}; schedule its deletion, correct {FileName}, and add --loosen"
+        );
     }
 
     private static bool IsMissingIn(JsonObject? copy) => copy is null || copy.Field("KeyState") == "PendingImport";
@@ -119,7 +143,8 @@ internal sealed class ImportedMaterial(MigrationKms source, MigrationKms target,
     // A copy that differs is disabled, because it may already have the original's aliases.
     private async Task<bool> VerifyAsync(JsonObject copy, bool isDryRun)
     {
-        var (expected, found) = (await AskAsync(source, key), await AskAsync(target, copy));
+        var expected = await AskAsync(source, key);
+        var found = await AskAsync(target, copy);
         var isSame = expected is not [] && expected.SequenceEqual(found);
         if (!isSame && !isDryRun)
         {

@@ -43,7 +43,8 @@ internal sealed class KeyAttachments(
         var present = copyId is "" ? [] : await target.GrantsAsync(copyId);
         foreach (var grant in await source.GrantsAsync(key.Field("Arn")))
         {
-            var (terms, same) = (TermsOf(grant), present.Find(other => JsonNode.DeepEquals(TermsOf(other), TermsOf(grant))));
+            var terms = TermsOf(grant);
+            var same = present.Find(other => JsonNode.DeepEquals(TermsOf(other), TermsOf(grant)));
             var result =
                 same is not null && present.Remove(same) ? new(MoveOutcome.Present, "")
                 : grant.Field("GranteePrincipal") is "" || grant.Field("GranteePrincipal").EndsWith(".amazonaws.com", StringComparison.Ordinal)
@@ -75,10 +76,22 @@ internal sealed class KeyAttachments(
     {
         var now = targetAliases[alias].FirstOrDefault();
         var request = new JsonObject { ["AliasName"] = alias, ["TargetKeyId"] = copyId };
-        return now == copyId ? new(MoveOutcome.Present, "")
-            : now is not null && !counterparts.Contains(now) ? MoveResult.Failed($"in the target, it names the key {now}, which was not migrated")
-            : !mayLoosen ? Loosening.Refuse(now is null ? "only the source has this alias" : $"in the target, it names the key {now}", "copies it")
-            : await ChangeAsync(() => target.CallAsync(now is null ? "CreateAlias" : "UpdateAlias", request));
+        if (now == copyId)
+        {
+            return new(MoveOutcome.Present, "");
+        }
+
+        if (now is not null && !counterparts.Contains(now))
+        {
+            return MoveResult.Failed($"in the target, it names the key {now}, which was not migrated");
+        }
+
+        if (!mayLoosen)
+        {
+            return Loosening.Refuse(now is null ? "only the source has this alias" : $"in the target, it names the key {now}", "copies it");
+        }
+
+        return await ChangeAsync(() => target.CallAsync(now is null ? "CreateAlias" : "UpdateAlias", request));
     }
 
     private async Task<MoveResult> ChangeAsync(Func<Task> change)

@@ -62,7 +62,8 @@ internal sealed class KeySettings(MigrationKms source, MigrationKms target, Migr
 
     private async Task<Change?> CompareDescriptionAsync()
     {
-        var (present, mark) = (await ReadCopyAsync("Description"), Counterparts.MarkOf(Arn));
+        var present = await ReadCopyAsync("Description");
+        var mark = Counterparts.MarkOf(Arn);
         var wanted = key.Field("Description") + (present.EndsWith(mark, StringComparison.Ordinal) ? mark : "");
         return wanted == present
             ? null
@@ -80,7 +81,8 @@ internal sealed class KeySettings(MigrationKms source, MigrationKms target, Migr
 
     private async Task<Change?> ComparePolicyAsync(bool bypassesLockoutCheck)
     {
-        var (wanted, present) = (await source.PolicyAsync(Arn), await target.PolicyAsync(copyId));
+        var wanted = await source.PolicyAsync(Arn);
+        var present = await target.PolicyAsync(copyId);
         var canLoosen = !PolicyOrder.IsWithin(wanted, present);
         return !canLoosen && PolicyOrder.IsWithin(present, wanted)
             ? null
@@ -141,7 +143,8 @@ internal sealed class KeySettings(MigrationKms source, MigrationKms target, Migr
 
         var wanted = await source.CallAsync("GetKeyRotationStatus", Arn);
         var present = await target.CallAsync("GetKeyRotationStatus", copyId);
-        var (rotates, copyRotates) = (wanted.Field(Enabled) == "true", present.Field(Enabled) == "true");
+        var rotates = wanted.Field(Enabled) == "true";
+        var copyRotates = present.Field(Enabled) == "true";
         return rotates != copyRotates || (rotates && wanted.Field(Period) is { Length: > 0 } days && days != present.Field(Period))
             ? new(rotates ? "the original rotates on another schedule" : "the original does not rotate", copyRotates, () =>
                 target.CallAsync(rotates ? "EnableKeyRotation" : "DisableKeyRotation", copyId, rotates ? wanted.Pick(Period) : null)

@@ -43,19 +43,42 @@ internal sealed class KmsMigration(MigrationKms source, MigrationKms target, Mig
     private static (string Spec, string Usage, bool IsImported) KindOf(JsonObject key) =>
         (ImportedMaterial.SpecOf(key), key.Field("KeyUsage"), key.Field("Origin") == ImportedMaterial.Imported);
 
-    private static MoveResult? ObstacleOf(JsonObject key, JsonObject? copy) =>
-        key.Field("KeyManager") == "AWS" ? MoveResult.Stays("an AWS service manages it")
+    private static MoveResult? ObstacleOf(JsonObject key, JsonObject? copy)
+    {
+        if (key.Field("KeyManager") == "AWS")
+        {
+            return MoveResult.Stays("an AWS service manages it");
+        }
+
         // The copy is not disabled, because the originals are also deleted after the switch, when programs use the copies.
-        : Counterparts.IsEnding(key) && copy?.Field("KeyState") == "Enabled"
-            ? MoveResult.Failed($"its deletion is scheduled, but its copy {copy.Field("Arn")} is enabled; disable the copy unless you still need it")
-        : Counterparts.IsEnding(key) ? MoveResult.Stays("its deletion is scheduled")
-        : key.Field("CustomKeyStoreId").Length > 0 ? MoveResult.Stays("it is in a custom key store, which must be set up by hand")
-        : (key["MultiRegionConfiguration"] as JsonObject)?.Field("MultiRegionKeyType") == "REPLICA"
-            ? MoveResult.Stays("it is a replica; migrate its primary, and replicate that")
+        if (Counterparts.IsEnding(key) && copy?.Field("KeyState") == "Enabled")
+        {
+            return MoveResult.Failed($"its deletion is scheduled, but its copy {copy.Field("Arn")} is enabled; disable the copy unless you still need it");
+        }
+
+        if (Counterparts.IsEnding(key))
+        {
+            return MoveResult.Stays("its deletion is scheduled");
+        }
+
+        if (key.Field("CustomKeyStoreId").Length > 0)
+        {
+            return MoveResult.Stays("it is in a custom key store, which must be set up by hand");
+        }
+
+        if ((key["MultiRegionConfiguration"] as JsonObject)?.Field("MultiRegionKeyType") == "REPLICA")
+        {
+            return MoveResult.Stays("it is a replica; migrate its primary, and replicate that");
+        }
+
         // Other users can set the tag too. A key with their own imported material must not get the original's aliases and data.
-        : copy is not null && KindOf(copy) != KindOf(key)
-            ? MoveResult.Failed($"{copy.Field("Arn")} has its tag {Counterparts.OriginTag}, but is another kind of key; remove the tag")
-        : null;
+        if (copy is not null && KindOf(copy) != KindOf(key))
+        {
+            return MoveResult.Failed($"{copy.Field("Arn")} has its tag {Counterparts.OriginTag}, but is another kind of key; remove the tag");
+        }
+
+        return null;
+    }
 
     private async Task MoveAsync(JsonObject key, List<string> aliases, Counterparts counterparts, KeyAttachments attachments)
     {

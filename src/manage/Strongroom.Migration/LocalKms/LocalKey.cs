@@ -33,11 +33,21 @@ internal sealed record LocalKey(string Spec, string Usage, byte[] Material, byte
     public override string ToString() => Spec;
 
     // Forks of local-kms for Ethereum have PrivateKeyHex, the secret of a secp256k1 key.
-    private static string PemOf(JsonObject material) =>
-        material["PrivateKeyPem"] is not null || material.Field("PrivateKeyHex") is not { Length: > 0 } secret ? material.Field("PrivateKeyPem")
-        : secret.Length == 64 && secret.All(char.IsAsciiHexDigit)
-            ? PemEncoding.WriteString("EC PRIVATE KEY", Convert.FromHexString($"302E0201010420{secret}A00706052B8104000A")) // RFC 5915
-        : throw new FormatException("PrivateKeyHex must be 64 hexadecimal digits");
+    private static string PemOf(JsonObject material)
+    {
+        if (material["PrivateKeyPem"] is not null || material.Field("PrivateKeyHex") is not { Length: > 0 } secret)
+        {
+            return material.Field("PrivateKeyPem");
+        }
+
+        // RFC 5915
+        if (secret.Length == 64 && secret.All(char.IsAsciiHexDigit))
+        {
+            return PemEncoding.WriteString("EC PRIVATE KEY", Convert.FromHexString($"302E0201010420{secret}A00706052B8104000A"));
+        }
+
+        throw new FormatException("PrivateKeyHex must be 64 hexadecimal digits");
+    }
 
     private static LocalKey ReadSecret(bool isHmac, string digits) =>
         (isHmac, digits.All(char.IsAsciiHexDigit) ? 4 * digits.Length : 0) switch

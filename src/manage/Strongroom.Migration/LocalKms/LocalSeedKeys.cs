@@ -23,7 +23,8 @@ internal static class LocalSeedKeys
         try
         {
             var key = entry.Id is "" ? throw new FormatException("it has no KeyId") : LocalKey.Read(entry);
-            var (spec, origin) = (key?.Spec ?? Stated("KeySpec") ?? ImportedMaterial.Symmetric, Stated("Origin") ?? "AWS_KMS");
+            var spec = key?.Spec ?? Stated("KeySpec") ?? ImportedMaterial.Symmetric;
+            var origin = Stated("Origin") ?? "AWS_KMS";
             var isSymmetric = spec == ImportedMaterial.Symmetric;
             return new(
                 entry.Id,

@@ -48,10 +48,13 @@ internal sealed partial class SeedCopies(MigrationKms kms, MigrationReport repor
     public async Task<string> CreateAsync(SeedEntry entry, LocalKey key)
     {
         var request = entry.Metadata.Pick("Description");
-        (request["KeySpec"], request["KeyUsage"], request["Origin"]) = (key.Spec, key.Usage, ImportedMaterial.Imported);
+        request["KeySpec"] = key.Spec;
+        request["KeyUsage"] = key.Usage;
+        request["Origin"] = ImportedMaterial.Imported;
         if (KeepsId(entry.Id))
         {
-            (request["NewKeyId"], request["MultiRegion"]) = (entry.Id, entry.Id.StartsWith("mrk-", StringComparison.Ordinal));
+            request["NewKeyId"] = entry.Id;
+            request["MultiRegion"] = entry.Id.StartsWith("mrk-", StringComparison.Ordinal);
             await kms.CallAsync("CreateKeyWithId", request);
             return entry.Id;
         }

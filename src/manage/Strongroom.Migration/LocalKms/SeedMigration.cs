@@ -45,7 +45,8 @@ internal sealed class SeedMigration(MigrationKms kms, MigrationReport report, bo
         var present = await kms.AliasesAsync();
         foreach (var alias in report.Track((seed["Aliases"] as JsonArray ?? []).OfType<JsonObject>(), "Aliases"))
         {
-            var (name, id) = (SeedEntry.AliasNameOf(alias), alias.TargetKeyId());
+            var name = SeedEntry.AliasNameOf(alias);
+            var id = alias.TargetKeyId();
             var other = present[name].FirstOrDefault();
             var result =
                 !usable.Contains(id) ? MoveResult.Stays("its key was not moved")
@@ -116,10 +117,22 @@ internal sealed class SeedMigration(MigrationKms kms, MigrationReport report, bo
                 await kms.ImportAsync(id, key.Material, key.IsSecretKey, isMissing ? [] : copy!.Pick("ValidTo"));
             }
 
-            return symmetric is not null ? symmetric.Value
-                : !isComparable ? new(outcome, "")
-                : await IsSameAsync(id, key) ? new(outcome, $"verified by {(key.PublicKey is null ? "a MAC" : "its public key")}")
-                : MoveResult.Failed("the KMS has other material under this id");
+            if (symmetric is not null)
+            {
+                return symmetric.Value;
+            }
+
+            if (!isComparable)
+            {
+                return new(outcome, "");
+            }
+
+            if (await IsSameAsync(id, key))
+            {
+                return new(outcome, $"verified by {(key.PublicKey is null ? "a MAC" : "its public key")}");
+            }
+
+            return MoveResult.Failed("the KMS has other material under this id");
         }
         finally
         {

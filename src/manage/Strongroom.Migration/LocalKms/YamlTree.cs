@@ -82,7 +82,8 @@ internal sealed class YamlTree(IParser parser)
         List<JsonObject> merged = [];
         while (!parser.TryConsume<MappingEnd>(out _))
         {
-            var (name, value) = (parser.Consume<Scalar>(), Read(depth));
+            var name = parser.Consume<Scalar>();
+            var value = Read(depth);
             if (name.Value == MergeKey)
             {
                 merged.AddRange(value is JsonObject one ? [one] : (value as JsonArray ?? []).OfType<JsonObject>());

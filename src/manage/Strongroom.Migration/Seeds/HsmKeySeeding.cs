@@ -18,10 +18,23 @@ internal sealed class HsmKeySeeding(HsmSession session, HsmSeedKey key, Cancella
 
     private WireAttribute Label => new(Cka.Label, Encoding.UTF8.GetBytes(key.Label));
 
-    private WireAttribute Size =>
-        key.SecretLength is { } length ? Number(Cka.ValueLen, (ulong)length)
-        : key.Row!.RsaBits is { } bits ? Number(Cka.ModulusBits, (ulong)bits)
-        : new(Cka.EcParams, key.Row.Curve?.Oid ?? Ed25519);
+    private WireAttribute Size
+    {
+        get
+        {
+            if (key.SecretLength is { } length)
+            {
+                return Number(Cka.ValueLen, (ulong)length);
+            }
+
+            if (key.Row!.RsaBits is { } bits)
+            {
+                return Number(Cka.ModulusBits, (ulong)bits);
+            }
+
+            return new(Cka.EcParams, key.Row.Curve?.Oid ?? Ed25519);
+        }
+    }
 
     public async Task RunAsync(bool checkOnly)
     {

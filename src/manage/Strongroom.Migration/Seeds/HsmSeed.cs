@@ -27,7 +27,8 @@ internal sealed record HsmSeed(HsmSeed.User[]? Users = null, HsmSeedKey[]? Keys 
     /// <exception cref="FormatException">The message says what is wrong.</exception>
     public void Check()
     {
-        var (users, keys) = (Users ?? [], Keys ?? []);
+        var users = Users ?? [];
+        var keys = Keys ?? [];
         var fault =
             users.Length + keys.Length > MaxEntries ? $"there are more than {MaxEntries} users and keys"
             : users.Any(user => user is not { Name.Length: > 0, Password.Length: > 0 }) ? "each user needs \"name\" and \"password\""
@@ -54,7 +55,9 @@ internal sealed record HsmSeed(HsmSeed.User[]? Users = null, HsmSeedKey[]? Keys 
         CancellationToken cancel
     )
     {
-        var (users, pin, place) = (Users ?? [], defaultPin.Split(':', 2), "the login of admin");
+        var users = Users ?? [];
+        var pin = defaultPin.Split(':', 2);
+        var place = "the login of admin";
         var owned = (Keys ?? []).ToLookup(key => key.Owner ?? pin[0], Names);
         var everyone = users.Append(new(pin[0], pin[^1])).DistinctBy(user => user.Name, Names).ToArray();
         if (owned.FirstOrDefault(keys => !everyone.Any(user => user.Role == CryptoUser && Names.Equals(user.Name, keys.Key))) is { } stray)

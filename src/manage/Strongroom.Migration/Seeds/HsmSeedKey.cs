@@ -75,10 +75,20 @@ internal sealed record HsmSeedKey(
                 .Select(use => (UseNames[use], Uses.Contains(use)));
 
     /// <summary>Returns the bytes of a secret key, or a private key in PKCS#8. Null if the HSM must generate the key.</summary>
-    public byte[]? Read() =>
-        (Material ?? PrivateKey) is null ? null
-        : SecretLength is { } length ? SeedMaterial.ReadSecret(length, Material, PrivateKey)
-        : SeedMaterial.Read(Row!, Material, PrivateKey);
+    public byte[]? Read()
+    {
+        if ((Material ?? PrivateKey) is null)
+        {
+            return null;
+        }
+
+        if (SecretLength is { } length)
+        {
+            return SeedMaterial.ReadSecret(length, Material, PrivateKey);
+        }
+
+        return SeedMaterial.Read(Row!, Material, PrivateKey);
+    }
 
     public string? FindFault()
     {

@@ -19,7 +19,11 @@ public sealed class Seed
     private readonly string _path;
     private readonly SeedDocument _document;
 
-    private Seed(string path, SeedDocument document) => (_path, _document) = (path, document);
+    private Seed(string path, SeedDocument document)
+    {
+        _path = path;
+        _document = document;
+    }
 
     /// <summary>Calls the KMS's operation SeedKey as a user.</summary>
     public delegate Task SendKey(User user, string region, JsonObject request);

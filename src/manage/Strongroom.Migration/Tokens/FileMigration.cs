@@ -38,7 +38,8 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
         foreach (var certificate in contents.Certificates.DistinctBy(certificate => certificate.GetCertHashString(HashAlgorithmName.SHA256)))
         {
             var publicKey = FileKey.PublicKeyOf(certificate, contents.Keys);
-            var (key, isMoved) = (keys[Convert.ToHexString(publicKey)].FirstOrDefault(), _names.TryGetValue(Convert.ToHexString(publicKey), out var names));
+            var key = keys[Convert.ToHexString(publicKey)].FirstOrDefault();
+            var isMoved = _names.TryGetValue(Convert.ToHexString(publicKey), out var names);
             var (label, id) = isMoved
                 ? names
                 : await FindNamesAsync(publicKey)
@@ -80,7 +81,8 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
 
     private async Task<MoveResult> MoveAsync(string label, FileKey key)
     {
-        var (name, id) = (Convert.ToHexString(key.PublicKey), KeyImporter.IdOf(key.PublicKey));
+        var name = Convert.ToHexString(key.PublicKey);
+        var id = KeyImporter.IdOf(key.PublicKey);
         if (_names.TryGetValue(name, out var earlier))
         {
             return new(MoveOutcome.Present, $"it is the same key as {earlier.Label}, and has that label");
@@ -140,10 +142,14 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
             return null;
         }
 
-        var (stored, id) = (TokenObject.Read(token, handle), KeyImporter.IdOf(publicKey));
-        return stored.Attributes[Id] is [_, ..] own ? (LabelOf(handle), own)
-            : report.IsDryRun || TryGiveId(stored, id) ? (LabelOf(handle), id)
-            : null;
+        var stored = TokenObject.Read(token, handle);
+        var id = KeyImporter.IdOf(publicKey);
+        if (stored.Attributes[Id] is [_, ..] own)
+        {
+            return (LabelOf(handle), own);
+        }
+
+        return report.IsDryRun || TryGiveId(stored, id) ? (LabelOf(handle), id) : null;
     }
 
     // `key import` sets no id, but Java finds a key's certificate only by it.

@@ -10,11 +10,20 @@ internal static class KeyLimits
     private const byte ObjectIdentifierTag = 6;
 
     /// <summary>Returns why Strongroom can't store the key, or null.</summary>
-    public static string? ObstacleOf(ObjectAttributes key) =>
-        key is { KeyType: Ck.KeyType.Rsa, Class: Ck.Class.PrivateKey } && BitsOf(key) is > 0 and var bits && bits != SupportedBits(key)
-            ? $"Strongroom does not support RSA keys of {bits} bits"
-        : HasOtherCurve(key) ? $"Strongroom does not support its curve, only {string.Join(", ", EcCurve.All)}"
-        : null;
+    public static string? ObstacleOf(ObjectAttributes key)
+    {
+        if (key is { KeyType: Ck.KeyType.Rsa, Class: Ck.Class.PrivateKey } && BitsOf(key) is > 0 and var bits && bits != SupportedBits(key))
+        {
+            return $"Strongroom does not support RSA keys of {bits} bits";
+        }
+
+        if (HasOtherCurve(key))
+        {
+            return $"Strongroom does not support its curve, only {string.Join(", ", EcCurve.All)}";
+        }
+
+        return null;
+    }
 
     public static bool HasOtherCurve(ObjectAttributes key) =>
         key.KeyType == Ck.KeyType.Ec && key[EcParameters] is [ObjectIdentifierTag, ..] curve && EcCurve.FromOid(curve) is null;

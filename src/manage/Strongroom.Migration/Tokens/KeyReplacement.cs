@@ -22,7 +22,9 @@ internal static class KeyReplacement
     /// <summary>Returns the handle of the secret or private key.</summary>
     public static ulong Generate(TokenObject old, Pkcs11Token target)
     {
-        var (key, template, generator) = (old.Attributes, old.Template(), GeneratorOf(old.Attributes.KeyType)!.Value);
+        var key = old.Attributes;
+        var template = old.Template();
+        var generator = GeneratorOf(old.Attributes.KeyType)!.Value;
         if (key.Class == Ck.Class.SecretKey)
         {
             return target.Generate(generator, key.KeyType == Ck.KeyType.Des3 ? template : template.Copy(key, ValueLength));

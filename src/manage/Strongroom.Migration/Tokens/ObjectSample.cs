@@ -16,19 +16,47 @@ internal sealed record ObjectSample(string Method, string[] Results)
 
     public static ObjectSample Of(TokenObject item, byte[] challenge)
     {
-        var (key, token) = (item.Attributes, item.Owner);
+        var key = item.Attributes;
+        var token = item.Owner;
         var signs = key.Is(Sign) && !key.Is(AlwaysAuthenticate);
         try
         {
-            return !item.IsSecret ? From("value", [.. key[Value], .. key[Modulus], .. key[EcPoint]])
-                : key[Modulus] is not [] ? From("modulus", key[Modulus])
-                : key.KeyType == Ck.KeyType.Ec && key[EcPoint] is not [] ? From(Point, AsnDecoder.ReadOctetString(key[EcPoint], AsnEncodingRules.DER, out _))
-                : key.KeyType == Ck.KeyType.Ec && signs
-                    ? OfSignature(key[EcParameters], challenge[^28..], token.Sign(Ck.Mechanism.Ecdsa, item.Handle, challenge[^28..]))
-                : key.KeyType == Ck.KeyType.Edwards && signs ? From("signature", token.Sign(Ck.Mechanism.Eddsa, item.Handle, challenge))
-                : key.KeyType == Ck.KeyType.Aes && key.Is(Encrypt) ? From("encryption", token.Encrypt(Ck.Mechanism.AesEcb, item.Handle, challenge))
-                : key.Class == Ck.Class.SecretKey && signs ? From("MAC", token.Sign(Ck.Mechanism.Sha256Hmac, item.Handle, challenge))
-                : None;
+            if (!item.IsSecret)
+            {
+                return From("value", [.. key[Value], .. key[Modulus], .. key[EcPoint]]);
+            }
+
+            if (key[Modulus] is not [])
+            {
+                return From("modulus", key[Modulus]);
+            }
+
+            if (key.KeyType == Ck.KeyType.Ec && key[EcPoint] is not [])
+            {
+                return From(Point, AsnDecoder.ReadOctetString(key[EcPoint], AsnEncodingRules.DER, out _));
+            }
+
+            if (key.KeyType == Ck.KeyType.Ec && signs)
+            {
+                return OfSignature(key[EcParameters], challenge[^28..], token.Sign(Ck.Mechanism.Ecdsa, item.Handle, challenge[^28..]));
+            }
+
+            if (key.KeyType == Ck.KeyType.Edwards && signs)
+            {
+                return From("signature", token.Sign(Ck.Mechanism.Eddsa, item.Handle, challenge));
+            }
+
+            if (key.KeyType == Ck.KeyType.Aes && key.Is(Encrypt))
+            {
+                return From("encryption", token.Encrypt(Ck.Mechanism.AesEcb, item.Handle, challenge));
+            }
+
+            if (key.Class == Ck.Class.SecretKey && signs)
+            {
+                return From("MAC", token.Sign(Ck.Mechanism.Sha256Hmac, item.Handle, challenge));
+            }
+
+            return None;
         }
         catch (Exception refused) when (refused is Pkcs11Exception { IsTokenLost: false } or AsnContentException or ArgumentException or ArithmeticException)
         {
@@ -39,7 +67,8 @@ internal sealed record ObjectSample(string Method, string[] Results)
     /// <summary>Most tokens hide the point of a private key. An ECDSA signature leaves two candidates for it (SEC 1, 4.1.6).</summary>
     public static ObjectSample OfSignature(byte[] parameters, byte[] hash, byte[] signature)
     {
-        var (oid, half) = (AsnDecoder.ReadObjectIdentifier(parameters, AsnEncodingRules.DER, out _), signature.Length / 2);
+        var oid = AsnDecoder.ReadObjectIdentifier(parameters, AsnEncodingRules.DER, out _);
+        var half = signature.Length / 2;
         if (ECNamedCurveTable.GetByOid(new DerObjectIdentifier(oid)) is not { } curve)
         {
             return None;

@@ -38,10 +38,15 @@ internal sealed class TokenCopies(Pkcs11Token target, TargetObjects objects, Laz
     }
 
     /// <summary>Returns the copy, and how it was verified. That is null for a key that only looks like a copy.</summary>
-    public (TokenObject Copy, string? By)? TakeCopy(TokenObject item) =>
-        _verified.TryGetValue(item.Handle, out var verified) ? verified
-        : _incomparable[item.Handle].Find(other => Claim(other.Handle)) is { } assumed ? (assumed, null)
-        : null;
+    public (TokenObject Copy, string? By)? TakeCopy(TokenObject item)
+    {
+        if (_verified.TryGetValue(item.Handle, out var verified))
+        {
+            return verified;
+        }
+
+        return _incomparable[item.Handle].Find(other => Claim(other.Handle)) is { } assumed ? (assumed, null) : null;
+    }
 
     /// <summary>Whether the target has generated a key with the names and the type of this key, as an earlier run with --replace does.</summary>
     public bool TakeReplacement(TokenObject key) =>

@@ -20,7 +20,11 @@ internal sealed class TokenMigration
 
     public TokenMigration(Pkcs11Token source, Pkcs11Token target, MigrationReport report, bool replaces, bool isOut)
     {
-        (_source, _target, _report, _replaces, _isOut) = (source, target, report, replaces, isOut);
+        _source = source;
+        _target = target;
+        _report = report;
+        _replaces = replaces;
+        _isOut = isOut;
         _channel = new(() => new TokenChannel(source, target));
         _copies = new(target, new TargetObjects(target, hasIndex: !isOut), _channel);
     }
@@ -108,16 +112,25 @@ internal sealed class TokenMigration
 
         byte[] wrapped = [];
         var obstacle = item.IsSecret ? limit ?? Wrap(item, out wrapped) : null;
-        return obstacle is not null && _copies.TakeReplacement(item)
-                ? new(
-                    MoveOutcome.Replaced,
-                    $"{obstacle}, and {_target.Label} has generated another key with its names; {KeyReplacement.Duties(item.Attributes)}"
-                )
-            : hasOwnName && _copies.Namesakes(item) is not []
-                ? MoveResult.Failed($"{_target.Label} has another object with this label and id; rename one of them")
-            : obstacle is not null ? Replace(item, obstacle)
-            : _report.IsDryRun ? new(MoveOutcome.Moved, "")
-            : Copy(item, wrapped, out copy);
+        if (obstacle is not null && _copies.TakeReplacement(item))
+        {
+            return new(
+                MoveOutcome.Replaced,
+                $"{obstacle}, and {_target.Label} has generated another key with its names; {KeyReplacement.Duties(item.Attributes)}"
+            );
+        }
+
+        if (hasOwnName && _copies.Namesakes(item) is not [])
+        {
+            return MoveResult.Failed($"{_target.Label} has another object with this label and id; rename one of them");
+        }
+
+        if (obstacle is not null)
+        {
+            return Replace(item, obstacle);
+        }
+
+        return _report.IsDryRun ? new(MoveOutcome.Moved, "") : Copy(item, wrapped, out copy);
     }
 
     /// <summary>Returns why the key can't leave its token, or null.</summary>

@@ -112,7 +112,8 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
 
     private async Task<MoveResult> MoveAsync(string name, int version, ObjectAttributes template, bool isRetired)
     {
-        var (same, use) = (Find(template), WritingUseOf(template));
+        var same = Find(template);
+        var use = WritingUseOf(template);
         if (same is [] && report.IsDryRun)
         {
             return new(MoveOutcome.Moved, "");

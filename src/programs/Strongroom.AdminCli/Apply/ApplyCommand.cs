@@ -30,7 +30,8 @@ internal static class ApplyCommand
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var (layout, file) = (parsed.Layout(), Path.GetFullPath(parsed.GetValue(Description)!));
+        var layout = parsed.Layout();
+        var file = Path.GetFullPath(parsed.GetValue(Description)!);
         using var approvals = new CommandApprovals(parsed);
         var credentials = new List<WireAdminWord>();
         var hasDone = false;

@@ -52,7 +52,8 @@ internal static class ApproveCommand
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var (path, user) = (parsed.GetValue(TokenFile), (parsed.GetValue(User) ?? Path.GetFileNameWithoutExtension(parsed.GetValue(Key)!)).ToLowerInvariant());
+        var path = parsed.GetValue(TokenFile);
+        var user = (parsed.GetValue(User) ?? Path.GetFileNameWithoutExtension(parsed.GetValue(Key)!)).ToLowerInvariant();
         if (Array.Find(path is null ? [Text, Yes] : WaitingRequests.Options, option => parsed.GetResult(option) is { Implicit: false }) is { } misplaced)
         {
             throw new RefusalException(

@@ -199,7 +199,8 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
     /// <summary>Logs in as the first user of <c>--as</c>. Also reads and checks the passwords of the others.</summary>
     public async Task<HsmClient> LoginAsync(Role role, CancellationToken cancel)
     {
-        var (cluster, name) = (Cluster, Names[0]);
+        var cluster = Cluster;
+        var name = Names[0];
         if (Names.Length > 1 && (role != Role.Admin || TokenPath is not null))
         {
             throw new RefusalException("Several --as are only for admins who approve with their passwords.", "Name only the acting user with --as.");
@@ -252,7 +253,8 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
     /// <param name="login">The operation's quorum service, in the login that runs it.</param>
     public async Task RunInLoginAsync(AdminApprovals login, ApprovedChange change, Func<Task> operation, CancellationToken cancel)
     {
-        var (waits, needed) = (Waits, await login.CountAsync(cancel));
+        var waits = Waits;
+        var needed = await login.CountAsync(cancel);
         if (TokenPath is { } file && needed > 1)
         {
             // This file has CloudHSM's format. Its signatures are valid only in this login.

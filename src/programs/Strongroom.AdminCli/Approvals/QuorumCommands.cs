@@ -73,7 +73,8 @@ internal static class QuorumCommands
 
     private static async Task<int> SetAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var (value, named) = (parsed.GetValue(Approvals), parsed.GetValue(Service));
+        var value = parsed.GetValue(Approvals);
+        var named = parsed.GetValue(Service);
         var service = named is null ? QuorumService.OfAdmins : Enum.Parse<QuorumService>(named, ignoreCase: true);
         using var approvals = new CommandApprovals(parsed) { WaitsOnTerminal = true };
         await using var admin = await approvals.LoginAsync(Role.Admin, cancel);

@@ -39,7 +39,8 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
 
     public async Task<int> RunAsync(string keyFile, CancellationToken cancel)
     {
-        var (beside, isDone) = (Path.Combine(Path.GetDirectoryName(Path.GetFullPath(keyFile))!, Bundle.OfAdmins), false);
+        var beside = Path.Combine(Path.GetDirectoryName(Path.GetFullPath(keyFile))!, Bundle.OfAdmins);
+        var isDone = false;
         if ((parsed.GetValue(BundleFile) ?? (File.Exists(beside) ? beside : null)) is { } file)
         {
             var bundle = Bundle.Read(file);
@@ -77,7 +78,9 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
     // Returns false if the admin has declined all requests.
     private async Task<bool> AskAsync(HsmClient client, string cluster, CancellationToken cancel)
     {
-        var (codes, rejected, roots) = (parsed.GetValue(Code) ?? [], parsed.GetValue(Reject) ?? [], RootsOption.FindNamed(parsed));
+        var codes = parsed.GetValue(Code) ?? [];
+        var rejected = parsed.GetValue(Reject) ?? [];
+        var roots = RootsOption.FindNamed(parsed);
         if (roots is null && RootsOption.FindCustomerCa(parsed) is not null)
         {
             throw new RefusalException("--ca also needs --ceremony, because one admin signs all certificates of a request.");

@@ -64,7 +64,8 @@ internal static partial class AppCommand
 
     private static async Task<int> WriteBundleAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var (layout, file) = (parsed.Layout(), OutputFile.Check(Path.GetFullPath(parsed.GetValue(Out)!)));
+        var layout = parsed.Layout();
+        var file = OutputFile.Check(Path.GetFullPath(parsed.GetValue(Out)!));
         var bundle = await Bundle.OfAsync(layout, new ClusterControl(layout).Find(parsed.GetValue(ClusterCommand.Cluster)), cancel);
         bundle.Write(file);
         Screen.Done($"{file} describes {bundle.Cluster}. It has no secret");
@@ -75,7 +76,9 @@ internal static partial class AppCommand
 
     private static async Task<int> RunAsync(ParseResult parsed, TimeSpan? overlap, CancellationToken cancel)
     {
-        var (layout, name, file) = (parsed.Layout(), parsed.GetValue(AppOptions.Name)!, OutputFile.Check(Path.GetFullPath(parsed.GetValue(Out)!)));
+        var layout = parsed.Layout();
+        var name = parsed.GetValue(AppOptions.Name)!;
+        var file = OutputFile.Check(Path.GetFullPath(parsed.GetValue(Out)!));
         if (overlap is null)
         {
             RequireName(name);
@@ -87,7 +90,8 @@ internal static partial class AppCommand
         if (overlap is not null)
         {
             var application = await list.RequireAsync(name, cancel);
-            (name, hasPassword) = (application.Name, application.CryptoUser is not null);
+            name = application.Name;
+            hasPassword = application.CryptoUser is not null;
         }
         else if (await list.HasPersonAsync(name, cancel))
         {

@@ -42,7 +42,8 @@ internal static class AppEndCommands
 
     private static async Task<int> RevokeAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var (layout, name) = (parsed.Layout(), parsed.GetValue(AppOptions.Name)!);
+        var layout = parsed.Layout();
+        var name = parsed.GetValue(AppOptions.Name)!;
         using var approvals = new CommandApprovals(parsed) { WaitsOnTerminal = true };
         var revocation = new AppRevocation(layout, AppOptions.ClusterOf(parsed), Screen.Progress, TimeProvider.System)
         {
@@ -57,7 +58,8 @@ internal static class AppEndCommands
 
     private static async Task<int> DeleteAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var (layout, cluster) = (parsed.Layout(), AppOptions.ClusterOf(parsed));
+        var layout = parsed.Layout();
+        var cluster = AppOptions.ClusterOf(parsed);
         var application = await new ApplicationList(layout, cluster).RequireAsync(parsed.GetValue(AppOptions.Name)!, cancel);
         Trail.CommandLog.Current?.Concern(application.Name);
         if (application.CryptoUser is null && parsed.GetValue(NewOwner) is not null)

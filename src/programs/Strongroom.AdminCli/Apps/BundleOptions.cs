@@ -64,7 +64,8 @@ internal static class BundleOptions
 
     public static BundleConnection ReadConnection(ParseResult parsed)
     {
-        var (certificate, key) = (FullPath(Certificate), FullPath(Key));
+        var certificate = FullPath(Certificate);
+        var key = FullPath(Key);
         if (certificate is null && key is not null)
         {
             throw new RefusalException($"{Key.Name} needs {Certificate.Name}.");

@@ -36,7 +36,8 @@ internal static class ConnectCommand
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var (layout, file) = (new Layout(parsed.GetValue(Folder) ?? CommandLineOptions.FindDirectory(mayBeInstalled: false)), parsed.GetValue(File)!);
+        var layout = new Layout(parsed.GetValue(Folder) ?? CommandLineOptions.FindDirectory(mayBeInstalled: false));
+        var file = parsed.GetValue(File)!;
         var given = Bundle.Read(file);
         if (given.Application is not null && BundleOptions.ReadConnection(parsed) is not (null, null, null))
         {

@@ -52,7 +52,8 @@ internal static class BackupTestCommand
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
         RefuseUnusedOptions(parsed);
-        var (layout, user) = (parsed.Layout(), parsed.GetValue(User));
+        var layout = parsed.Layout();
+        var user = parsed.GetValue(User);
         var cluster = new ClusterControl(layout).Find(parsed.GetValue(ClusterCommand.Cluster));
         var ceremony = RootsOption.Find(parsed, cluster.Cluster);
         var test = new BackupTest(layout, cluster, ceremony, user, new TerminalHsmCommands(), Screen.Progress, TimeProvider.System);
@@ -89,7 +90,8 @@ internal static class BackupTestCommand
 
     private static SslStreamCertificateContext? ReadClientCertificate(ParseResult parsed)
     {
-        var (certificate, key) = (parsed.GetValue(ClientCertificate), parsed.GetValue(ClientKey));
+        var certificate = parsed.GetValue(ClientCertificate);
+        var key = parsed.GetValue(ClientKey);
         if (certificate is null && key is not null)
         {
             throw new RefusalException("--client-key is for a client certificate.", "Name the certificate with --client-cert.");

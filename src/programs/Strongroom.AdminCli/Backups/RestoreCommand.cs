@@ -117,7 +117,9 @@ internal static class RestoreCommand
             Machine = StoreOption.FindMachine(parsed, ClusterRestore.FindEarlierMachine(parsed.Layout())),
             HasExternalKey = parsed.GetValue(RootOfTrust) is { } root && RootsOfTrust.IsExternal(root),
         };
-        var (layout, from, given) = (parsed.Layout(), StoreOptions.Find(parsed, Key, Cluster, DryRun), parsed.GetValue(Backup));
+        var layout = parsed.Layout();
+        var from = StoreOptions.Find(parsed, Key, Cluster, DryRun);
+        var given = parsed.GetValue(Backup);
         if (from is null && given is null)
         {
             RequireOnlyEndpointOptions(parsed);

@@ -42,7 +42,8 @@ internal static class StoreCommand
 
     private static async Task<int> MoveAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var (cluster, machine) = (parsed.GetValue(ClusterCommand.Cluster), MachineOptions.NameOf(parsed));
+        var cluster = parsed.GetValue(ClusterCommand.Cluster);
+        var machine = MachineOptions.NameOf(parsed);
         await new StoreMove(parsed.Layout(), cluster, machine, new TerminalHsmCommands(), Screen.Progress, TimeProvider.System).RunAsync(cancel);
         return 0;
     }

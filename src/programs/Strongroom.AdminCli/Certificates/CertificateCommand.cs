@@ -94,7 +94,8 @@ internal static class CertificateCommand
 
     private static async Task<int> ListAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var (layout, now) = (parsed.Layout(), DateTimeOffset.UtcNow);
+        var layout = parsed.Layout();
+        var now = DateTimeOffset.UtcNow;
         var status = await new StatusReader(layout).ReadHsmsAsync(cancel);
         var certificates = await new CertificateTable(layout, new ConsoleFiles(layout).Certificates).ReadAsync(status.Hsms, cancel);
         var isJson = parsed.GetValue(CommandLineOptions.Json);
@@ -128,7 +129,9 @@ internal static class CertificateCommand
 
     private static async Task<int> RequestAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var (layout, cluster, file) = (parsed.Layout(), Find(parsed), parsed.GetValue(Out)!);
+        var layout = parsed.Layout();
+        var cluster = Find(parsed);
+        var file = parsed.GetValue(Out)!;
         PrivateFile.Write(Path.GetFullPath(file), await new ClusterRenewal(layout, cluster).RequestAsync(cancel), PrivateFile.Everyone);
         Screen.Done($"wrote {file}");
         Screen.Line("Next, have your CA sign it, and install the certificate. With openssl, the first command extends the CA itself, with the same key:");
@@ -142,10 +145,8 @@ internal static class CertificateCommand
 
     private static Task<int> RenewClusterAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var (certificate, anchor) = (
-            ClusterCommand.ReadPem(parsed.GetValue(ClusterCommand.SignedCert)!),
-            ClusterCommand.ReadPem(parsed.GetValue(ClusterCommand.TrustAnchor)!)
-        );
+        var certificate = ClusterCommand.ReadPem(parsed.GetValue(ClusterCommand.SignedCert)!);
+        var anchor = ClusterCommand.ReadPem(parsed.GetValue(ClusterCommand.TrustAnchor)!);
         return AsAdminsAsync(
             parsed,
             "to install the certificate",

@@ -7,8 +7,8 @@ namespace Strongroom.AdminCli.Clusters;
 /// </summary>
 internal static class StoreOption
 {
-    private const string InEtcd = "etcd",
-        Variable = "STRONGROOM_DEFAULT_STORE";
+    private const string InEtcd = "etcd";
+    private const string Variable = "STRONGROOM_DEFAULT_STORE";
 
     public static Option<string> Store { get; } =
         new Option<string>("--store")

@@ -161,8 +161,8 @@ internal static class DevCommand
     {
         var wasInterrupted = false;
 
-        using CancellationTokenSource signalled = new(),
-            stop = new();
+        using CancellationTokenSource signalled = new();
+        using CancellationTokenSource stop = new();
         Task<int>? command = null;
         using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnSignal);
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, OnSignal);

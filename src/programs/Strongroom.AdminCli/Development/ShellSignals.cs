@@ -5,8 +5,8 @@ namespace Strongroom.AdminCli.Development;
 /// <summary>Treats signals as shells expect of a program that runs another one.</summary>
 internal static partial class ShellSignals
 {
-    private const int Interrupt = 2,
-        BrokenPipe = 13;
+    private const int Interrupt = 2;
+    private const int BrokenPipe = 13;
 
     /// <summary>.NET ignores SIGPIPE, and children inherit that. A handler without effect does the same here, and is not inherited.</summary>
     public static void RestoreBrokenPipeForChildren() => _ = Signal(BrokenPipe, NativeLibrary.GetExport(NativeLibrary.GetMainProgramHandle(), "getpid"));

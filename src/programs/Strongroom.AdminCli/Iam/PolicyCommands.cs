@@ -68,7 +68,8 @@ internal static class PolicyCommands
 
     private static async Task<int> PutAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var (name, file) = (parsed.GetValue(Name)!, parsed.GetValue(Document)!);
+        var name = parsed.GetValue(Name)!;
+        var file = parsed.GetValue(Document)!;
         var document = await PolicyFile.ReadAsync(file, cancel);
         await PolicyOwner.ChangeAsync(parsed, "Put", name, document, cancel);
         Screen.Done($"{PolicyOwner.NameOf(parsed)} has the policy {name}");

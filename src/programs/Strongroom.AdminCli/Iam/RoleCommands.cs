@@ -103,7 +103,8 @@ internal static class RoleCommands
 
     private static async Task<int> UpdateAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var (file, longest) = (parsed.GetValue(NewTrust), parsed.GetValue(NewMaxSession));
+        var file = parsed.GetValue(NewTrust);
+        var longest = parsed.GetValue(NewMaxSession);
         if (file is null && longest is null)
         {
             throw new RefusalException("Nothing would change: give --trust, --longest-session or both.");

@@ -41,7 +41,8 @@ internal static class InitCommand
     {
         var layout = parsed.Layout();
         DevelopmentMode.Refuse(layout);
-        var (kept, created) = (InitAnswers.FileOf(layout), InitAnswers.FindCreatedUsers(layout));
+        var kept = InitAnswers.FileOf(layout);
+        var created = InitAnswers.FindCreatedUsers(layout);
         var begun = parsed.GetValue(AnswersFile) is { } file ? InitAnswers.Read(file) : InitAnswers.ReadStored(layout);
         RefuseDevelopment(layout);
         begun = ChooseStore(parsed, begun, layout);

@@ -24,7 +24,8 @@ internal static class MoveBackupsCommand
 
     private static Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var (run, regions) = (JobCommands.Begin(parsed), new RegionFiles(parsed.Layout()));
+        var run = JobCommands.Begin(parsed);
+        var regions = new RegionFiles(parsed.Layout());
         var region = parsed.GetValue(Region) ?? regions.TargetOf(regions.HomeRegion) ?? regions.HomeRegion;
         var store = StoreOptions.Parse(parsed, parsed.GetValue(RegionCommand.Store)!, region);
         return JobCommands.RunApprovedAsync(parsed, run, () => RepositoryJob.RunAsync(run, region, store, cancel), cancel);

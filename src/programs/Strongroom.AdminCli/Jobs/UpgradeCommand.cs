@@ -25,7 +25,8 @@ internal static class UpgradeCommand
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var (layout, named) = (parsed.Layout(), parsed.GetValue(ClusterCommand.Cluster));
+        var layout = parsed.Layout();
+        var named = parsed.GetValue(ClusterCommand.Cluster);
         var all = DeploymentFile.Read(layout).Clusters;
         foreach (var cluster in named is null && all is not [] ? all : [new ClusterControl(layout).Find(named)])
         {

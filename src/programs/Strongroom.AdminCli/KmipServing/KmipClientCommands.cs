@@ -90,7 +90,8 @@ internal static class KmipClientCommands
     private static async Task RevokeAsync(ParseResult parsed, KmsConnection kms, CancellationToken cancel)
     {
         // OpenSSL prints fingerprints in upper case, with colons.
-        var (name, fingerprint) = (parsed.GetValue(Name), parsed.GetValue(Fingerprint)?.Replace(":", "", StringComparison.Ordinal).ToLowerInvariant());
+        var name = parsed.GetValue(Name);
+        var fingerprint = parsed.GetValue(Fingerprint)?.Replace(":", "", StringComparison.Ordinal).ToLowerInvariant();
         await kms.CallJsonAsync("RevokeKmipClient", Members.Compact(new() { ["ClientName"] = name, ["Fingerprint"] = fingerprint }), cancel);
         var isGone =
             fingerprint is null || !(await kms.ListAsync("ListKmipClients", "Clients", [], cancel)).Exists(client => client.Text("ClientName") == name);
@@ -126,7 +127,9 @@ internal static class KmipClientCommands
 
     private static void Print(ParseResult parsed, EnrolledKmipClient client)
     {
-        var (settings, product, expires) = (client.Configuration, parsed.GetValue(For)!, Cell.Time(client.Expires));
+        var settings = client.Configuration;
+        var product = parsed.GetValue(For)!;
+        var expires = Cell.Time(client.Expires);
         if (parsed.GetValue(CommandLineOptions.Json))
         {
             Results.Print(

@@ -15,8 +15,8 @@ namespace Strongroom.AdminCli.Kms;
 /// </summary>
 internal static class KmsPartnerCommands
 {
-    private const string AddressLabel = "STRONGROOM KEY ADDRESS",
-        ParcelLabel = "STRONGROOM KEY PARCEL";
+    private const string AddressLabel = "STRONGROOM KEY ADDRESS";
+    private const string ParcelLabel = "STRONGROOM KEY PARCEL";
 
     private static readonly Option<string> NewFile = new("--file", "--out")
     {

@@ -83,7 +83,8 @@ internal static class KmsRepairCommands
 
     private static async Task<int> RestoreAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var (repair, folder) = (Repair(parsed, "to restore them", cancel), parsed.GetValue(From)!);
+        var repair = Repair(parsed, "to restore them", cancel);
+        var folder = parsed.GetValue(From)!;
         await (parsed.GetValue(KmipObject) is { } id ? repair.RestoreObjectAsync(folder, id, cancel) : repair.RestoreAsync(folder, cancel));
         return 0;
     }

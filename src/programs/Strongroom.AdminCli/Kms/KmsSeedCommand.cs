@@ -25,7 +25,8 @@ internal static class KmsSeedCommand
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var (layout, path) = (parsed.Layout(), parsed.GetValue(SeedFile)!);
+        var layout = parsed.Layout();
+        var path = parsed.GetValue(SeedFile)!;
         var seed = await Seed.ReadAsync(path, cancel);
         foreach (var warning in seed.Warnings)
         {

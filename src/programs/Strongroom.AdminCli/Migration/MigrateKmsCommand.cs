@@ -32,7 +32,8 @@ internal static class MigrateKmsCommand
 
     private static async Task RunAsync(ParseResult parsed, MigrationReport report, CancellationToken cancel)
     {
-        var (own, other) = (KmsAccess.Read(Environment.GetEnvironmentVariable), OtherAccess());
+        var own = KmsAccess.Read(Environment.GetEnvironmentVariable);
+        var other = OtherAccess();
         if (own.Endpoint == other.Endpoint && own.Region == other.Region && own.AccessKeyId == other.AccessKeyId)
         {
             throw new RefusalException($"{Prefix}AWS_ENDPOINT_URL and AWS_ENDPOINT_URL name the same KMS and region.");

@@ -57,7 +57,8 @@ internal sealed class FirstEncryption(Layout layout)
     // If the KMS does not serve in time, the AWS CLI's error names the cause.
     private async Task WaitForKmsAsync(CancellationToken cancel)
     {
-        var (reader, poll) = (new StatusReader(layout), new PollTimer(KmsServesWithin));
+        var reader = new StatusReader(layout);
+        var poll = new PollTimer(KmsServesWithin);
         while ((await reader.ReadAsync(cancel)).Kms is { IsServing: false } && !poll.IsOver)
         {
             await poll.PauseAsync(cancel);

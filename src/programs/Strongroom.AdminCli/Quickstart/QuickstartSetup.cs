@@ -110,7 +110,8 @@ internal sealed class QuickstartSetup(Layout layout, string mode, int hsms, bool
     // An existing deployment gets no console that its owner has not asked for.
     public override void CreateEndpoint()
     {
-        var (console, isNew) = (new ConsoleFiles(Layout), !new EndpointFiles(Layout).Exist);
+        var console = new ConsoleFiles(Layout);
+        var isNew = !new EndpointFiles(Layout).Exist;
         var endpoint = new EndpointSetup(Layout, TimeProvider.System).Run();
         if (isNew && !console.Exist)
         {

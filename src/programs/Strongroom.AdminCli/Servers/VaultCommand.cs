@@ -142,7 +142,8 @@ internal static class VaultCommand
     {
         var identities = IamCommand.Open(parsed);
         var record = identities.Read().Record;
-        var (user, name) = (record.Find(record.Account(parsed.GetValue(IamCommand.Account)), parsed.GetValue(User)!), parsed.GetValue(Name)!);
+        var user = record.Find(record.Account(parsed.GetValue(IamCommand.Account)), parsed.GetValue(User)!);
+        var name = parsed.GetValue(Name)!;
         Results.Print(parsed, "token", Setup(parsed).CreateToken(user.Id, name));
         return Task.FromResult(0);
     }
@@ -157,7 +158,8 @@ internal static class VaultCommand
 
     private static async Task<int> AddSecretAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var (mount, id) = (parsed.GetValue(Mount)!, parsed.GetValue(Id)!);
+        var mount = parsed.GetValue(Mount)!;
+        var id = parsed.GetValue(Id)!;
         await Setup(parsed).AddCheckedSecretAsync(mount, id, parsed.GetValue(Key)!, cancel);
         Screen.Done($"programs read it at /v1/{mount}/data/{id}");
         Screen.Warning("The first read generates the data key. Back up the KMS after that read: an earlier backup can't decrypt your data.");
@@ -166,8 +168,10 @@ internal static class VaultCommand
 
     private static Task<int> RenameSecret(ParseResult parsed, CancellationToken cancel)
     {
-        var (mount, id) = (parsed.GetValue(Mount)!, parsed.GetValue(Id)!);
-        var (newMount, newId) = (parsed.GetValue(NewMount) ?? mount, parsed.GetValue(NewId) ?? id);
+        var mount = parsed.GetValue(Mount)!;
+        var id = parsed.GetValue(Id)!;
+        var newMount = parsed.GetValue(NewMount) ?? mount;
+        var newId = parsed.GetValue(NewId) ?? id;
         if ((newMount, newId) == (mount, id))
         {
             throw new RefusalException("Nothing would change: give another --new-mount, --new-id or both.");

@@ -145,7 +145,8 @@ internal static class XksCommand
 
     private static async Task<int> ServeAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var (layout, user) = (parsed.Layout(), parsed.GetValue(User)!);
+        var layout = parsed.Layout();
+        var user = parsed.GetValue(User)!;
         var wanted = new XksProxyOptions(
             parsed.GetValue(ClusterCommand.Cluster),
             parsed.GetValue(Listen)!,
@@ -190,7 +191,8 @@ internal static class XksCommand
 
     private static Task<int> RemoveCredential(ParseResult parsed, CancellationToken cancel)
     {
-        var (path, id) = (PathOf(parsed), parsed.GetValue(AccessKeyId)!);
+        var path = PathOf(parsed);
+        var id = parsed.GetValue(AccessKeyId)!;
         var changed = Stores(parsed).RemoveCredential(path, id);
         Screen.Done($"{path} no longer accepts {id}");
         if (changed.Credentials.Length == 0)

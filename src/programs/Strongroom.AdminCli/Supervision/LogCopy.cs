@@ -13,7 +13,12 @@ internal sealed class LogCopy : TextWriter
     private readonly string _file;
     private readonly bool _isJournal;
 
-    private LogCopy(TextWriter output, string file, bool isJournal) => (_output, _file, _isJournal) = (output, file, isJournal);
+    private LogCopy(TextWriter output, string file, bool isJournal)
+    {
+        _output = output;
+        _file = file;
+        _isJournal = isJournal;
+    }
 
     public override Encoding Encoding => _output.Encoding;
 

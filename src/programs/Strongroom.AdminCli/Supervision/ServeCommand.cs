@@ -47,7 +47,8 @@ internal static class ServeCommand
         using var interrupt = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
         using var hangUp = PosixSignalRegistration.Create(PosixSignal.SIGHUP, context => context.Cancel = true);
         using var loggers = ProcessLog.Create(new Systemd(Environment.GetEnvironmentVariable).PrintsToJournal);
-        var (layout, time) = (parsed.Layout(), TimeProvider.System);
+        var layout = parsed.Layout();
+        var time = TimeProvider.System;
         var arguments = parsed.GetValue(OfPart) ?? [];
         if (parsed.GetValue(Part) == LauncherUnit.EtcdPart)
         {

@@ -64,7 +64,8 @@ internal sealed partial class ServiceStart(Layout layout, Systemd systemd, ILogg
     {
         var reader = new StatusReader(layout);
         var credential = systemd.PassphraseFile;
-        var (began, told) = (Environment.TickCount64, (string?)null);
+        var began = Environment.TickCount64;
+        var told = (string?)null;
         if (systemd.Listens || systemd.HasCredentialFolder)
         {
             // The supervisor must keep the HSMs running, whatever fails here.

@@ -24,7 +24,8 @@ internal sealed class ExampleHelp(HelpAction usual) : SynchronousCommandLineActi
 
     public override int Invoke(ParseResult parseResult)
     {
-        var (output, isRoot) = (parseResult.InvocationConfiguration.Output, parseResult.CommandResult.Command is RootCommand);
+        var output = parseResult.InvocationConfiguration.Output;
+        var isRoot = parseResult.CommandResult.Command is RootCommand;
         using var text = new StringWriter();
         parseResult.InvocationConfiguration.Output = isRoot ? text : output;
         parseResult.CommandResult.Command.Hidden = false; // Otherwise the library prints nothing.

@@ -21,9 +21,10 @@ internal static class TypedCommand
     /// <summary>Replaces a command's former name, and moves <c>--dir</c> behind the command, because the parser expects it there.</summary>
     public static string[] Arrange(Command root, string[] words)
     {
-        var (command, at) = (root, 0);
-        List<string> names = [],
-            directory = [];
+        var command = root;
+        var at = 0;
+        List<string> names = [];
+        List<string> directory = [];
         for (; at < words.Length; at++)
         {
             var word = words[at];

@@ -49,7 +49,8 @@ internal static class AuditCommand
 
     private static async Task<int> ListAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var (filter, isJson) = (ParseFilter(parsed), parsed.GetValue(CommandLineOptions.JsonLines));
+        var filter = ParseFilter(parsed);
+        var isJson = parsed.GetValue(CommandLineOptions.JsonLines);
         var cluster = new ClusterControl(parsed.Layout()).Find(parsed.GetValue(ClusterCommand.Cluster)).Cluster;
         await using var admin = await Actor.LoginAdminAsync(parsed, cancel);
         await using var reader = await AuditReader.OpenAsync(admin, await ArchivedAuditLogs.ListAsync(parsed.Layout(), cluster, cancel), AnswerWithin, cancel);

@@ -33,7 +33,8 @@ internal static class CallTable
         var rows = Rows(call => [.. Named(call, "yyyy-MM-dd HH:mm:ss", int.MaxValue), Result(call), call.Request]);
         if (Screen.WidthOf(headings, rows) > width)
         {
-            (headings, rows) = (headings[..^1], [.. rows.Select(row => row[..^1])]);
+            headings = headings[..^1];
+            rows = [.. rows.Select(row => row[..^1])];
         }
 
         if (Screen.WidthOf(headings, rows) > width)

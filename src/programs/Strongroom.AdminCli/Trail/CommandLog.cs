@@ -38,7 +38,12 @@ internal sealed partial class CommandLog : IDisposable
     private readonly string _name;
     private FileStream? _file;
 
-    private CommandLog(Layout layout, JsonObject logged, string name) => (_layout, _event, _name) = (layout, logged, name);
+    private CommandLog(Layout layout, JsonObject logged, string name)
+    {
+        _layout = layout;
+        _event = logged;
+        _name = name;
+    }
 
     /// <summary>Null while no logged command runs.</summary>
     public static CommandLog? Current { get; private set; }
@@ -83,7 +88,8 @@ internal sealed partial class CommandLog : IDisposable
             ["systemUser"] = Environment.UserName,
             ["machine"] = Environment.MachineName,
         };
-        (logged["errorCode"], logged["errorMessage"]) = ("OutcomeUnknown", "The command was interrupted.");
+        logged["errorCode"] = "OutcomeUnknown";
+        logged["errorMessage"] = "The command was interrupted.";
         Current = new(parsed.Layout(), logged, $"strongroom {name}");
         Current.Write();
         return Current;
@@ -92,7 +98,9 @@ internal sealed partial class CommandLog : IDisposable
     /// <summary>Gives the event the name and the members of the IAM operation that the command runs.</summary>
     public void Describe(string operation, string? account, Dictionary<string, string> input)
     {
-        (_event["eventSource"], _event["eventName"], _event["recipientAccountId"]) = ("iam.amazonaws.com", operation, Cut(account ?? ""));
+        _event["eventSource"] = "iam.amazonaws.com";
+        _event["eventName"] = operation;
+        _event["recipientAccountId"] = Cut(account ?? "");
         _event["requestParameters"] = MembersOf(input.Where(member => member.Key != "AccessKeyId" || LoggedCaller.IsKeyId(member.Value)));
     }
 
@@ -113,7 +121,8 @@ internal sealed partial class CommandLog : IDisposable
         }
         else
         {
-            (_event["errorCode"], _event["additionalEventData"]!["command"]) = ("CommandFailed", _name);
+            _event["errorCode"] = "CommandFailed";
+            _event["additionalEventData"]!["command"] = _name;
         }
 
         Write();

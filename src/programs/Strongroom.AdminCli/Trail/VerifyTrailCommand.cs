@@ -45,7 +45,8 @@ internal static class VerifyTrailCommand
 
     private static async Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var (since, now) = (CallFilterOptions.Time(parsed, CallFilterOptions.Since) ?? DateTimeOffset.MinValue, TimeProvider.System.GetUtcNow());
+        var since = CallFilterOptions.Time(parsed, CallFilterOptions.Since) ?? DateTimeOffset.MinValue;
+        var now = TimeProvider.System.GetUtcNow();
         var days = parsed.GetValue(Days);
         if (days is < 1 or > 36500)
         {

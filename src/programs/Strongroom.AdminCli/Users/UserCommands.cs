@@ -83,7 +83,8 @@ internal static class UserCommands
     {
         using var approvals = new CommandApprovals(parsed);
         await using var users = await LoginAsync(parsed, approvals, cancel);
-        var (name, role) = (parsed.GetValue(Name)!, parsed.GetValue(UserRole)!);
+        var name = parsed.GetValue(Name)!;
+        var role = parsed.GetValue(UserRole)!;
         var password = SecretInput.Read(parsed.GetValue(PasswordFile), $"New password of {name}", confirm: true);
         await approvals.RunInLoginAsync(
             users.Approvals,
@@ -99,7 +100,8 @@ internal static class UserCommands
     {
         using var approvals = new CommandApprovals(parsed);
         await using var users = await LoginAsync(parsed, approvals, cancel);
-        var (name, role) = (parsed.GetValue(Name)!, parsed.GetValue(UserRole)!);
+        var name = parsed.GetValue(Name)!;
+        var role = parsed.GetValue(UserRole)!;
         if (parsed.GetValue(NewOwner) is not { } newOwner)
         {
             await approvals.RunInLoginAsync(
@@ -150,7 +152,8 @@ internal static class UserCommands
     {
         using var approvals = new CommandApprovals(parsed);
         await using var users = await LoginAsync(parsed, approvals, cancel);
-        var (name, role) = (parsed.GetValue(Name)!, parsed.GetValue(UserRole)!);
+        var name = parsed.GetValue(Name)!;
+        var role = parsed.GetValue(UserRole)!;
         var password = SecretInput.Read(parsed.GetValue(PasswordFile), $"New password of {name}", confirm: true);
         await approvals.RunInLoginAsync(
             users.Approvals,
@@ -170,7 +173,8 @@ internal static class UserCommands
             return;
         }
 
-        var (layout, name) = (parsed.Layout(), parsed.GetValue(Name)!);
+        var layout = parsed.Layout();
+        var name = parsed.GetValue(Name)!;
         var list = new ApplicationList(layout, Apps.AppOptions.ClusterOf(parsed));
         if (await new AppDescription(layout).NameOthersAsync(list, name, cancel) is { } others)
         {

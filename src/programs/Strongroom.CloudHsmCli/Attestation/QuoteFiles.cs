@@ -52,7 +52,8 @@ internal sealed class QuoteFiles(string folder)
             $"the ceremony has not certified this TPM for {hsm}. If the HSM got its TPM after the ceremony, or the TPM was cleared, replace the HSM with strongroom hsm add and hsm remove"
         );
 
-        var (bytes, values) = (AttestationFiles.Read(Quote), AttestationFiles.Read(Pcrs));
+        var bytes = AttestationFiles.Read(Quote);
+        var values = AttestationFiles.Read(Pcrs);
         Require(
             key.VerifyData(bytes, AttestationFiles.Read(Signature), HashAlgorithmName.SHA256, DSASignatureFormat.Rfc3279DerSequence),
             $"the signature in {Signature} was not made by the TPM for this quote"

@@ -23,7 +23,11 @@ internal sealed class ClusterLogs : IAsyncDisposable
     private readonly ConcurrentDictionary<string, string> _missing = new(StringComparer.Ordinal);
     private List<HsmHistory> _histories = [];
 
-    private ClusterLogs(Call call, ClusterLink link) => (_call, _link) = (call, link);
+    private ClusterLogs(Call call, ClusterLink link)
+    {
+        _call = call;
+        _link = link;
+    }
 
     public static Option<string?> Hsm { get; } =
         new("--hsm") { Description = "read only this HSM's log (default: the merged logs of all HSMs)", HelpName = "HSM" };

@@ -34,7 +34,8 @@ internal static class ExportLogCommand
 
     private static async Task<JsonNode> RunAsync(Call call)
     {
-        var (directory, text) = (call.Need(Directory), call.Need(Text));
+        var directory = call.Need(Directory);
+        var text = call.Need(Text);
         await using var logs = await ClusterLogs.OpenAsync(call);
         var isOnly = logs.All.Count == 1;
         var exported = new List<JsonObject>();

@@ -25,7 +25,8 @@ internal static class FollowEventsCommand
 
     private static async Task RunAsync(Call call)
     {
-        var (filter, write) = (await FilterOptions.ReadAsync(call, onlyNewEvents: true), EventFormat.Writer(call.Need(Format)));
+        var filter = await FilterOptions.ReadAsync(call, onlyNewEvents: true);
+        var write = EventFormat.Writer(call.Need(Format));
         var started = DateTimeOffset.UtcNow;
         await using var logs = await ClusterLogs.OpenAsync(call);
         await WarnOfGapsAsync(logs, filter, call.Cancel);
@@ -51,7 +52,8 @@ internal static class FollowEventsCommand
 
     private static async Task FollowAsync(Call call, ClusterLogs logs, List<FollowedLog> followed, EntryFilter filter, Action<TextWriter, AuditEntry> write)
     {
-        var (left, searched) = (call.Get(MaxItems) ?? int.MaxValue, Stopwatch.GetTimestamp());
+        var left = call.Get(MaxItems) ?? int.MaxValue;
+        var searched = Stopwatch.GetTimestamp();
         for (var round = 0; left > 0; round++)
         {
             followed.ForEach(log => log.BeginReading(call.Cancel));

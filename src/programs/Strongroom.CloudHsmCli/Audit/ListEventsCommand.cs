@@ -26,7 +26,8 @@ internal static class ListEventsCommand
 
     private static async Task<JsonNode> RunAsync(Call call)
     {
-        var (count, last) = (call.Get(MaxItems), call.Get(Last));
+        var count = call.Get(MaxItems);
+        var last = call.Get(Last);
         if (count < 1)
         {
             throw new CommandRefusedException("--max-items must be at least 1");

@@ -81,7 +81,8 @@ internal static class VerifyLogCommand
     // Verifies all logs, even after one has failed, so that every change is reported.
     private static List<JsonObject> VerifyAll(IReadOnlyList<ExportedLog> logs, IReadOnlyList<AuditHead> anchors)
     {
-        var (answers, faults) = (new List<JsonObject>(), new List<string>());
+        var answers = new List<JsonObject>();
+        var faults = new List<string>();
         foreach (var log in logs)
         {
             try

@@ -130,10 +130,20 @@ internal sealed class CliConfiguration(string path, IReadOnlyList<ClusterConfigu
         new(Text(hsm, name), Port(hsm["port"]) is { } port and > 0 and <= ushort.MaxValue ? port : HostAndPort.DefaultPort);
 
     // The port is a number, but some tools write it as text.
-    private static int? Port(JsonNode? port) =>
-        port?.GetValueKind() != JsonValueKind.String ? (int?)port
-        : int.TryParse((string?)port, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number
-        : throw new JsonException($"the port \"{port}\" is not a number");
+    private static int? Port(JsonNode? port)
+    {
+        if (port?.GetValueKind() != JsonValueKind.String)
+        {
+            return (int?)port;
+        }
+
+        if (int.TryParse((string?)port, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
+        {
+            return number;
+        }
+
+        throw new JsonException($"the port \"{port}\" is not a number");
+    }
 
     private static string Text(JsonNode node, string name) =>
         (string?)node[name] is { Length: > 0 } text ? text : throw new JsonException($"\"{name}\" is missing or empty");

@@ -102,7 +102,8 @@ internal static class ClusterDirectory
 
     private static HttpRequestMessage Sign(Uri url, string region, byte[] body, DateTimeOffset now)
     {
-        var (id, secret) = (Variable("AWS_ACCESS_KEY_ID"), Variable("AWS_SECRET_ACCESS_KEY"));
+        var id = Variable("AWS_ACCESS_KEY_ID");
+        var secret = Variable("AWS_SECRET_ACCESS_KEY");
         if (id is null || secret is null)
         {
             throw new CommandRefusedException(

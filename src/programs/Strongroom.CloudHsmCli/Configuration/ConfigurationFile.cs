@@ -16,7 +16,12 @@ internal sealed class ConfigurationFile
     private readonly string _path;
     private readonly JsonObject _document;
 
-    private ConfigurationFile(string path, JsonObject document, bool isNew) => (_path, _document, IsNew) = (path, document, isNew);
+    private ConfigurationFile(string path, JsonObject document, bool isNew)
+    {
+        _path = path;
+        _document = document;
+        IsNew = isNew;
+    }
 
     /// <summary>Whether the file did not exist.</summary>
     public bool IsNew { get; }

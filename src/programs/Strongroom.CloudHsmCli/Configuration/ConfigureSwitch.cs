@@ -93,7 +93,8 @@ internal sealed record ConfigureSwitch(string Name, string Setting, bool Enabled
     /// <summary>Writes the given option into the settings of a cluster.</summary>
     public void Apply(ParseResult parsed, JsonObject settings)
     {
-        var (enable, disable) = (parsed.GetValue(_enable), parsed.GetValue(_disable));
+        var enable = parsed.GetValue(_enable);
+        var disable = parsed.GetValue(_disable);
         if (enable && disable)
         {
             throw new CommandRefusedException($"Give either {_enable.Name} or {_disable.Name}");

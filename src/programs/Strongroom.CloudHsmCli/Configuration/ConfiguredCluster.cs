@@ -28,7 +28,8 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
         var caFile = Path.GetFullPath(
             parsed.GetValue(ConfigureOptions.CaFile) ?? (string?)present?["hsm_ca_file"] ?? (string?)present?["ca_file"] ?? DefaultPaths.CustomerCa
         );
-        var (trust, client) = (new ClusterConfiguration(null, caFile, null, addresses).Trust(), ClientCertificate(parsed, present));
+        var trust = new ClusterConfiguration(null, caFile, null, addresses).Trust();
+        var client = ClientCertificate(parsed, present);
         var probe = await ProbeAsync(addresses, trust, client, cancel);
         return wanted is null || wanted == probe.ClusterId
             ? new ConfiguredCluster(probe.ClusterId, probe.KeySha256, caFile, [.. addresses, .. await FindOthersAsync(addresses, trust, client, cancel)])

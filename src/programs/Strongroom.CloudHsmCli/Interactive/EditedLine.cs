@@ -71,7 +71,11 @@ internal sealed class EditedLine(History history)
         return true;
     }
 
-    private void Replace(string text, int cursor) => (Text, Cursor) = (text, cursor);
+    private void Replace(string text, int cursor)
+    {
+        Text = text;
+        Cursor = cursor;
+    }
 
     private void Recall(int index)
     {

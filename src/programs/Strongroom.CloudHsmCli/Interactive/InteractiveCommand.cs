@@ -17,7 +17,8 @@ internal static class InteractiveCommand
 
     private static async Task<int> RunAsync(CommandShell shell, string? cluster, CancellationToken cancel)
     {
-        (shell.IsInteractive, shell.DefaultCluster) = (true, cluster);
+        shell.IsInteractive = true;
+        shell.DefaultCluster = cluster;
         var root = CommandTree.Create(shell);
         root.Subcommands.Single(command => command.Name == "interactive").Hidden = true;
         var history = new History();

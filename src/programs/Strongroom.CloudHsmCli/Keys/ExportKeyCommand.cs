@@ -91,9 +91,17 @@ internal static class ExportKeyCommand
     {
         var read = await session.GetAttributesAsync(wrapping, [Cka.KeyType], cancel);
         var type = AttributeValue.ReadNumber((read[0].Value ?? default).Span);
-        return type == KeyKind.Rsa.Number ? ("rsa-aes", Mechanisms.RsaAes(hash.Mechanism, hash.Mgf))
-            : type == KeyKind.Aes.Number ? ("aes-zero-pad", Mechanisms.Plain(Mechanisms.AesKeyWrapKwp))
-            : throw new CommandRefusedException("The wrapping key is neither AES nor RSA");
+        if (type == KeyKind.Rsa.Number)
+        {
+            return ("rsa-aes", Mechanisms.RsaAes(hash.Mechanism, hash.Mgf));
+        }
+
+        if (type == KeyKind.Aes.Number)
+        {
+            return ("aes-zero-pad", Mechanisms.Plain(Mechanisms.AesKeyWrapKwp));
+        }
+
+        throw new CommandRefusedException("The wrapping key is neither AES nor RSA");
     }
 
     private static WireAttribute[] Temporary(WireAttribute[] components) =>

@@ -16,7 +16,11 @@ internal sealed class KeyFilter
     private readonly ulong? _reference;
     private readonly WireQueryTerm[] _query;
 
-    private KeyFilter(ulong? reference, WireQueryTerm[] query) => (_reference, _query) = (reference, query);
+    private KeyFilter(ulong? reference, WireQueryTerm[] query)
+    {
+        _reference = reference;
+        _query = query;
+    }
 
     /// <summary>Selects all keys that the user can see.</summary>
     public static KeyFilter Everything { get; } = new(null, []);
@@ -90,7 +94,8 @@ internal sealed class KeyFilter
     )
     {
         var page = await session.SearchAsync(_query, 0, (ulong)skip, Page(count), count: true, types, cancel);
-        var (total, keys) = ((long)page.Total, page.Keys.ToList());
+        var total = (long)page.Total;
+        var keys = page.Keys.ToList();
         while (page.More && keys.Count < count && page.Keys.Length > 0)
         {
             page = await session.SearchAsync(_query, keys[^1].Handle, 0, Page(count - keys.Count), count: false, types, cancel);

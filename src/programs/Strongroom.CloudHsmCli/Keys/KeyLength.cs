@@ -32,10 +32,17 @@ internal static class KeyLength
         if (read(Cka.EcParams) is { Length: > 0 } curve)
         {
             var point = AttributeValue.WithoutOctetString(read(Cka.EcPoint).Span).Length;
-            return point == 0 ? null
-                : !isPrivate ? point
-                : Curve.Of(curve.Span) is { IsEdwards: true } ? Pkcs8OfEd25519
-                : Pkcs8OfEc(curve.Span, point);
+            if (point == 0)
+            {
+                return null;
+            }
+
+            if (!isPrivate)
+            {
+                return point;
+            }
+
+            return Curve.Of(curve.Span) is { IsEdwards: true } ? Pkcs8OfEd25519 : Pkcs8OfEc(curve.Span, point);
         }
 
         return read(Cka.ParameterSet) is { Length: > 0 } set && MlDsa.TryGetValue(AttributeValue.ReadNumber(set.Span), out var sizes)
@@ -51,8 +58,8 @@ internal static class KeyLength
     // other integers.
     private static int Pkcs8OfRsa(int modulus, int exponent)
     {
-        const byte high = 0x80,
-            low = 0x01;
+        const byte high = 0x80;
+        const byte low = 0x01;
         (int Size, byte First)[] integers =
         [
             (modulus, high),

@@ -95,9 +95,17 @@ internal static class KeyView
     {
         if (values.TryGetValue(attribute.Type, out var result))
         {
-            return result.Nested is { } members ? AttributeValue.PrintTemplate(members)
-                : attribute.MayBeAbsent && result.Value!.Value.IsEmpty ? null
-                : AttributeValue.Print(attribute, result.Value!.Value.Span);
+            if (result.Nested is { } members)
+            {
+                return AttributeValue.PrintTemplate(members);
+            }
+
+            if (attribute.MayBeAbsent && result.Value!.Value.IsEmpty)
+            {
+                return null;
+            }
+
+            return AttributeValue.Print(attribute, result.Value!.Value.Span);
         }
 
         return attribute.Type switch

@@ -30,7 +30,8 @@ internal static class ListKeysCommand
     /// <summary>Returns the page that the options select.</summary>
     public static async Task<JsonNode> PageAsync(Call call, KeyFilter filter)
     {
-        var (start, count) = (ParseToken(call.Get(StartingToken)), call.Get(MaxItems));
+        var start = ParseToken(call.Get(StartingToken));
+        var count = call.Get(MaxItems);
         if (count < 1)
         {
             throw new CommandRefusedException("--max-items must be at least 1");
@@ -58,8 +59,18 @@ internal static class ListKeysCommand
         return answer;
     }
 
-    private static int ParseToken(string? token) =>
-        token is null ? 0
-        : int.TryParse(token, NumberStyles.None, CultureInfo.InvariantCulture, out var start) ? start
-        : throw new CommandRefusedException($"--starting-token must be the next_token of the previous page, not {token}");
+    private static int ParseToken(string? token)
+    {
+        if (token is null)
+        {
+            return 0;
+        }
+
+        if (int.TryParse(token, NumberStyles.None, CultureInfo.InvariantCulture, out var start))
+        {
+            return start;
+        }
+
+        throw new CommandRefusedException($"--starting-token must be the next_token of the previous page, not {token}");
+    }
 }

@@ -53,10 +53,12 @@ internal static class UnwrapCommand
     {
         var filter = KeyFilter.Parse(call.Need(Filter));
         var (keyClass, kind) = Classes[call.Need(KeyTypeClass)];
-        var (label, isSession) = (call.Need(Label), call.Get(NewKey.Session));
+        var label = call.Need(Label);
+        var isSession = call.Get(NewKey.Session);
         var given = new AttributeList().Set(call.Get(Attributes) ?? []).ToArray();
         var defaults = keyClass == KeyClass.Private ? NewKey.Private(label, isSession) : NewKey.Secret(label, isSession);
-        var (mechanism, wrapped) = (method.Mechanism(call), method.Join(call, Data.Read(call)));
+        var mechanism = method.Mechanism(call);
+        var wrapped = method.Join(call, Data.Read(call));
         var cluster = await call.LoggedInAsync();
         var session = await cluster.SessionAsync(call.Cancel);
         var unwrapping = await filter.FindOneAsync(session, call.Cancel);

@@ -30,7 +30,9 @@ internal static class WrapCommand
 
     private static async Task<JsonNode> RunAsync(Call call, WrapMethod method)
     {
-        var (payloadFilter, wrappingFilter, mechanism) = (KeyFilter.Parse(call.Need(Payload)), KeyFilter.Parse(call.Need(Wrapping)), method.Mechanism(call));
+        var payloadFilter = KeyFilter.Parse(call.Need(Payload));
+        var wrappingFilter = KeyFilter.Parse(call.Need(Wrapping));
+        var mechanism = method.Mechanism(call);
         var cluster = await call.LoggedInAsync();
         var session = await cluster.SessionAsync(call.Cancel);
         var payload = await payloadFilter.FindOneAsync(session, call.Cancel);

@@ -35,7 +35,8 @@ internal static class LoginCommand
     private static async Task<JsonNode> RunWithMfaAsync(Call call)
     {
         using var credentials = Read(call);
-        var (cluster, path) = (call.Cluster(), call.Need(Token));
+        var cluster = call.Cluster();
+        var path = call.Need(Token);
         var challenge = (await cluster.Client.BeginMfaLoginAsync(credentials.Identity.UserType, credentials.Identity.Name, call.Cancel)).ToArray();
         await QuorumTokenFile.WriteAsync(path, QuorumTokenFile.Unsigned(challenge), call.Cancel);
         await cluster.LogInAsync(credentials, challenge, ChallengeFiles.AskForSignature(call.Prompt, path), call.Cancel);

@@ -17,13 +17,19 @@ internal static class PasswordChoice
         var password = given is null ? prompt.NewPassword() : Encoding.UTF8.GetBytes(given);
         try
         {
-            return TypedText.HasLostLetters(password)
-                    ? throw new CommandRefusedException(
-                        "The password is not UTF-8, so some of its letters can't be read. Set the terminal or the file to UTF-8 and try again"
-                    )
-                : password.Length > 0 && PublicText.Describe(password) is { } text
-                    ? throw new CommandRefusedException($"The new password is {text}. Choose a secret one")
-                : TypedText.Normalize(password);
+            if (TypedText.HasLostLetters(password))
+            {
+                throw new CommandRefusedException(
+                    "The password is not UTF-8, so some of its letters can't be read. Set the terminal or the file to UTF-8 and try again"
+                );
+            }
+
+            if (password.Length > 0 && PublicText.Describe(password) is { } text)
+            {
+                throw new CommandRefusedException($"The new password is {text}. Choose a secret one");
+            }
+
+            return TypedText.Normalize(password);
         }
         finally
         {

@@ -27,7 +27,8 @@ internal static class GenerateTokenCommand
 
     private static async Task<JsonNode> RunAsync(Call call)
     {
-        var (name, path) = (call.Need(ServiceName), call.Need(Token));
+        var name = call.Need(ServiceName);
+        var path = call.Need(Token);
         var cluster = await call.LoggedInAsync();
         await QuorumTokenFile.WriteAsync(
             path,

@@ -51,7 +51,8 @@ internal static class SettingsCommands
 
     private static async Task<JsonNode> SetValueAsync(Call call)
     {
-        var (service, value) = (Service.Named(call.Need(ServiceName)), call.Need(Value));
+        var service = Service.Named(call.Need(ServiceName));
+        var value = call.Need(Value);
         var cluster = await call.LoggedInAsync();
         await ApprovalFile.ShowAsync(call, cluster);
         await cluster.Client.SetQuorumValueAsync(service.Number, value, call.Cancel);
@@ -66,7 +67,8 @@ internal static class SettingsCommands
 
     private static async Task<JsonNode> SetTimeoutAsync(Call call)
     {
-        var (generated, approved) = (call.Get(Generated), call.Get(Approved));
+        var generated = call.Get(Generated);
+        var approved = call.Get(Approved);
         if ((generated, approved) == (null, null))
         {
             throw new CommandRefusedException($"Give {Generated.Name} or {Approved.Name}");

@@ -23,7 +23,8 @@ internal static class ChangeMfaCommand
 
     private static async Task<JsonNode> RunAsync(Call call)
     {
-        var (identity, token) = (Identity.Of(call.Need(Username), call.Need(Role)), call.Get(Token));
+        var identity = Identity.Of(call.Need(Username), call.Need(Role));
+        var token = call.Get(Token);
         if (token is null != call.Get(Deregister))
         {
             throw new CommandRefusedException("Give either --token or --deregister");

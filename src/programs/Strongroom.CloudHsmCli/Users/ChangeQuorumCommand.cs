@@ -26,7 +26,8 @@ internal static class ChangeQuorumCommand
     private static async Task<JsonNode> RunAsync(Call call)
     {
         var path = call.Need(SignedToken);
-        var (key, token) = (ChallengeFiles.PublicKey(call.Need(PublicKey)), QuorumTokenFile.Only(QuorumTokenFile.Read(path), path));
+        var key = ChallengeFiles.PublicKey(call.Need(PublicKey));
+        var token = QuorumTokenFile.Only(QuorumTokenFile.Read(path), path);
         var cluster = await call.LoggedInAsync();
         await cluster.Client.RegisterQuorumKeyAsync(
             key,

@@ -16,7 +16,14 @@ public sealed class ServiceModel
         string signingName,
         IReadOnlyDictionary<string, ServiceOperation> operations,
         IReadOnlyDictionary<string, Shape> errors
-    ) => (Name, TargetPrefix, SigningName, Operations, Errors) = (name, targetPrefix, signingName, operations, errors);
+    )
+    {
+        Name = name;
+        TargetPrefix = targetPrefix;
+        SigningName = signingName;
+        Operations = operations;
+        Errors = errors;
+    }
 
     /// <summary>CloudHSM v2, 2017-04-28.</summary>
     public static ServiceModel CloudHsm => CloudHsmModel.Value;

@@ -5,7 +5,11 @@ namespace Strongroom.Aws.ApiModels;
 /// <summary>The type of a value in a service model, with its limits.</summary>
 public sealed class Shape
 {
-    internal Shape(string name, ShapeKind kind) => (Name, Kind) = (name, kind);
+    internal Shape(string name, ShapeKind kind)
+    {
+        Name = name;
+        Kind = kind;
+    }
 
     public string Name { get; }
 

@@ -9,17 +9,25 @@ namespace Strongroom.Aws.Delegation;
 public static class DelegatedCalls
 {
     /// <summary>Returns null if the user or role no longer exists.</summary>
-    public static Caller? CallerOf(DelegatedCall call, IdentityRecord record) =>
-        call.SessionName is { } name
-            ? Array.Find(record.AllRoles(), role => role.Id == call.PrincipalId) is { } role
+    public static Caller? CallerOf(DelegatedCall call, IdentityRecord record)
+    {
+        if (call.SessionName is { } name)
+        {
+            return Array.Find(record.AllRoles(), role => role.Id == call.PrincipalId) is { } role
                 ? RoleSessions.CallerOf(role, name) with
                 {
                     SessionBegan = call.Began,
                 }
-                : null
-            : Array.Find(record.Users, user => user.Id == call.PrincipalId) is { } user
-                ? new Caller(user.Account, user.Arn, user.Id) { SessionBegan = call.Began }
                 : null;
+        }
+
+        if (Array.Find(record.Users, user => user.Id == call.PrincipalId) is { } user)
+        {
+            return new Caller(user.Account, user.Arn, user.Id) { SessionBegan = call.Began };
+        }
+
+        return null;
+    }
 
     /// <summary>Runs a call. For a check or an act, it only checks the permission, which must belong to <paramref name="api"/>.</summary>
     public static async Task<DelegatedAnswer> RunAsync(

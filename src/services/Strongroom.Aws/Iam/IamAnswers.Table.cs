@@ -14,10 +14,18 @@ internal sealed class IamAnswers(AwsCall call, IdentityCall found, DeploymentRec
     private readonly IdentityRecord _all = found.All;
     private readonly IamShapes _shapes = new(found.All, call.Region);
 
-    private IPolicyHolder Holder =>
-        found.Optional("GroupName") is not null ? found.Group
-        : found.Optional("RoleName") is not null ? found.Role
-        : found.User;
+    private IPolicyHolder Holder
+    {
+        get
+        {
+            if (found.Optional("GroupName") is not null)
+            {
+                return found.Group;
+            }
+
+            return found.Optional("RoleName") is not null ? found.Role : found.User;
+        }
+    }
 
     // No policy is a permissions boundary here.
     private bool WantsBoundaries => found.Optional("PolicyUsageFilter") == "PermissionsBoundary";

@@ -13,8 +13,8 @@ namespace Strongroom.Aws.Iam;
 /// <summary>Serves <see cref="IamApi"/> in AWS's query protocol.</summary>
 internal sealed class IamProtocol(IdentityStore identities, Authentication authentication, TimeProvider time)
 {
-    private const string Service = "iam",
-        Version = "2010-05-08";
+    private const string Service = "iam";
+    private const string Version = "2010-05-08";
 
     private static readonly QueryAnswer Answer = new(Service, Version);
 

@@ -61,16 +61,22 @@ internal sealed class IamShapes(IdentityRecord record, string region)
     public JsonObject Of(IIamEntity entity)
     {
         var shown = NameAndId(entity);
-        (shown["Path"], shown["Arn"], shown["CreateDate"]) = (entity.Path ?? "/", ArnOf(entity), FactsOf(entity).Created.ToUnixTimeSeconds());
+        shown["Path"] = entity.Path ?? "/";
+        shown["Arn"] = ArnOf(entity);
+        shown["CreateDate"] = FactsOf(entity).Created.ToUnixTimeSeconds();
         if (entity is Role role)
         {
             shown["AssumeRolePolicyDocument"] = Uri.EscapeDataString(record.Show(role.Trust, role.TrustedIds, region));
-            (shown["Description"], shown["MaxSessionDuration"]) = (role.Description, role.LongestSession);
+            shown["Description"] = role.Description;
+            shown["MaxSessionDuration"] = role.LongestSession;
         }
         else if (entity is ManagedPolicy policy)
         {
-            (shown["Description"], shown["DefaultVersionId"], shown["IsAttachable"]) = (policy.Description, policy.DefaultVersion, true);
-            (shown["AttachmentCount"], shown["PermissionsBoundaryUsageCount"]) = (record.HoldersOf(policy.Arn).Count(), 0);
+            shown["Description"] = policy.Description;
+            shown["DefaultVersionId"] = policy.DefaultVersion;
+            shown["IsAttachable"] = true;
+            shown["AttachmentCount"] = record.HoldersOf(policy.Arn).Count();
+            shown["PermissionsBoundaryUsageCount"] = 0;
             shown["UpdateDate"] = policy.Versions[^1].Created.ToUnixTimeSeconds();
         }
 

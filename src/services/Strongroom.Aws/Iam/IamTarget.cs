@@ -10,7 +10,8 @@ internal sealed record IamTarget(string Arn, IIamEntity? Entity)
     // The order matters: AddUserToGroup is about the group, and AttachRolePolicy is about the role.
     public static IamTarget Of(AwsCall call, IdentityRecord record)
     {
-        var (account, input) = (call.Caller.AccountId, call.Input);
+        var account = call.Caller.AccountId;
+        var input = call.Input;
         return ByName("Group", "group", record.AllGroups())
             ?? ByName("Role", "role", record.AllRoles())
             ?? ByName("User", "user", record.Users)
@@ -20,10 +21,20 @@ internal sealed record IamTarget(string Arn, IIamEntity? Entity)
             ?? ByAccessKey()
             ?? new(input.OptionalText("Url") is { } url ? OidcProvider.ArnOf(account, url) : "*", null);
 
-        IamTarget? ByName(string kind, string type, IEnumerable<IIamEntity> all) =>
-            input.OptionalText($"{kind}Name") is not { } name ? null
-            : call.Operation != $"Create{kind}" && all.FirstOrDefault(one => one.Account == account && one.Name == name) is { } found ? new(found.Arn, found)
-            : new($"arn:aws:iam::{account}:{type}{input.OptionalText("Path") ?? "/"}{name}", null);
+        IamTarget? ByName(string kind, string type, IEnumerable<IIamEntity> all)
+        {
+            if (input.OptionalText($"{kind}Name") is not { } name)
+            {
+                return null;
+            }
+
+            if (call.Operation != $"Create{kind}" && all.FirstOrDefault(one => one.Account == account && one.Name == name) is { } found)
+            {
+                return new(found.Arn, found);
+            }
+
+            return new($"arn:aws:iam::{account}:{type}{input.OptionalText("Path") ?? "/"}{name}", null);
+        }
 
         IamTarget? ByAccessKey() => input.OptionalText("AccessKeyId") is { } id && record.FindOwner(account, id) is { } owner ? new(owner.Arn, owner) : null;
 
@@ -34,7 +45,8 @@ internal sealed record IamTarget(string Arn, IIamEntity? Entity)
     /// <summary>Sets the request's condition keys, and returns the ARN that the caller's policies must allow.</summary>
     public static string Prepare(AwsCall call, IdentityRecord record)
     {
-        var (target, context) = (Of(call, record), call.Rights.Context);
+        var target = Of(call, record);
+        var context = call.Rights.Context;
         context.SetTags(target.Entity, TagSet.Add(null, TagSet.In(call.Input["Tags"])));
         context["aws:TagKeys"] = [.. context["aws:TagKeys"], .. call.Input.Texts("TagKeys")];
         context["iam:PolicyARN"] = call.Input.OptionalText("PolicyArn") is { } arn ? [Partitions.Stored(arn)] : [];

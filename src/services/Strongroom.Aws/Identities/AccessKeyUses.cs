@@ -25,7 +25,8 @@ public sealed class AccessKeyUses : IDisposable
     public AccessKeyUses(string folder, TimeProvider time)
     {
         ArgumentNullException.ThrowIfNull(time);
-        (_file, _time) = (FileIn(folder), time);
+        _file = FileIn(folder);
+        _time = time;
         _uses = new(Read(folder));
         _timer = time.CreateTimer(_ => Save(), null, SaveEvery, SaveEvery);
     }

@@ -15,10 +15,20 @@ public static partial class IdentityChanges
         ?? throw IdentityException.Missing($"The user with name {name} cannot be found in account {account}.");
 
     /// <summary>Returns the account that a command applies to: the named one, or else the first one.</summary>
-    public static string Account(this IdentityRecord record, string? named) =>
-        named is null ? record.Accounts[0]
-        : record.Accounts.Contains(named) ? named
-        : throw IdentityException.Missing($"There is no account {named}. The accounts are: {string.Join(", ", record.Accounts)}.");
+    public static string Account(this IdentityRecord record, string? named)
+    {
+        if (named is null)
+        {
+            return record.Accounts[0];
+        }
+
+        if (record.Accounts.Contains(named))
+        {
+            return named;
+        }
+
+        throw IdentityException.Missing($"There is no account {named}. The accounts are: {string.Join(", ", record.Accounts)}.");
+    }
 
     /// <param name="account">The randomly chosen number of the new account.</param>
     public static IdentityRecord WithAccount(this IdentityRecord record, out string account)
@@ -31,11 +41,28 @@ public static partial class IdentityChanges
     }
 
     /// <param name="account">Number of the new account, 12 digits.</param>
-    public static IdentityRecord WithAccount(this IdentityRecord record, string account) =>
-        !IsAccount(account) ? throw IdentityException.Invalid($"'{account}' is not an account number, which has 12 digits.")
-        : record.Accounts.Contains(account) ? throw IdentityException.Exists($"The account {account} already exists.")
-        : record.Accounts.Length == MaxAccounts ? throw IdentityException.Limit($"There are already {MaxAccounts} accounts, which is the maximum.")
-        : record with { Accounts = [.. record.Accounts, account] };
+    public static IdentityRecord WithAccount(this IdentityRecord record, string account)
+    {
+        if (!IsAccount(account))
+        {
+            throw IdentityException.Invalid($"'{account}' is not an account number, which has 12 digits.");
+        }
+
+        if (record.Accounts.Contains(account))
+        {
+            throw IdentityException.Exists($"The account {account} already exists.");
+        }
+
+        if (record.Accounts.Length == MaxAccounts)
+        {
+            throw IdentityException.Limit($"There are already {MaxAccounts} accounts, which is the maximum.");
+        }
+
+        return record with
+        {
+            Accounts = [.. record.Accounts, account],
+        };
+    }
 
     /// <summary>Whether a text has the form of an account number.</summary>
     public static bool IsAccount(string text) => text.Length == 12 && text.All(char.IsAsciiDigit);
@@ -148,12 +175,20 @@ public static partial class IdentityChanges
 
     /// <returns>The path as it is stored: null for /.</returns>
     /// <exception cref="IdentityException">This is not a valid path for a user or role.</exception>
-    internal static string? CheckPath(string path) =>
-        path == "/" ? null
-        : ValidPath().IsMatch(path) ? path
-        : throw IdentityException.Invalid(
-            $"'{path}' is not a valid path. Begin and end it with /, and use up to 510 letters, digits and +=,.@-_/ between them."
-        );
+    internal static string? CheckPath(string path)
+    {
+        if (path == "/")
+        {
+            return null;
+        }
+
+        if (ValidPath().IsMatch(path))
+        {
+            return path;
+        }
+
+        throw IdentityException.Invalid($"'{path}' is not a valid path. Begin and end it with /, and use up to 510 letters, digits and +=,.@-_/ between them.");
+    }
 
     internal static User? FindOwner(this IdentityRecord record, string account, string keyId) =>
         Array.Find(record.Users, user => user.Account == account && user.Keys.Any(key => key.Id == keyId));

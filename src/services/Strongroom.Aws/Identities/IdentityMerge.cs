@@ -81,7 +81,9 @@ public static class IdentityMerge
     private static T[] Join<T>(T[]? common, T[] first, T[] second, Func<T, string> id, Func<T?, T, T, T> both)
         where T : class
     {
-        var (before, ours, theirs) = ((common ?? []).ToDictionary(id), first.ToDictionary(id), second.ToDictionary(id));
+        var before = (common ?? []).ToDictionary(id);
+        var ours = first.ToDictionary(id);
+        var theirs = second.ToDictionary(id);
         return
         [
             .. from item in second

@@ -135,7 +135,8 @@ public static class IdentityOperations
     private static IdentityRecord CreateAccessKey(IdentityCall call)
     {
         var key = UniqueId.AccessKey(call.Now);
-        (call.Output["AccessKeyId"], call.Output["SecretAccessKey"]) = (key.Id, key.Secret);
+        call.Output["AccessKeyId"] = key.Id;
+        call.Output["SecretAccessKey"] = key.Secret;
         return call.All.WithKey(call.User, key);
     }
 

@@ -74,10 +74,20 @@ public static class IdentityRecords
             _ => new(1, records.Find(Accounts, AllAccounts)!, ServesApi: false),
         };
 
-    private static RecordSet WithHead(RecordSet records, IdentityRecord? identities) =>
-        identities is null ? records.WithOnly(Accounts, [])
-        : FitsFirstFormat(identities) ? records.With(Accounts, identities.Accounts)
-        : records.With(Heads, new(NewestFormat, identities.Accounts, identities.ServesApi));
+    private static RecordSet WithHead(RecordSet records, IdentityRecord? identities)
+    {
+        if (identities is null)
+        {
+            return records.WithOnly(Accounts, []);
+        }
+
+        if (FitsFirstFormat(identities))
+        {
+            return records.With(Accounts, identities.Accounts);
+        }
+
+        return records.With(Heads, new(NewestFormat, identities.Accounts, identities.ServesApi));
+    }
 
     private static bool FitsFirstFormat(IdentityRecord identities) =>
         identities is { ServesApi: false, ManagedPolicies: null, Providers: null }

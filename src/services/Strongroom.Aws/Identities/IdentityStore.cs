@@ -22,7 +22,8 @@ public sealed class IdentityStore(DeploymentRecords records)
     /// <inheritdoc cref="DeploymentRecords.Read"/>
     public KnownIdentities Read()
     {
-        var (all, known) = (records.Read(), _known);
+        var all = records.Read();
+        var known = _known;
         if (known?.Source != all)
         {
             _known = known = new Known(

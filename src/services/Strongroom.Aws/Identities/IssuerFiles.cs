@@ -11,8 +11,8 @@ public static class IssuerFiles
     /// <summary>In bytes.</summary>
     public const int MaxLength = 256 << 10;
 
-    private const int MaxKeys = 200,
-        MinModulusBytes = 256;
+    private const int MaxKeys = 200;
+    private const int MinModulusBytes = 256;
 
     /// <summary>Returns the text if it is a usable key set without secrets.</summary>
     public static string CheckKeys(string json)
@@ -43,22 +43,29 @@ public static class IssuerFiles
         try
         {
             var keys = new JsonWebKeySet(json).Keys;
-            return keys.Count > MaxKeys ? throw IdentityException.Invalid($"The key set has more than {MaxKeys} keys.")
-                : keys.Any(key => key.D is not null || key.K is not null)
-                    ? throw IdentityException.Invalid("The key set contains a private key. Use the issuer's public keys.")
-                : keys.Where(CanVerify)
-                    .Select(key => new JsonWebKey
-                    {
-                        Kid = key.Kid,
-                        Kty = key.Kty,
-                        N = key.N,
-                        E = key.E,
-                        Crv = key.Crv,
-                        X = key.X,
-                        Y = key.Y,
-                    })
-                    .OrNull()
-                    ?? throw IdentityException.Invalid("The key set has no signing key. It needs an EC key, or an RSA key of at least 2048 bits.");
+            if (keys.Count > MaxKeys)
+            {
+                throw IdentityException.Invalid($"The key set has more than {MaxKeys} keys.");
+            }
+
+            if (keys.Any(key => key.D is not null || key.K is not null))
+            {
+                throw IdentityException.Invalid("The key set contains a private key. Use the issuer's public keys.");
+            }
+
+            return keys.Where(CanVerify)
+                .Select(key => new JsonWebKey
+                {
+                    Kid = key.Kid,
+                    Kty = key.Kty,
+                    N = key.N,
+                    E = key.E,
+                    Crv = key.Crv,
+                    X = key.X,
+                    Y = key.Y,
+                })
+                .OrNull()
+                ?? throw IdentityException.Invalid("The key set has no signing key. It needs an EC key, or an RSA key of at least 2048 bits.");
         }
         catch (Exception malformed) when (malformed is ArgumentException or JsonException or FormatException or InvalidOperationException)
         {

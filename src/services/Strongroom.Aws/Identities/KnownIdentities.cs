@@ -44,11 +44,20 @@ public sealed class KnownIdentities
     internal Policy[] PoliciesOf(Caller caller) => PoliciesOf(caller.PrincipalId);
 
     /// <summary>Returns null if the caller has no session policies. If one was deleted, nothing is allowed, because it may have had a Deny.</summary>
-    internal Policy[]? SessionPoliciesOf(Caller caller) =>
-        caller.Scope is null or { Policy: null, PolicyIds: null } ? null
-        : Array.ConvertAll(caller.Scope.PolicyIds ?? [], PoliciesOf) is var managed && managed.All(found => found is not [])
-            ? [.. caller.Scope.ParsedPolicy, .. managed.SelectMany(found => found)]
-        : [];
+    internal Policy[]? SessionPoliciesOf(Caller caller)
+    {
+        if (caller.Scope is null or { Policy: null, PolicyIds: null })
+        {
+            return null;
+        }
+
+        if (Array.ConvertAll(caller.Scope.PolicyIds ?? [], PoliciesOf) is var managed && managed.All(found => found is not []))
+        {
+            return [.. caller.Scope.ParsedPolicy, .. managed.SelectMany(found => found)];
+        }
+
+        return [];
+    }
 
     /// <summary>Returns the tags of a user or role, or null.</summary>
     internal Dictionary<string, string>? TagsOf(Caller caller) => _tags.GetValueOrDefault(caller.PrincipalId);

@@ -5,10 +5,10 @@ namespace Strongroom.Aws.Identities;
 /// <summary>The changes of managed policies, their versions and their attachments. The limits are AWS's.</summary>
 public static class ManagedPolicyChanges
 {
-    private const int MaxPolicies = 1500,
-        MaxVersions = 5,
-        MaxLength = 6144,
-        MaxAttached = 20;
+    private const int MaxPolicies = 1500;
+    private const int MaxVersions = 5;
+    private const int MaxLength = 6144;
+    private const int MaxAttached = 20;
 
     public static ManagedPolicy[] AllManagedPolicies(this IdentityRecord record) => record.ManagedPolicies ?? [];
 
@@ -30,17 +30,38 @@ public static class ManagedPolicyChanges
         record.Holders().Where(holder => holder.Attached?.Contains(arn) == true);
 
     /// <summary>Returns a policy that still needs its first version.</summary>
-    internal static ManagedPolicy NewManagedPolicy(this IdentityRecord record, string account, string name, DateTimeOffset now) =>
-        record.AllManagedPolicies().Any(other => other.Account == account && other.Name.Equals(name, StringComparison.OrdinalIgnoreCase))
-            ? throw IdentityException.Exists($"A policy called {name} already exists.")
-        : record.AllManagedPolicies().Length >= MaxPolicies
-            ? throw IdentityException.Limit($"There are already {MaxPolicies} managed policies, which is the maximum.")
-        : new(account, name, UniqueId.Of("ANPA"), now, [], "", 0);
+    internal static ManagedPolicy NewManagedPolicy(this IdentityRecord record, string account, string name, DateTimeOffset now)
+    {
+        if (record.AllManagedPolicies().Any(other => other.Account == account && other.Name.Equals(name, StringComparison.OrdinalIgnoreCase)))
+        {
+            throw IdentityException.Exists($"A policy called {name} already exists.");
+        }
 
-    internal static IdentityRecord WithoutManagedPolicy(this IdentityRecord record, ManagedPolicy policy) =>
-        record.HoldersOf(policy.Arn).Any() ? throw IdentityException.InUse("Cannot delete a policy attached to entities. Detach it first.")
-        : policy.Versions.Length > 1 ? throw IdentityException.InUse("This policy has more than one version. Delete all versions except the default one first.")
-        : record with { ManagedPolicies = record.AllManagedPolicies().Where(other => other.Id != policy.Id).OrNull() };
+        if (record.AllManagedPolicies().Length >= MaxPolicies)
+        {
+            throw IdentityException.Limit($"There are already {MaxPolicies} managed policies, which is the maximum.");
+        }
+
+        return new(account, name, UniqueId.Of("ANPA"), now, [], "", 0);
+    }
+
+    internal static IdentityRecord WithoutManagedPolicy(this IdentityRecord record, ManagedPolicy policy)
+    {
+        if (record.HoldersOf(policy.Arn).Any())
+        {
+            throw IdentityException.InUse("Cannot delete a policy attached to entities. Detach it first.");
+        }
+
+        if (policy.Versions.Length > 1)
+        {
+            throw IdentityException.InUse("This policy has more than one version. Delete all versions except the default one first.");
+        }
+
+        return record with
+        {
+            ManagedPolicies = record.AllManagedPolicies().Where(other => other.Id != policy.Id).OrNull(),
+        };
+    }
 
     internal static ManagedPolicy WithVersion(this ManagedPolicy policy, string document, bool isDefault, DateTimeOffset now)
     {

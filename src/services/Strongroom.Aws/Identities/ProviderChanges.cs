@@ -5,10 +5,10 @@ namespace Strongroom.Aws.Identities;
 /// <summary>The changes of identity providers. The limits are AWS's.</summary>
 public static partial class ProviderChanges
 {
-    private const int MaxProviders = 100,
-        MaxAudiences = 100,
-        MaxThumbprints = 5,
-        MaxText = 255;
+    private const int MaxProviders = 100;
+    private const int MaxAudiences = 100;
+    private const int MaxThumbprints = 5;
+    private const int MaxText = 255;
 
     public static OidcProvider[] AllProviders(this IdentityRecord record) => record.Providers ?? [];
 
@@ -19,26 +19,51 @@ public static partial class ProviderChanges
         Array.Find(record.AllProviders(), provider => provider.Account == account && provider.Arn == Partitions.Stored(arn))
         ?? throw IdentityException.Missing($"The OpenID Connect provider {arn} cannot be found in account {account}.");
 
-    internal static OidcProvider NewProvider(this IdentityRecord record, string account, string url, DateTimeOffset now) =>
-        url.Length > MaxText || !ValidUrl().IsMatch(url) || !Uri.TryCreate(url, UriKind.Absolute, out _)
-            ? throw IdentityException.Invalid(
-                $"The issuer's URL must have the form https://HOST[:PORT][/PATH], with at most {MaxText} characters and no query."
-            )
-        : record.ProviderOf(account, url) is not null ? throw IdentityException.Exists($"Provider with url {url} already exists.")
-        : record.AllProviders().Count(other => other.Account == account) >= MaxProviders
-            ? throw IdentityException.Limit($"The account already has {MaxProviders} providers, which is the maximum.")
-        : new(account, url, UniqueId.Of("OIDC"), now, [], []);
+    internal static OidcProvider NewProvider(this IdentityRecord record, string account, string url, DateTimeOffset now)
+    {
+        if (url.Length > MaxText || !ValidUrl().IsMatch(url) || !Uri.TryCreate(url, UriKind.Absolute, out _))
+        {
+            throw IdentityException.Invalid($"The issuer's URL must have the form https://HOST[:PORT][/PATH], with at most {MaxText} characters and no query.");
+        }
+
+        if (record.ProviderOf(account, url) is not null)
+        {
+            throw IdentityException.Exists($"Provider with url {url} already exists.");
+        }
+
+        if (record.AllProviders().Count(other => other.Account == account) >= MaxProviders)
+        {
+            throw IdentityException.Limit($"The account already has {MaxProviders} providers, which is the maximum.");
+        }
+
+        return new(account, url, UniqueId.Of("OIDC"), now, [], []);
+    }
 
     /// <summary>Checks a new or changed provider, and stores it.</summary>
-    internal static IdentityRecord WithProvider(this IdentityRecord record, OidcProvider provider) =>
-        provider.Audiences.Length > MaxAudiences ? throw IdentityException.Limit($"A provider can have at most {MaxAudiences} audiences.")
-        : provider.Audiences.Any(audience => audience.Length is 0 or > MaxText || audience.Any(char.IsControl))
-            ? throw IdentityException.Invalid($"An audience must have 1 to {MaxText} printable characters.")
-        : provider.Thumbprints.Length > MaxThumbprints || provider.Thumbprints.Any(hash => hash.Length != 40 || !hash.All(char.IsAsciiHexDigit))
-            ? throw IdentityException.Invalid($"A provider can have up to {MaxThumbprints} thumbprints, each of 40 hexadecimal digits.")
-        : provider is { Keys: not null, Authorities: not null }
-            ? throw IdentityException.Invalid("A provider with keys from a file is never contacted, so it can't have a CA.")
-        : record.With(provider);
+    internal static IdentityRecord WithProvider(this IdentityRecord record, OidcProvider provider)
+    {
+        if (provider.Audiences.Length > MaxAudiences)
+        {
+            throw IdentityException.Limit($"A provider can have at most {MaxAudiences} audiences.");
+        }
+
+        if (provider.Audiences.Any(audience => audience.Length is 0 or > MaxText || audience.Any(char.IsControl)))
+        {
+            throw IdentityException.Invalid($"An audience must have 1 to {MaxText} printable characters.");
+        }
+
+        if (provider.Thumbprints.Length > MaxThumbprints || provider.Thumbprints.Any(hash => hash.Length != 40 || !hash.All(char.IsAsciiHexDigit)))
+        {
+            throw IdentityException.Invalid($"A provider can have up to {MaxThumbprints} thumbprints, each of 40 hexadecimal digits.");
+        }
+
+        if (provider is { Keys: not null, Authorities: not null })
+        {
+            throw IdentityException.Invalid("A provider with keys from a file is never contacted, so it can't have a CA.");
+        }
+
+        return record.With(provider);
+    }
 
     internal static IdentityRecord WithoutProvider(this IdentityRecord record, OidcProvider provider) =>
         record with

@@ -84,7 +84,8 @@ public static class RightsGain
                 return null;
             }
 
-            var (old, now) = (before.ContentOf(write.Path) is { } content ? JsonNode.Parse(content) : null, JsonNode.Parse(write.Content)!);
+            var old = before.ContentOf(write.Path) is { } content ? JsonNode.Parse(content) : null;
+            var now = JsonNode.Parse(write.Content)!;
             return folder switch
             {
                 "vault-tokens" => $"create the Vault token {now["Name"]} for {UserOf(now["UserId"])}",
@@ -107,7 +108,9 @@ public static class RightsGain
 
     private static string? OfKeyStore(JsonNode? old, JsonNode now)
     {
-        var (credentials, keys, principals) = (Added("Credentials"), Added("Keys"), Added("Principals"));
+        var credentials = Added("Credentials");
+        var keys = Added("Keys");
+        var principals = Added("Principals");
         var isWider = old?["Principals"] is JsonArray { Count: > 0 } && (principals > 0 || now["Principals"] is JsonArray { Count: 0 });
         return credentials + keys > 0 || isWider
             ? $"let the external key store {now["Path"]} use the keys {now["Keys"]!.ToJsonString()} for the callers {now["Principals"]!.ToJsonString()}, with {credentials} new credential(s)"
@@ -118,8 +121,10 @@ public static class RightsGain
 
     private static IEnumerable<string> OfIdentities(IdentityRecord? before, IdentityRecord? after)
     {
-        var (users, roles) = ((before?.Users ?? []).ToDictionary(user => user.Id), (before?.AllRoles() ?? []).ToDictionary(role => role.Id));
-        var (oldGroups, newGroups) = (PoliciesByMember(before), PoliciesByMember(after));
+        var users = (before?.Users ?? []).ToDictionary(user => user.Id);
+        var roles = (before?.AllRoles() ?? []).ToDictionary(role => role.Id);
+        var oldGroups = PoliciesByMember(before);
+        var newGroups = PoliciesByMember(after);
         List<(string Change, string Holder)> gains = [];
         List<(string Change, string Holder)> limits = [];
         foreach (var user in after?.Users ?? [])

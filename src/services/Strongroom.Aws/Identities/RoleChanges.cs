@@ -5,10 +5,10 @@ namespace Strongroom.Aws.Identities;
 /// <summary>The changes that administrators can make to roles and groups. Each function returns a changed record.</summary>
 public static class RoleChanges
 {
-    private const int MaxRoles = 1000,
-        MaxGroups = 300;
-    private const int MinSession = 3600,
-        MaxSession = 43200;
+    private const int MaxRoles = 1000;
+    private const int MaxGroups = 300;
+    private const int MinSession = 3600;
+    private const int MaxSession = 43200;
 
     /// <summary>Returns all roles of the deployment.</summary>
     public static Role[] AllRoles(this IdentityRecord record) => record.Roles ?? [];
@@ -97,10 +97,20 @@ public static class RoleChanges
     public static IdentityRecord WithGroup(this IdentityRecord record, string account, string name)
     {
         IdentityChanges.CheckName(name, "group");
-        return record.AllGroups().Any(group => group.Account == account && group.Name.Equals(name, StringComparison.OrdinalIgnoreCase))
-                ? throw IdentityException.Exists($"Group with name {name} already exists.")
-            : record.AllGroups().Length == MaxGroups ? throw IdentityException.Limit($"There are already {MaxGroups} groups, which is the maximum.")
-            : record with { Groups = [.. record.AllGroups(), new Group(account, name, [], [])] };
+        if (record.AllGroups().Any(group => group.Account == account && group.Name.Equals(name, StringComparison.OrdinalIgnoreCase)))
+        {
+            throw IdentityException.Exists($"Group with name {name} already exists.");
+        }
+
+        if (record.AllGroups().Length == MaxGroups)
+        {
+            throw IdentityException.Limit($"There are already {MaxGroups} groups, which is the maximum.");
+        }
+
+        return record with
+        {
+            Groups = [.. record.AllGroups(), new Group(account, name, [], [])],
+        };
     }
 
     public static IdentityRecord WithoutGroup(this IdentityRecord record, Group group) =>

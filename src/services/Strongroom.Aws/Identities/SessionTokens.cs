@@ -77,7 +77,8 @@ internal sealed class SessionTokens(IdentityStore identities)
 
     private TokenKeys Current()
     {
-        var (records, now) = (identities.Records.Read(), DateTimeOffset.UtcNow);
+        var records = identities.Records.Read();
+        var now = DateTimeOffset.UtcNow;
         if (_keys is { } known && records.Shares(SessionKey.Kind, known.Source) && !(now >= known.Until))
         {
             return known;

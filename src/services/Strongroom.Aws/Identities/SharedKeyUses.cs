@@ -54,7 +54,8 @@ public sealed class SharedKeyUses(DeploymentRecords records)
             return;
         }
 
-        var (own, before) = (AccessKeyUses.Read(records.Folder), records.Read());
+        var own = AccessKeyUses.Read(records.Folder);
+        var before = records.Read();
         if (before.WritesTo(Merge(before, own)) is not [])
         {
             records.Change(all => Merge(all, own));

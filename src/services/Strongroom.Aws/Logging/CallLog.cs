@@ -62,7 +62,8 @@ public sealed class CallLog(Func<string> prepare, TimeProvider time) : IDisposab
     {
         using var place = call.Place;
         var wasLogged = call.IsLogged;
-        (call.IsLogged, call.Place) = (true, null);
+        call.IsLogged = true;
+        call.Place = null;
         if (wasLogged || call is { Caller: null, Principal: null, Error: null, WebIdentity: null })
         {
             return;
@@ -113,7 +114,8 @@ public sealed class CallLog(Func<string> prepare, TimeProvider time) : IDisposab
     private ReadOnlySpan<byte> Write(ServedCall call)
     {
         var json = EventWriter.Begin();
-        var (id, region) = (call.RequestId ?? RequestId.Next(), call.Origin.Region ?? "");
+        var id = call.RequestId ?? RequestId.Next();
+        var region = call.Origin.Region ?? "";
         json.WriteStartObject();
         json.WriteString("eventVersion"u8, Version);
         json.WritePropertyName("userIdentity"u8);

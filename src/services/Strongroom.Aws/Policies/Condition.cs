@@ -32,7 +32,9 @@ internal sealed class Condition
 
     private Condition(string name, string key, string[] wanted, Converter<string, string> normalize)
     {
-        (_key, _wanted, _isNamedByClient) = (normalize(key), Array.ConvertAll(wanted, normalize), ConditionKeys.IsNamedByClient(key));
+        _key = normalize(key);
+        _wanted = Array.ConvertAll(wanted, normalize);
+        _isNamedByClient = ConditionKeys.IsNamedByClient(key);
         _wanted = _isNamedByClient ? _wanted : Array.ConvertAll(_wanted, Partitions.StoredIfGlobal);
         _given = (name, key, wanted);
         var rest = name;
@@ -169,9 +171,17 @@ internal sealed class Condition
         }
 
         // AWS's rule: if the key has no value, ForAllValues and negated operators are true, and all others are false.
-        return values.Length == 0 ? _holdsWithoutValue || _quantifier == Quantifier.AllValues || (_operator.IsNegated && _quantifier == Quantifier.OneValue)
-            : NeedsAll(isDenial) ? values.All(value => Accepts(value, context))
-            : values.Any(value => Accepts(value, context));
+        if (values.Length == 0)
+        {
+            return _holdsWithoutValue || _quantifier == Quantifier.AllValues || (_operator.IsNegated && _quantifier == Quantifier.OneValue);
+        }
+
+        if (NeedsAll(isDenial))
+        {
+            return values.All(value => Accepts(value, context));
+        }
+
+        return values.Any(value => Accepts(value, context));
     }
 
     // Names that differ only in upper and lower case are one key, so a client could try to hide a value behind another one. Therefore one

@@ -70,14 +70,25 @@ internal sealed record ConditionOperator(bool IsNegated, Func<string, string, IR
     // Compares each of the six parts of an ARN separately, so that * does not match across a colon.
     private static bool MatchArn(string value, string wanted, IReadOnlyDictionary<string, string[]> context)
     {
-        var (parts, patterns) = (value.Split(':', 6), Wildcards.ArnParts(wanted));
+        var parts = value.Split(':', 6);
+        var patterns = Wildcards.ArnParts(wanted);
         return parts.Length == 6 && patterns.Length == 6 && parts.Zip(patterns).All(pair => Wildcards.Match(pair.Second, pair.First, context));
     }
 
-    private static IPNetwork? Network(string text) =>
-        IPNetwork.TryParse(text, out var network) ? network
-        : IPAddress.TryParse(text, out var address) ? new IPNetwork(address, 8 * address.GetAddressBytes().Length)
-        : null;
+    private static IPNetwork? Network(string text)
+    {
+        if (IPNetwork.TryParse(text, out var network))
+        {
+            return network;
+        }
+
+        if (IPAddress.TryParse(text, out var address))
+        {
+            return new IPNetwork(address, 8 * address.GetAddressBytes().Length);
+        }
+
+        return null;
+    }
 
     private static int? Compare<T>(Func<string, T?> read, string value, string wanted)
         where T : struct, IComparable<T> => read(value) is { } one && read(wanted) is { } other ? one.CompareTo(other) : null;
@@ -86,10 +97,21 @@ internal sealed record ConditionOperator(bool IsNegated, Func<string, string, IR
         decimal.TryParse(text, NumberStyles.AllowLeadingSign | NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var number) ? number : null;
 
     // Parses ISO 8601, or seconds since 1970 with an optional fraction.
-    private static DateTimeOffset? Date(string text) =>
-        decimal.TryParse(text, NumberStyles.AllowDecimalPoint | NumberStyles.AllowExponent, CultureInfo.InvariantCulture, out var seconds)
-        && seconds is > 9999 and < 253402300800
-            ? DateTimeOffset.UnixEpoch.AddTicks((long)(seconds * TimeSpan.TicksPerSecond))
-        : DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var date) ? date
-        : null;
+    private static DateTimeOffset? Date(string text)
+    {
+        if (
+            decimal.TryParse(text, NumberStyles.AllowDecimalPoint | NumberStyles.AllowExponent, CultureInfo.InvariantCulture, out var seconds)
+            && seconds is > 9999 and < 253402300800
+        )
+        {
+            return DateTimeOffset.UnixEpoch.AddTicks((long)(seconds * TimeSpan.TicksPerSecond));
+        }
+
+        if (DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var date))
+        {
+            return date;
+        }
+
+        return null;
+    }
 }

@@ -8,9 +8,9 @@ namespace Strongroom.Aws.Policies;
 /// <param name="IsEnumeration">Whether the forms are the values themselves.</param>
 internal sealed record ConditionValues(string Words, string[] Forms, bool IsEnumeration = false)
 {
-    private const string Account = "############",
-        Iam = $"arn:aws~:iam::{Account}:",
-        UserOrRole = $"{Iam}user/~ {Iam}user/*/~ {Iam}role/~ {Iam}role/*/~";
+    private const string Account = "############";
+    private const string Iam = $"arn:aws~:iam::{Account}:";
+    private const string UserOrRole = $"{Iam}user/~ {Iam}user/*/~ {Iam}role/~ {Iam}role/*/~";
 
     // Functions, so that KMS's model is read only for a policy that needs it.
     private static readonly (string Keys, Func<ConditionValues> Create)[] Rows =

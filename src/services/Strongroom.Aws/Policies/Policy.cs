@@ -14,8 +14,12 @@ public sealed class Policy
 
     private sealed record Rewritten(Outlook Outlook, Policy Policy);
 
-    private Policy(Statement[] statements, string? document = null) =>
-        (_statements, _document, NeedsValues) = (statements, document, Array.Exists(statements, statement => statement.NeedsValues));
+    private Policy(Statement[] statements, string? document = null)
+    {
+        _statements = statements;
+        _document = document;
+        NeedsValues = Array.Exists(statements, statement => statement.NeedsValues);
+    }
 
     /// <summary>Whether a decision can depend on the request's values of condition keys.</summary>
     internal bool NeedsValues { get; }

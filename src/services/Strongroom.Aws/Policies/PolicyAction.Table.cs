@@ -10,16 +10,16 @@ namespace Strongroom.Aws.Policies;
 /// <param name="Keys">The keys of its parameters. A key that no row lists, such as kms:KeySpec, can have a value in every action.</param>
 public sealed record PolicyAction(string Name, string[] Resources, string[] Keys)
 {
-    private const string Key = "key/",
-        KeyOrAlias = "key/ alias/",
-        Scope = "scope/",
-        None = "*",
-        Any = "",
-        Context = "kms:EncryptionContextKeys kms:EncryptionContext:",
-        Cipher = $"kms:EncryptionAlgorithm {Context}",
-        Recipient = "kms:RecipientAttestation:",
-        Bypass = "kms:BypassPolicyLockoutSafetyCheck",
-        ForAws = "kms:GrantIsForAWSResource";
+    private const string Key = "key/";
+    private const string KeyOrAlias = "key/ alias/";
+    private const string Scope = "scope/";
+    private const string None = "*";
+    private const string Any = "";
+    private const string Context = "kms:EncryptionContextKeys kms:EncryptionContext:";
+    private const string Cipher = $"kms:EncryptionAlgorithm {Context}";
+    private const string Recipient = "kms:RecipientAttestation:";
+    private const string Bypass = "kms:BypassPolicyLockoutSafetyCheck";
+    private const string ForAws = "kms:GrantIsForAWSResource";
 
     private static readonly (string Service, string Operations, string Resources, string Keys)[] Rows =
     [
@@ -91,10 +91,18 @@ public sealed record PolicyAction(string Name, string[] Resources, string[] Keys
     private static readonly FrozenSet<string> Listed = All.Values.SelectMany(action => action.Keys).ToFrozenSet(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>The service in the ARNs of its resources.</summary>
-    internal string OwnerOfResources =>
-        Resources[0] == Scope ? "kmip"
-        : Name.Split(':')[0] is var service and not "sts" ? service
-        : "iam";
+    internal string OwnerOfResources
+    {
+        get
+        {
+            if (Resources[0] == Scope)
+            {
+                return "kmip";
+            }
+
+            return Name.Split(':')[0] is var service and not "sts" ? service : "iam";
+        }
+    }
 
     /// <summary>Whether the table has every action that AWS has for the service of this action or pattern.</summary>
     internal static bool IsComplete(string action) => action.Split(':')[0].ToUpperInvariant() is "KMS" or "KMIP" or "IAM";

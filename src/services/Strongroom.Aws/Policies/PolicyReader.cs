@@ -145,10 +145,20 @@ internal sealed class PolicyReader(int longest, bool isOfResource)
     private static JsonElement.ObjectEnumerator Object(JsonElement value, string what) =>
         value.ValueKind == JsonValueKind.Object ? value.EnumerateObject() : throw new PolicyException($"{what} must be a JSON object.");
 
-    private static string[] Texts(JsonElement value, string what) =>
-        value.ValueKind != JsonValueKind.Array ? [Text(value, what)]
-        : value.GetArrayLength() > 0 ? [.. value.EnumerateArray().Select(item => Text(item, what))]
-        : throw new PolicyException($"{what} is an empty list.");
+    private static string[] Texts(JsonElement value, string what)
+    {
+        if (value.ValueKind != JsonValueKind.Array)
+        {
+            return [Text(value, what)];
+        }
+
+        if (value.GetArrayLength() > 0)
+        {
+            return [.. value.EnumerateArray().Select(item => Text(item, what))];
+        }
+
+        throw new PolicyException($"{what} is an empty list.");
+    }
 
     private static string Text(JsonElement value, string what) =>
         value.ValueKind switch

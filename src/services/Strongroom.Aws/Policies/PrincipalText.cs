@@ -13,12 +13,15 @@ internal static class PrincipalText
         var text = Encoding.UTF8.GetBytes(policy);
         var reader = new Utf8JsonReader(text);
         var result = new StringBuilder();
-        var (copied, depth, isAws) = (0, -1, false); // depth: that of the member Principal while the reader is in it
+        var copied = 0;
+        var depth = -1;
+        var isAws = false; // depth: that of the member Principal while the reader is in it
         while (reader.Read())
         {
             if (reader.TokenType == JsonTokenType.PropertyName && (depth < 0 || reader.CurrentDepth <= depth))
             {
-                (depth, isAws) = (reader.ValueTextEquals("Principal"u8) || reader.ValueTextEquals("NotPrincipal"u8) ? reader.CurrentDepth : -1, false);
+                depth = reader.ValueTextEquals("Principal"u8) || reader.ValueTextEquals("NotPrincipal"u8) ? reader.CurrentDepth : -1;
+                isAws = false;
             }
             else if (reader.TokenType == JsonTokenType.PropertyName)
             {

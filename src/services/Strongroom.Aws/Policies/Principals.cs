@@ -40,9 +40,12 @@ internal sealed record Principals(string[] Names, bool Except)
         }
 
         // As in AWS, an account in a Deny with NotPrincipal does not exempt the users of this account. They must be listed themselves.
-        return !Except ? named
-            : named == Match.None || (isDenial && named == Match.Account) ? Match.Caller
-            : Match.None;
+        if (!Except)
+        {
+            return named;
+        }
+
+        return named == Match.None || (isDenial && named == Match.Account) ? Match.Caller : Match.None;
     }
 
     // The account's number, or the ARN of its root.

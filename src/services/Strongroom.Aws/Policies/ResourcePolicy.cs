@@ -11,8 +11,12 @@ public sealed class ResourcePolicy
     private readonly Statement[] _statements;
     private readonly string? _document;
 
-    private ResourcePolicy(Statement[] statements, string? document = null) =>
-        (_statements, _document, NeedsValues) = (statements, document, Array.Exists(statements, statement => statement.NeedsValues));
+    private ResourcePolicy(Statement[] statements, string? document = null)
+    {
+        _statements = statements;
+        _document = document;
+        NeedsValues = Array.Exists(statements, statement => statement.NeedsValues);
+    }
 
     /// <summary>Whether a decision can depend on the request's values of condition keys.</summary>
     public bool NeedsValues { get; }
@@ -171,7 +175,8 @@ public sealed class ResourcePolicy
 
     public ResourceDecision Decide(Caller caller, PolicyRequest request)
     {
-        var (allowsCaller, allowsAccount) = (false, false);
+        var allowsCaller = false;
+        var allowsAccount = false;
         foreach (var statement in _statements)
         {
             var match = statement.Principals!.Find(caller, statement.IsDenial);

@@ -259,10 +259,20 @@ internal static class StatementCheck
             ? null
             : [.. statement.Actions.SelectMany(PolicyAction.Matching)];
 
-    private static string Suggest(string action) =>
-        action.Equals("kms:ReEncrypt", StringComparison.OrdinalIgnoreCase) ? ". Write kms:ReEncrypt*"
-        : Files.Spelling.Nearest(action, PolicyAction.ListNames()) is { } nearest ? $". The nearest action is {nearest}"
-        : "";
+    private static string Suggest(string action)
+    {
+        if (action.Equals("kms:ReEncrypt", StringComparison.OrdinalIgnoreCase))
+        {
+            return ". Write kms:ReEncrypt*";
+        }
+
+        if (Files.Spelling.Nearest(action, PolicyAction.ListNames()) is { } nearest)
+        {
+            return $". The nearest action is {nearest}";
+        }
+
+        return "";
+    }
 
     private static bool IsAbout(Statement statement, PolicyAction action) => statement.ExceptResources || Array.Exists(statement.Resources, action.CanBeAbout);
 

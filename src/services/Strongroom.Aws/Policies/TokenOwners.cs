@@ -108,7 +108,8 @@ internal static class TokenOwners
             return false;
         }
 
-        var (claim, isPublic) = (condition.Key[(issuer.Length + 1)..], PublicIssuers.Contains(issuer.TrimEnd('/'), StringComparer.OrdinalIgnoreCase));
+        var claim = condition.Key[(issuer.Length + 1)..];
+        var isPublic = PublicIssuers.Contains(issuer.TrimEnd('/'), StringComparer.OrdinalIgnoreCase);
         var beginnings = condition.RequiredPatterns.Select(pattern => pattern.Split('*', '?', '$')).Where(parts => parts.Length > 1).Select(parts => parts[0]);
         if (claim.Equals("sub", StringComparison.OrdinalIgnoreCase))
         {

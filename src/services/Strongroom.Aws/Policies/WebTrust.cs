@@ -56,15 +56,23 @@ internal static class WebTrust
             from condition in one.Statement.Conditions
             where !condition.Holds(request, isDenial: false)
             select $"statement {one.Number} of the trust policy requires that {condition.Words}";
-        return named[true].FirstOrDefault(one => one.Statement.AppliesTo(request)) is { Number: > 0 } denial
-                ? $"statement {denial.Number} of the trust policy denies it"
-            : named[false].Any(one => one.Statement.AppliesTo(request)) ? null
-            : string.Join("; ", failed.DefaultIfEmpty($"no statement of the trust policy allows it to {providerArn}"));
+        if (named[true].FirstOrDefault(one => one.Statement.AppliesTo(request)) is { Number: > 0 } denial)
+        {
+            return $"statement {denial.Number} of the trust policy denies it";
+        }
+
+        if (named[false].Any(one => one.Statement.AppliesTo(request)))
+        {
+            return null;
+        }
+
+        return string.Join("; ", failed.DefaultIfEmpty($"no statement of the trust policy allows it to {providerArn}"));
     }
 
     private static bool CanApply(Statement denial)
     {
-        var (names, providers) = (denial.Principals!.Names, denial.Principals.Federated);
+        var names = denial.Principals!.Names;
+        var providers = denial.Principals.Federated;
         var isOnlyForAws = (names is [] && providers is []) || denial.Names("sts:SetSourceIdentity") || denial.Names("sts:SetContext");
         return isOnlyForAws
             || denial.Names("sts:TagSession")

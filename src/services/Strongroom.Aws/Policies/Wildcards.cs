@@ -108,12 +108,16 @@ internal static partial class Wildcards
     // times that of the text. If isLiteral is empty, every * and ? is a wildcard.
     private static bool Match(ReadOnlySpan<char> pattern, ReadOnlySpan<bool> isLiteral, string text, bool ignoreCase)
     {
-        var (p, t, star, resume) = (0, 0, -1, 0);
+        var p = 0;
+        var t = 0;
+        var star = -1;
+        var resume = 0;
         while (t < text.Length)
         {
             if (p < pattern.Length && IsWild(pattern, isLiteral, p, '*'))
             {
-                (star, resume) = (p++, t);
+                star = p++;
+                resume = t;
             }
             else if (p < pattern.Length && (IsWild(pattern, isLiteral, p, '?') || Same(pattern[p], text[t], ignoreCase)))
             {
@@ -122,7 +126,8 @@ internal static partial class Wildcards
             }
             else if (star >= 0)
             {
-                (p, t) = (star + 1, ++resume);
+                p = star + 1;
+                t = ++resume;
             }
             else
             {

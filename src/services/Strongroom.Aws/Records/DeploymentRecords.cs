@@ -135,7 +135,8 @@ public sealed class DeploymentRecords(string folder)
     {
         lock (_lock)
         {
-            var (now, local) = (Environment.TickCount64, _file.Read() ?? Earlier?.Read() ?? Missing);
+            var now = Environment.TickCount64;
+            var local = _file.Read() ?? Earlier?.Read() ?? Missing;
             return _seen = new Seen(local, _seen is { } seen && ReferenceEquals(seen.Local, local) ? seen.Current : local.WithQueue(), now);
         }
     }
@@ -195,13 +196,27 @@ public sealed class DeploymentRecords(string folder)
         {
             var before = local.WithQueue();
             var after = local.Home == RecordHome.SharedKms ? before : change(before);
-            return before.WritesTo(after) is not [_, ..] writes ? local
-                : local.Home == RecordHome.File ? local with { Committed = after }
-                : RightsGain.NeedsApproval(before) && RightsGain.Describe(before, writes) is not null
-                    ? throw new IdentityException(
-                        "Nothing was changed: admins must approve new credentials and rights, and the KMS does not serve. Until it does, rights can only be withdrawn."
-                    )
-                : local with { Queue = [.. local.Queue, QueuedChange.Of(before, writes)] };
+            if (before.WritesTo(after) is not [_, ..] writes)
+            {
+                return local;
+            }
+
+            if (local.Home == RecordHome.File)
+            {
+                return local with { Committed = after };
+            }
+
+            if (RightsGain.NeedsApproval(before) && RightsGain.Describe(before, writes) is not null)
+            {
+                throw new IdentityException(
+                    "Nothing was changed: admins must approve new credentials and rights, and the KMS does not serve. Until it does, rights can only be withdrawn."
+                );
+            }
+
+            return local with
+            {
+                Queue = [.. local.Queue, QueuedChange.Of(before, writes)],
+            };
         });
         return changed.Home == RecordHome.SharedKms ? null : Read();
     }

@@ -49,12 +49,14 @@ internal sealed class RecordFile(string folder)
         try
         {
             using var file = File.OpenHandle(FullName, share: FileShare.ReadWrite | FileShare.Delete);
-            var (mark, length) = (ReadAt(file, 0, MarkSize), RandomAccess.GetLength(file));
+            var mark = ReadAt(file, 0, MarkSize);
+            var length = RandomAccess.GetLength(file);
             var (end, records) =
                 _seen is var (known, seenEnd, seen) && mark.AsSpan().SequenceEqual(known) && seenEnd <= length ? (seenEnd, seen) : (0, LocalRecords.Empty);
             while ((end == 0 || end < length) && ReadFrame(file, mark, end, length) is var (frame, next))
             {
-                (end, records) = (next, RecordFrame.Read(records, frame, FullName));
+                end = next;
+                records = RecordFrame.Read(records, frame, FullName);
             }
 
             _seen = (mark, end, records);
@@ -118,8 +120,16 @@ internal sealed class RecordFile(string folder)
         var end = offset + sizeof(int) + length;
         var isComplete = length > 0 && end <= fileLength;
         using var root = ServerRoot.Open(_root);
-        return isComplete && root.Open(PurposeOf(mark, offset), ReadAt(file, offset + sizeof(int), length)) is { } content ? (content, end)
-            : offset > 0 && (!isComplete || end == fileLength) ? null
-            : throw new IdentityException($"{FullName} can't be decrypted: it was changed, or does not belong to the root.key in the same folder.");
+        if (isComplete && root.Open(PurposeOf(mark, offset), ReadAt(file, offset + sizeof(int), length)) is { } content)
+        {
+            return (content, end);
+        }
+
+        if (offset > 0 && (!isComplete || end == fileLength))
+        {
+            return null;
+        }
+
+        throw new IdentityException($"{FullName} can't be decrypted: it was changed, or does not belong to the root.key in the same folder.");
     }
 }

@@ -36,7 +36,10 @@ internal static class RecordFrame
             throw new IdentityException($"{file} has format {format}, but this version supports only format {Format}.");
         }
 
-        var (home, isWithdrawn, revision, version) = ((RecordHome)reader.ReadByte(), reader.ReadBoolean(), reader.ReadInt64(), reader.ReadInt64());
+        var home = (RecordHome)reader.ReadByte();
+        var isWithdrawn = reader.ReadBoolean();
+        var revision = reader.ReadInt64();
+        var version = reader.ReadInt64();
         return new LocalRecords(before.Committed.Apply(ReadWrites(reader)), home)
         {
             IsWithdrawn = isWithdrawn,

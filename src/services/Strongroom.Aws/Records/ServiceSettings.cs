@@ -5,8 +5,8 @@ namespace Strongroom.Aws.Records;
 /// <param name="Machine">The machine at which an admin has chosen these settings.</param>
 public sealed record ServiceSettings(string Service, string Machine, int Port)
 {
-    public const string Vault = "vault",
-        Kmip = "kmip";
+    public const string Vault = "vault";
+    public const string Kmip = "kmip";
 
     public static RecordKind<ServiceSettings> Kind { get; } = new("services", SettingJson.Default.ServiceSettings, one => $"{one.Service}/{one.Machine}");
 

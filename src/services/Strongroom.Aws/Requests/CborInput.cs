@@ -149,13 +149,33 @@ internal sealed class CborInput
     private CborReaderState Peek() => _reader.CurrentDepth <= RequestLimits.Depth ? _reader.PeekState() : throw Malformed("The request is nested too deeply.");
 
     // As in JSON, 5.0 is also an integer.
-    private long ReadWhole() =>
-        IsInteger(Peek()) ? _reader.ReadInt64()
-        : _reader.ReadDouble() is var number && double.IsInteger(number) ? checked((long)number)
-        : throw Malformed("A number is not an integer.");
+    private long ReadWhole()
+    {
+        if (IsInteger(Peek()))
+        {
+            return _reader.ReadInt64();
+        }
 
-    private double ReadFraction() =>
-        IsInteger(Peek()) ? _reader.ReadInt64()
-        : _reader.ReadDouble() is var number && double.IsFinite(number) ? number
-        : throw Malformed("A number is not finite.");
+        if (_reader.ReadDouble() is var number && double.IsInteger(number))
+        {
+            return checked((long)number);
+        }
+
+        throw Malformed("A number is not an integer.");
+    }
+
+    private double ReadFraction()
+    {
+        if (IsInteger(Peek()))
+        {
+            return _reader.ReadInt64();
+        }
+
+        if (_reader.ReadDouble() is var number && double.IsFinite(number))
+        {
+            return number;
+        }
+
+        throw Malformed("A number is not finite.");
+    }
 }

@@ -40,17 +40,31 @@ internal static class QueryInput
             : input;
     }
 
-    private static JsonNode? Take(Dictionary<string, string> unread, string name, Shape shape) =>
-        shape.Kind == ShapeKind.Structure ? TakeMembers(unread, name + ".", shape)
-        : shape.Kind == ShapeKind.List ? TakeItems(unread, name, shape.Item!)
-        : !unread.Remove(name, out var text) ? null
-        : shape.Kind switch
+    private static JsonNode? Take(Dictionary<string, string> unread, string name, Shape shape)
+    {
+        if (shape.Kind == ShapeKind.Structure)
+        {
+            return TakeMembers(unread, name + ".", shape);
+        }
+
+        if (shape.Kind == ShapeKind.List)
+        {
+            return TakeItems(unread, name, shape.Item!);
+        }
+
+        if (!unread.Remove(name, out var text))
+        {
+            return null;
+        }
+
+        return shape.Kind switch
         {
             ShapeKind.String => JsonValue.Create(text),
             ShapeKind.Integer when int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number) => JsonValue.Create(number),
             ShapeKind.Boolean when bool.TryParse(text, out var flag) => JsonValue.Create(flag),
             _ => throw Invalid($"{name} must have the type {shape.Kind}."),
         };
+    }
 
     private static JsonObject? TakeMembers(Dictionary<string, string> unread, string prefix, Shape shape) =>
         Members.Compact(new(shape.Members.Select(member => KeyValuePair.Create(member.Key, Take(unread, prefix + member.Key, member.Value)))))

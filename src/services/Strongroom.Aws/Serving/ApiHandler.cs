@@ -35,11 +35,9 @@ public sealed class ApiHandler : IDisposable
         var authentication = new Authentication(identities, _uses, time) { UnknownCallers = unknown };
         var iam = new IamProtocol(identities, authentication, time);
         var services = new ServedServices(apis, () => iam.IsOn);
-        var (json, sts, log) = (
-            new JsonProtocol(apis, services, authentication, time),
-            new StsProtocol(identities, services, authentication, issuers ?? new(identities, time), time),
-            loggers.CreateLogger("api")
-        );
+        var json = new JsonProtocol(apis, services, authentication, time);
+        var sts = new StsProtocol(identities, services, authentication, issuers ?? new(identities, time), time);
+        var log = loggers.CreateLogger("api");
         var cbor = new CborProtocol(apis, sts, services, authentication, time);
         var watched = new WatchedServer(
             ServedCall.Unknown,

@@ -18,8 +18,12 @@ public sealed class ApiServer : IAsyncDisposable
 
     public AccessKeyUses Uses => _handler.Uses;
 
-    private ApiServer(LazyWebServer server, ApiHandler handler, string scheme) =>
-        (_server, _handler, Url) = (server, handler, new Uri($"{scheme}://{server.EndPoint}"));
+    private ApiServer(LazyWebServer server, ApiHandler handler, string scheme)
+    {
+        _server = server;
+        _handler = handler;
+        Url = new Uri($"{scheme}://{server.EndPoint}");
+    }
 
     /// <summary>The address for clients.</summary>
     public Uri Url { get; }

@@ -84,31 +84,37 @@ internal sealed class Authentication(IdentityStore identities, AccessKeyUses use
             throw Unknown();
         }
 
-        return session.RoleId is null
-                ? new Credential(
-                    session.ParentKeyId,
-                    session.Secret,
-                    owner!.Caller with
-                    {
-                        SessionBegan = session.Began,
-                        AccessKeyId = session.KeyId,
-                    },
-                    IsSession: true
-                )
-            : Array.Find(known.Record.AllRoles(), role => role.Id == session.RoleId) is { } role
-                ? new Credential(
-                    session.ParentKeyId,
-                    session.Secret,
-                    RoleSessions.CallerOf(role, session.Name!) with
-                    {
-                        AccessKeyId = session.KeyId,
-                        TakenOnBy = session.TakenOnBy,
-                        Scope = session.Scope,
-                        SessionBegan = session.Began,
-                    },
-                    IsSession: true
-                )
-            : throw Unknown();
+        if (session.RoleId is null)
+        {
+            return new Credential(
+                session.ParentKeyId,
+                session.Secret,
+                owner!.Caller with
+                {
+                    SessionBegan = session.Began,
+                    AccessKeyId = session.KeyId,
+                },
+                IsSession: true
+            );
+        }
+
+        if (Array.Find(known.Record.AllRoles(), role => role.Id == session.RoleId) is { } role)
+        {
+            return new Credential(
+                session.ParentKeyId,
+                session.Secret,
+                RoleSessions.CallerOf(role, session.Name!) with
+                {
+                    AccessKeyId = session.KeyId,
+                    TakenOnBy = session.TakenOnBy,
+                    Scope = session.Scope,
+                    SessionBegan = session.Began,
+                },
+                IsSession: true
+            );
+        }
+
+        throw Unknown();
     }
 
     private static SignatureException Unknown() => new(SignatureProblem.UnknownKey, "The security token included in the request is invalid.");

@@ -66,7 +66,11 @@ internal sealed class BodyQuota(long limit)
         private readonly BodyQuota _quota;
         private readonly CancellationTokenSource _refused;
 
-        public Place(BodyQuota quota, CancellationToken aborted) => (_quota, _refused) = (quota, CancellationTokenSource.CreateLinkedTokenSource(aborted));
+        public Place(BodyQuota quota, CancellationToken aborted)
+        {
+            _quota = quota;
+            _refused = CancellationTokenSource.CreateLinkedTokenSource(aborted);
+        }
 
         /// <summary>Cancelled when the body is refused.</summary>
         public CancellationToken Refused => _refused.Token;

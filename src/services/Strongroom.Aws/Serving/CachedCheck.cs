@@ -11,8 +11,8 @@ namespace Strongroom.Aws.Serving;
 /// <param name="time">for both</param>
 public sealed class CachedCheck<T>(Func<CancellationToken, Task<T>> check, TimeSpan fresh, T late, TimeProvider time)
 {
-    private static readonly TimeSpan Within = TimeSpan.FromSeconds(1.5),
-        MaxWait = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan Within = TimeSpan.FromSeconds(1.5);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(2);
     private readonly Lock _lock = new();
 
     // Both under the lock.

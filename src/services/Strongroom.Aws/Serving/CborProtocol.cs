@@ -15,8 +15,8 @@ internal sealed class CborProtocol(IReadOnlyList<IAwsApi> apis, StsProtocol sts,
 {
     public const string ProtocolHeader = "Smithy-Protocol";
 
-    private const string Name = "rpc-v2-cbor",
-        MediaType = "application/cbor";
+    private const string Name = "rpc-v2-cbor";
+    private const string MediaType = "application/cbor";
 
     /// <summary>Whether this class answers a request. It also answers those with wrong headers, because their senders can read only CBOR.</summary>
     public static bool IsMeant(HttpRequest request) => request.Headers.ContainsKey(ProtocolHeader) || HasMediaType(request);
@@ -48,7 +48,8 @@ internal sealed class CborProtocol(IReadOnlyList<IAwsApi> apis, StsProtocol sts,
             var who = await authentication.RunAsync(http.Request, model.SigningName, mayBePresigned: false);
             call.Identify(who);
             using var received = new ClearedBytes(who.Body);
-            var (input, origin) = (CborInput.Read(who.Body, operation.Input), CallOrigin.Of(http, who.Region));
+            var input = CborInput.Read(who.Body, operation.Input);
+            var origin = CallOrigin.Of(http, who.Region);
             var output = api is null
                 ? await sts.RunAsync(http, call, who, operation.Name, input)
                 : await CheckedCall.AnswerAsync(
@@ -106,7 +107,9 @@ internal sealed class CborProtocol(IReadOnlyList<IAwsApi> apis, StsProtocol sts,
     private static Task WriteAsync(HttpContext http, int status, ReadOnlyMemory<byte> content)
     {
         http.Response.Headers[ProtocolHeader] = Name;
-        (http.Response.StatusCode, http.Response.ContentType, http.Response.ContentLength) = (status, content.Length == 0 ? null : MediaType, content.Length);
+        http.Response.StatusCode = status;
+        http.Response.ContentType = content.Length == 0 ? null : MediaType;
+        http.Response.ContentLength = content.Length;
         return http.Response.Body.WriteAsync(content).AsTask();
     }
 

@@ -85,10 +85,20 @@ internal sealed class JsonProtocol(IReadOnlyList<IAwsApi> apis, ServedServices s
             _ => "InvalidSignatureException",
         };
 
-    public static int StatusOf(ServiceModel? model, string code) =>
-        code == AwsException.Unavailable ? StatusCodes.Status503ServiceUnavailable
-        : code == Failure || model?.Errors.GetValueOrDefault(code) is { IsFault: true } ? StatusCodes.Status500InternalServerError
-        : StatusCodes.Status400BadRequest;
+    public static int StatusOf(ServiceModel? model, string code)
+    {
+        if (code == AwsException.Unavailable)
+        {
+            return StatusCodes.Status503ServiceUnavailable;
+        }
+
+        if (code == Failure || model?.Errors.GetValueOrDefault(code) is { IsFault: true })
+        {
+            return StatusCodes.Status500InternalServerError;
+        }
+
+        return StatusCodes.Status400BadRequest;
+    }
 
     // The models spell this member differently: CloudHSM has Message, KMS has message.
     private static Task WriteErrorAsync(HttpContext http, IAwsApi? api, string code, string message)

@@ -15,7 +15,11 @@ public sealed class LazyWebServer : IAsyncDisposable
     private readonly FirstConnection _first;
     private readonly Task<WebApplication?> _application;
 
-    private LazyWebServer(FirstConnection first, Task<WebApplication?> application) => (_first, _application) = (first, application);
+    private LazyWebServer(FirstConnection first, Task<WebApplication?> application)
+    {
+        _first = first;
+        _application = application;
+    }
 
     /// <summary>With the port that the system chose, if it was asked to.</summary>
     public IPEndPoint EndPoint => _first.EndPoint;

@@ -15,10 +15,20 @@ public sealed class ListedProxies(DeploymentRecords records, ILogger log)
     private static readonly TimeSpan HeaderWithin = TimeSpan.FromSeconds(5);
 
     /// <summary>Returns an address or a network in CIDR notation. Returns null if the text is neither.</summary>
-    public static IPNetwork? Parse(string text) =>
-        IPNetwork.TryParse(text, out var network) ? network
-        : IPAddress.TryParse(text, out var address) && address.ToString() == text ? new IPNetwork(address, 8 * address.GetAddressBytes().Length)
-        : null;
+    public static IPNetwork? Parse(string text)
+    {
+        if (IPNetwork.TryParse(text, out var network))
+        {
+            return network;
+        }
+
+        if (IPAddress.TryParse(text, out var address) && address.ToString() == text)
+        {
+            return new IPNetwork(address, 8 * address.GetAddressBytes().Length);
+        }
+
+        return null;
+    }
 
     public static IPNetwork[] In(RecordSet all) => [.. (Setting.Read(all, Setting.Proxies)?.Split(',') ?? []).Select(Parse).OfType<IPNetwork>()];
 

@@ -15,7 +15,8 @@ public sealed class ListenerLoad
     public ListenerLoad(string name, int max = RequestLimits.Connections, int maxFromOneAddress = int.MaxValue)
     {
         // The process must still be able to open its logs, and to reach the HSMs.
-        (Name, Max) = (name, Math.Min(max, OpenFiles.Max / 3 * 2));
+        Name = name;
+        Max = Math.Min(max, OpenFiles.Max / 3 * 2);
         Connections = new(Max, maxFromOneAddress);
     }
 

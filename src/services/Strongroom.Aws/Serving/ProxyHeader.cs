@@ -8,8 +8,8 @@ namespace Strongroom.Aws.Serving;
 /// <summary>The header with which a load balancer names a connection's client: versions 1 and 2 of HAProxy's "The PROXY protocol".</summary>
 public static class ProxyHeader
 {
-    private const int MaxLineLength = 107,
-        MaxContentLength = 4096;
+    private const int MaxLineLength = 107;
+    private const int MaxContentLength = 4096;
 
     private static ReadOnlySpan<byte> Signature => "\r\n\r\n\0\r\nQUIT\n"u8;
 

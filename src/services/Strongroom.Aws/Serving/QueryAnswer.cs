@@ -16,14 +16,12 @@ internal sealed class QueryAnswer(string service, string version)
     /// <param name="result">Each long is a time, in seconds since 1970. XML omits members that are null.</param>
     public Task WriteAsync(HttpContext http, string action, JsonObject result, string requestId)
     {
-        var (name, members) = (
-            $"{action}Response",
-            new JsonObject
-            {
-                [$"{action}Result"] = result,
-                ["ResponseMetadata"] = new JsonObject { ["RequestId"] = requestId },
-            }
-        );
+        var name = $"{action}Response";
+        var members = new JsonObject
+        {
+            [$"{action}Result"] = result,
+            ["ResponseMetadata"] = new JsonObject { ["RequestId"] = requestId },
+        };
         return WantsJson(http)
             ? WriteAsync(http, StatusCodes.Status200OK, new JsonObject { [name] = members })
             : WriteAsync(http, StatusCodes.Status200OK, Element(name, members));
@@ -66,7 +64,9 @@ internal sealed class QueryAnswer(string service, string version)
 
     private static async Task WriteAsync(HttpContext http, int status, string type, byte[] content)
     {
-        (http.Response.StatusCode, http.Response.ContentType, http.Response.ContentLength) = (status, type, content.Length);
+        http.Response.StatusCode = status;
+        http.Response.ContentType = type;
+        http.Response.ContentLength = content.Length;
         await http.Response.Body.WriteAsync(content, http.RequestAborted);
     }
 

@@ -47,7 +47,8 @@ public static class RequestBody
 
     private static async Task<byte[]?> ReadPartsAsync(HttpRequest request)
     {
-        var (body, length) = (Array.Empty<byte>(), 0);
+        var body = Array.Empty<byte>();
+        var length = 0;
         using var place = Quota.Begin(request.HttpContext.RequestAborted);
         var isTooLarge = false;
         try

@@ -8,8 +8,8 @@ namespace Strongroom.Aws.Serving;
 /// </summary>
 internal static class RequestId
 {
-    private const int Size = 16,
-        Together = 256;
+    private const int Size = 16;
+    private const int Together = 256;
 
     // One buffer for each thread.
     [ThreadStatic]

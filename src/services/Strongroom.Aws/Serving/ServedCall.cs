@@ -72,20 +72,24 @@ public sealed class ServedCall(string api)
     }
 
     /// <summary>Notes the caller of an AWS API.</summary>
-    internal void Identify(Authentication.Authenticated who) => (Caller, Origin) = (who.Caller, Origin with { Region = who.Region });
+    internal void Identify(Authentication.Authenticated who)
+    {
+        Caller = who.Caller;
+        Origin = Origin with { Region = who.Region };
+    }
 
     /// <summary>Notes a refusal of an AWS API.</summary>
-    internal void Refuse(string code, Exception refusal) =>
-        (Error, Message, IsLogged) = (
-            code,
-            refusal switch
-            {
-                SignatureException signature => signature.Summary,
-                Sts.StsException { Logged: { } logged } => logged,
-                _ => refusal.Message,
-            },
-            refusal is AwsException { IsLogged: true }
-        );
+    internal void Refuse(string code, Exception refusal)
+    {
+        Error = code;
+        Message = refusal switch
+        {
+            SignatureException signature => signature.Summary,
+            Sts.StsException { Logged: { } logged } => logged,
+            _ => refusal.Message,
+        };
+        IsLogged = refusal is AwsException { IsLogged: true };
+    }
 
     // By Stopwatch.
     internal long Began { get; } = Stopwatch.GetTimestamp();

@@ -36,7 +36,8 @@ public sealed class ServedCertificate(string certificate, string key, ILogger lo
                     var files = (StateOf(certificate), StateOf(key));
                     if (_served is null || _servedFiles != files)
                     {
-                        (_served, _servedFiles) = (Read(), files);
+                        _served = Read();
+                        _servedFiles = files;
                     }
 
                     _loggedCause = null;

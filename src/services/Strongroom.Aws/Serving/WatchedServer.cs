@@ -69,7 +69,8 @@ public sealed class WatchedServer(string api, CallCounters calls, CachedCheck<Tr
         ArgumentNullException.ThrowIfNull(http);
         var text = Encoding.UTF8.GetBytes($"{trouble?.Reason ?? "ok"}\n");
         http.Response.StatusCode = trouble is null ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable;
-        (http.Response.ContentType, http.Response.ContentLength) = ("text/plain; charset=utf-8", text.Length);
+        http.Response.ContentType = "text/plain; charset=utf-8";
+        http.Response.ContentLength = text.Length;
         http.Response.Headers.CacheControl = "no-store";
         if (!HttpMethods.IsHead(http.Request.Method))
         {

@@ -13,8 +13,8 @@ internal sealed class WebConnections(ListenerLoad load, ILogger log)
     // The Helm chart creates this file some seconds before it stops a pod. Busy clients then reconnect to other pods between two calls.
     private static readonly string? DrainFile = Environment.GetEnvironmentVariable("STRONGROOM_DRAIN_FILE");
 
-    private readonly LogThrottle _refusals = new(),
-        _handshakes = new();
+    private readonly LogThrottle _refusals = new();
+    private readonly LogThrottle _handshakes = new();
 
     public async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next)
     {

@@ -20,15 +20,25 @@ public sealed class WebOrigins(Func<IReadOnlyList<string>> read, RequestDelegate
 
     /// <summary>Returns an origin in the form in which browsers send it, or null if the text is not an origin.</summary>
     /// <param name="text">For example https://app.example:8443, or <see cref="All"/>.</param>
-    public static string? Parse(string text) =>
-        text == All ? All
-        : Uri.TryCreate(text, UriKind.Absolute, out var url) && url is { Scheme: "http" or "https", UserInfo: "", PathAndQuery: "/", Fragment: "" }
-            ? $"{url.Scheme}://{(url.HostNameType == UriHostNameType.IPv6 ? url.Host : url.IdnHost)}{(url.IsDefaultPort ? "" : $":{url.Port}")}"
-        : null;
+    public static string? Parse(string text)
+    {
+        if (text == All)
+        {
+            return All;
+        }
+
+        if (Uri.TryCreate(text, UriKind.Absolute, out var url) && url is { Scheme: "http" or "https", UserInfo: "", PathAndQuery: "/", Fragment: "" })
+        {
+            return $"{url.Scheme}://{(url.HostNameType == UriHostNameType.IPv6 ? url.Host : url.IdnHost)}{(url.IsDefaultPort ? "" : $":{url.Port}")}";
+        }
+
+        return null;
+    }
 
     internal Task AnswerAsync(HttpContext http)
     {
-        var (request, response) = (http.Request, http.Response);
+        var request = http.Request;
+        var response = http.Response;
         if (request.Headers.Origin is not [{ } origin])
         {
             return answer(http);
@@ -50,7 +60,8 @@ public sealed class WebOrigins(Func<IReadOnlyList<string>> read, RequestDelegate
 
         if (!isAllowed)
         {
-            (response.StatusCode, response.ContentType) = (StatusCodes.Status403Forbidden, "text/plain; charset=utf-8");
+            response.StatusCode = StatusCodes.Status403Forbidden;
+            response.ContentType = "text/plain; charset=utf-8";
             return response.WriteAsync("Pages of this origin may not call this endpoint. To allow them, run: strongroom endpoint origins --allow ORIGIN\n");
         }
 

@@ -37,9 +37,9 @@ internal sealed record Authorization(
     // On the same day, a client's requests have the same header except for its last part, the signature. So the first part is parsed only
     // once and cached.
     private const string LastPart = ", Signature=";
-    private const int SignatureLength = 64,
-        MaxKeptLength = 512,
-        MaxKept = 1000;
+    private const int SignatureLength = 64;
+    private const int MaxKeptLength = 512;
+    private const int MaxKept = 1000;
     private static readonly ConcurrentDictionary<string, Authorization> Kept = new(StringComparer.Ordinal);
 
     /// <exception cref="SignatureException">The request has no signature, or the description of its signature is incomplete.</exception>
@@ -185,10 +185,17 @@ internal sealed record Authorization(
             return time;
         }
 
-        return headers.Date is not [{ Length: > 0 } date, ..] ? null
-            : DateTimeOffset.TryParseExact(date, "r", CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var parsed)
-                ? parsed.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture)
-            : date;
+        if (headers.Date is not [{ Length: > 0 } date, ..])
+        {
+            return null;
+        }
+
+        if (DateTimeOffset.TryParseExact(date, "r", CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var parsed))
+        {
+            return parsed.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture);
+        }
+
+        return date;
     }
 
     private static SignatureException Incomplete(string message) => new(SignatureProblem.Incomplete, message);

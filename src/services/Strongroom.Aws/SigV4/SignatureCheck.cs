@@ -160,10 +160,15 @@ internal static partial class SignatureCheck
         text.Advance(length);
     }
 
-    private static string OneBlank(string? value) =>
-        value is null ? ""
-        : value.Contains("  ", StringComparison.Ordinal) ? Blanks().Replace(value.Trim(), " ")
-        : value.Trim();
+    private static string OneBlank(string? value)
+    {
+        if (value is null)
+        {
+            return "";
+        }
+
+        return value.Contains("  ", StringComparison.Ordinal) ? Blanks().Replace(value.Trim(), " ") : value.Trim();
+    }
 
     // Host, the time and all of AWS's own headers must be signed. Otherwise an attacker could change X-Amz-Target of an intercepted request
     // and execute another operation.
@@ -239,7 +244,8 @@ internal static partial class SignatureCheck
     private static void CheckTime(Authorization authorization, DateTimeOffset now)
     {
         var signed = TimeOf(authorization);
-        var (earliest, latest) = (now - (authorization.ValidFor is null ? Skew : PresignedFor), now + Skew);
+        var earliest = now - (authorization.ValidFor is null ? Skew : PresignedFor);
+        var latest = now + Skew;
         if (signed < earliest)
         {
             throw new SignatureException(

@@ -24,7 +24,8 @@ public sealed class ConsoleCredentials(IdentityStore identities, TimeProvider ti
     /// <exception cref="AwsException">The caller is a user, or the session has ended.</exception>
     public JsonObject Issue(AwsCall call)
     {
-        var (caller, now) = (call.Caller, time.GetUtcNow());
+        var caller = call.Caller;
+        var now = time.GetUtcNow();
         if (Array.Find(identities.Read().Record.AllRoles(), role => role.Id == caller.PrincipalId) is not { } role || caller.SessionBegan is not { } began)
         {
             throw new AwsException("ValidationException", "The console issues temporary credentials only after a company login. Use an access key.");

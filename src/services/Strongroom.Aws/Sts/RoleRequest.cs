@@ -15,11 +15,11 @@ internal sealed partial class RoleRequest
 {
     public const string TagSession = "sts:TagSession";
 
-    private const int MinSeconds = 900,
-        DefaultSeconds = 3600,
-        MaxChainedSeconds = 3600,
-        MaxPolicyLength = 2048,
-        MaxPolicyArns = 10;
+    private const int MinSeconds = 900;
+    private const int DefaultSeconds = 3600;
+    private const int MaxChainedSeconds = 3600;
+    private const int MaxPolicyLength = 2048;
+    private const int MaxPolicyArns = 10;
 
     // The session's token is sent in a header, and proxies often limit a header to 8 KiB.
     private const int MaxScopeBytes = 5000;
@@ -30,7 +30,9 @@ internal sealed partial class RoleRequest
 
     public RoleRequest(Dictionary<string, string> parameters)
     {
-        (_parameters, Arn, Name) = (parameters, Required(parameters, "RoleArn"), Required(parameters, "RoleSessionName"));
+        _parameters = parameters;
+        Arn = Required(parameters, "RoleArn");
+        Name = Required(parameters, "RoleSessionName");
         if (!SessionName().IsMatch(Name))
         {
             throw Invalid(
@@ -103,7 +105,8 @@ internal sealed partial class RoleRequest
     /// <returns>Null if the session needs none. Servers of earlier releases accept only such sessions.</returns>
     public SessionScope? ScopeOf(IdentityRecord record, Role role, Dictionary<string, string[]>? claims)
     {
-        var (policy, arns) = (_parameters.GetValueOrDefault("Policy"), Lists["PolicyArns"]?.AsArray() ?? []);
+        var policy = _parameters.GetValueOrDefault("Policy");
+        var arns = Lists["PolicyArns"]?.AsArray() ?? [];
         if (policy?.Length > MaxPolicyLength || arns.Count > MaxPolicyArns)
         {
             throw Invalid($"A session can have a Policy of up to {MaxPolicyLength} characters, and up to {MaxPolicyArns} PolicyArns.");
@@ -121,13 +124,17 @@ internal sealed partial class RoleRequest
                 TransitiveKeys = _transitive,
                 Claims = claims,
             };
-            return scope == new SessionScope() ? null
-                : PackedSize(scope) is > 100 and var size
-                    ? throw Invalid(
-                        $"The session's policies and tags take {size}% of the allowed size. Shorten them, or use PolicyArns.",
-                        "PackedPolicyTooLarge"
-                    )
-                : scope;
+            if (scope == new SessionScope())
+            {
+                return null;
+            }
+
+            if (PackedSize(scope) is > 100 and var size)
+            {
+                throw Invalid($"The session's policies and tags take {size}% of the allowed size. Shorten them, or use PolicyArns.", "PackedPolicyTooLarge");
+            }
+
+            return scope;
         }
         catch (Exception refusal) when (refusal is PolicyException or IdentityException)
         {

@@ -69,7 +69,8 @@ internal sealed class StsProtocol(IdentityStore identities, ServedServices servi
     public Task<JsonObject> RunAsync(HttpContext http, ServedCall call, Authentication.Authenticated? authenticated, string operation, JsonObject input)
     {
         var parameters = input.SelectMany(member => Flatten(member.Key, member.Value!)).ToDictionary(StringComparer.Ordinal);
-        (parameters["Action"], parameters["Version"]) = (operation, Version);
+        parameters["Action"] = operation;
+        parameters["Version"] = Version;
         return RunLoggedAsync(http, call, authenticated, parameters);
     }
 

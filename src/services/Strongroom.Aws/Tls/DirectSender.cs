@@ -22,7 +22,11 @@ internal sealed class DirectSender : PipeWriter
     private int _length;
 
     /// <param name="pipe">Writes to the same socket. It must not have been used.</param>
-    public DirectSender(Socket socket, PipeWriter pipe) => (_socket, _pipe) = (socket, pipe);
+    public DirectSender(Socket socket, PipeWriter pipe)
+    {
+        _socket = socket;
+        _pipe = pipe;
+    }
 
     public override Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;
 
@@ -93,7 +97,8 @@ internal sealed class DirectSender : PipeWriter
         }
 
         var waiting = records.AsSpan(0, _length);
-        (_records, _length) = (null, 0);
+        _records = null;
+        _length = 0;
         var sent = TrySend(_socket!, waiting);
         if (sent < waiting.Length)
         {

@@ -20,7 +20,9 @@ public sealed class ServedContext(Func<SslStreamCertificateContext> certificate,
     {
         get
         {
-            var (current, other, served) = (certificate(), second?.Invoke(), _served);
+            var current = certificate();
+            var other = second?.Invoke();
+            var served = _served;
             if (served.Certificate != current || served.Second != other || Stopwatch.GetElapsedTime(served.LoadedAt) > Lifetime)
             {
                 _served = served = Load(current, other, options);

@@ -33,10 +33,20 @@ internal sealed class TlsReader(TlsSession session, PipeReader network, Func<boo
         }
     }
 
-    public override ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default) =>
-        cancellationToken.IsCancellationRequested ? ValueTask.FromCanceled<ReadResult>(cancellationToken)
-        : _hasUnexamined || _hasEnded || Decrypt() ? new(Result(isCanceled: false))
-        : ReadMoreAsync(cancellationToken);
+    public override ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default)
+    {
+        if (cancellationToken.IsCancellationRequested)
+        {
+            return ValueTask.FromCanceled<ReadResult>(cancellationToken);
+        }
+
+        if (_hasUnexamined || _hasEnded || Decrypt())
+        {
+            return new(Result(isCanceled: false));
+        }
+
+        return ReadMoreAsync(cancellationToken);
+    }
 
     public override bool TryRead(out ReadResult result)
     {
@@ -114,7 +124,8 @@ internal sealed class TlsReader(TlsSession session, PipeReader network, Func<boo
         }
 
         _end += length;
-        (_hasUnexamined, _hasEnded) = (length > 0, length == 0);
+        _hasUnexamined = length > 0;
+        _hasEnded = length == 0;
         return true;
     }
 
@@ -123,7 +134,8 @@ internal sealed class TlsReader(TlsSession session, PipeReader network, Func<boo
         var length = _end - _start;
         if (length == 0)
         {
-            (_start, _end) = (0, 0);
+            _start = 0;
+            _end = 0;
         }
         else if (_end == _plain.Length)
         {
@@ -131,7 +143,9 @@ internal sealed class TlsReader(TlsSession session, PipeReader network, Func<boo
             var next = length <= _start ? _plain : GC.AllocateArray<byte>(2 * _plain.Length, pinned: true);
             _plain.AsSpan(_start).CopyTo(next);
             CryptographicOperations.ZeroMemory(_plain.AsSpan(_start));
-            (_plain, _start, _end) = (next, 0, length);
+            _plain = next;
+            _start = 0;
+            _end = length;
         }
     }
 }

@@ -13,10 +13,10 @@ namespace Strongroom.Aws.WebIdentity;
 /// </summary>
 public sealed class IssuerKeys(IdentityStore identities, TimeProvider time)
 {
-    internal static readonly TimeSpan MinPause = TimeSpan.FromSeconds(5),
-        RefreshAfter = TimeSpan.FromMinutes(1),
-        ConfirmAfter = TimeSpan.FromMinutes(10),
-        MaxAge = TimeSpan.FromHours(1);
+    internal static readonly TimeSpan MinPause = TimeSpan.FromSeconds(5);
+    internal static readonly TimeSpan RefreshAfter = TimeSpan.FromMinutes(1);
+    internal static readonly TimeSpan ConfirmAfter = TimeSpan.FromMinutes(10);
+    internal static readonly TimeSpan MaxAge = TimeSpan.FromHours(1);
 
     // How far another server's clock may be ahead.
     private static readonly TimeSpan Skew = TimeSpan.FromMinutes(5);

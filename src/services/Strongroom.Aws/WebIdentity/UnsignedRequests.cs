@@ -8,9 +8,9 @@ namespace Strongroom.Aws.WebIdentity;
 /// <summary>Limits the size and the rate of requests whose body must be read before their caller is known. Thread-safe.</summary>
 public sealed class UnsignedRequests(TimeProvider time)
 {
-    public const int MaxBody = 64 << 10,
-        MaxPerSecond = 50,
-        MaxBurst = 500;
+    public const int MaxBody = 64 << 10;
+    public const int MaxPerSecond = 50;
+    public const int MaxBurst = 500;
 
     // Addresses share these quotas by their hash, which bounds the memory and the total rate. Each is the time at which the quota is full again.
     // The array is its own lock.
@@ -38,7 +38,8 @@ public sealed class UnsignedRequests(TimeProvider time)
 
     public bool Admits(IPAddress? address)
     {
-        var (now, cost) = (time.GetTimestamp(), time.TimestampFrequency / MaxPerSecond);
+        var now = time.GetTimestamp();
+        var cost = time.TimestampFrequency / MaxPerSecond;
         lock (_fullAt)
         {
             ref var fullAt = ref _fullAt[(uint)HashCode.Combine(address) % _fullAt.Length];

@@ -21,8 +21,10 @@ internal sealed class WebSessions(IdentityStore identities, SessionTokens sessio
             throw RoleRequest.Invalid("ProviderId is not supported by this server. Leave it out for OpenID Connect tokens.");
         }
 
-        var (request, token) = (new RoleRequest(parameters), WebToken.Parse(RoleRequest.Required(parameters, "WebIdentityToken")));
-        (call.Parameters!["issuer"], call.Parameters["subject"]) = (token.Issuer, token.Subject);
+        var request = new RoleRequest(parameters);
+        var token = WebToken.Parse(RoleRequest.Required(parameters, "WebIdentityToken"));
+        call.Parameters!["issuer"] = token.Issuer;
+        call.Parameters["subject"] = token.Subject;
         var (partition, account) =
             request.Arn.Split(':', 6) is ["arn", var named, "iam", "", var number, _] && IdentityChanges.IsAccount(number)
                 ? (named, number)
@@ -42,7 +44,9 @@ internal sealed class WebSessions(IdentityStore identities, SessionTokens sessio
             role,
             partition
         );
-        (answer["SubjectFromWebIdentityToken"], answer["Audience"], answer["Provider"]) = (token.Subject, audience, provider.Url);
+        answer["SubjectFromWebIdentityToken"] = token.Subject;
+        answer["Audience"] = audience;
+        answer["Provider"] = provider.Url;
         return answer;
     }
 
@@ -77,7 +81,8 @@ internal sealed class WebSessions(IdentityStore identities, SessionTokens sessio
             throw Denied(WebTrust.Action, role is null ? "the role does not exist" : Role.EarlierTrust);
         }
 
-        var (context, trust) = (ConditionKeys.Of(origin, time.GetUtcNow()), role.ReadTrust());
+        var context = ConditionKeys.Of(origin, time.GetUtcNow());
+        var trust = role.ReadTrust();
         request.AddTo(context, role);
         token.AddTo(context, provider);
         foreach (var action in request.ActionsWith(WebTrust.Action))

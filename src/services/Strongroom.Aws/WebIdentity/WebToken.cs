@@ -11,13 +11,13 @@ namespace Strongroom.Aws.WebIdentity;
 /// <summary>A JSON Web Token that a caller presents. Its claims count only after <see cref="ValidateAsync"/>. Each refusal is an <see cref="StsException"/>.</summary>
 internal sealed class WebToken
 {
-    private const int MaxLength = 20_000,
-        MaxName = 600,
-        MaxDepth = 16;
+    private const int MaxLength = 20_000;
+    private const int MaxName = 600;
+    private const int MaxDepth = 16;
 
-    private const string TagsClaim = "https://aws.amazon.com/tags",
-        FlatTag = $"{TagsClaim}/principal_tags/",
-        SourceClaim = "https://aws.amazon.com/source_identity";
+    private const string TagsClaim = "https://aws.amazon.com/tags";
+    private const string FlatTag = $"{TagsClaim}/principal_tags/";
+    private const string SourceClaim = "https://aws.amazon.com/source_identity";
 
     private static readonly string[] Algorithms = ["RS256", "RS384", "RS512", "ES256", "ES384", "ES512"];
 
@@ -27,7 +27,13 @@ internal sealed class WebToken
     private readonly JsonWebToken _token;
     private readonly JsonObject _claims;
 
-    private WebToken(JsonWebToken token, JsonObject claims) => (_token, _claims, Issuer, Subject) = (token, claims, Name(claims, "iss"), Name(claims, "sub"));
+    private WebToken(JsonWebToken token, JsonObject claims)
+    {
+        _token = token;
+        _claims = claims;
+        Issuer = Name(claims, "iss");
+        Subject = Name(claims, "sub");
+    }
 
     public string Issuer { get; }
 

@@ -33,7 +33,8 @@ internal sealed class ResourcePolicyOperations(ApiFile records)
     {
         try
         {
-            var (policy, backup) = (SharedBackups.ReadPolicy(document).RequireNew("cloudhsm"), Find(records.Current, call));
+            var policy = SharedBackups.ReadPolicy(document).RequireNew("cloudhsm");
+            var backup = Find(records.Current, call);
             if (policy.FindDenialOfOthers(backup.Arn) is { } idle)
             {
                 throw new PolicyException($"{idle}.");

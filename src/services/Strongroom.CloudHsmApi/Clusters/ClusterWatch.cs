@@ -19,8 +19,8 @@ internal sealed class ClusterWatch(ApiFile records, IHsmFleet fleet, string acco
     /// <summary>Adds new clusters from strongroom.json to the API's records. Marks clusters as deleted if strongroom.json no longer lists them.</summary>
     public void FollowDeployment()
     {
-        ApiRecord before,
-            followed;
+        ApiRecord before;
+        ApiRecord followed;
         do
         {
             // Read the record first, then strongroom.json. If the API changes a cluster between the two, the record has changed too, and both are read again.

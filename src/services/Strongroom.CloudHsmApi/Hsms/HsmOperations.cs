@@ -125,7 +125,9 @@ internal sealed class HsmOperations(ApiFile records, IHsmFleet fleet, ClusterWat
 
     private static HsmSnapshot Find(JsonObject input, ClusterEntry cluster, ClusterSnapshot snapshot)
     {
-        var (id, eni, ip) = (input.OptionalText("HsmId"), input.OptionalText("EniId"), input.OptionalText("EniIp"));
+        var id = input.OptionalText("HsmId");
+        var eni = input.OptionalText("EniId");
+        var ip = input.OptionalText("EniIp");
         if ((id ?? eni ?? ip) is not { } named)
         {
             throw Refusal.Invalid("One of HsmId, EniId and EniIp is required.");

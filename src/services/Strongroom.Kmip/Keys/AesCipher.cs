@@ -10,7 +10,8 @@ internal static class AesCipher
 
     public static Ttlv?[] Run(KmipRequest request, Ttlv parameters, ReadOnlySpan<byte> key)
     {
-        var (payload, encrypts) = (request.Payload, request.Operation == Operation.Encrypt);
+        var payload = request.Payload;
+        var encrypts = request.Operation == Operation.Encrypt;
         if (payload.Find(CorrelationValue, ItemType.ByteString) is not null)
         {
             return CipherInParts.Continue(request);
@@ -68,7 +69,8 @@ internal static class AesCipher
     private static ReadOnlyMemory<byte> ReadIv(Ttlv payload, Ttlv parameters, CipherAlgorithm algorithm, bool encrypts)
     {
         var given = payload.Find(IvCounterNonce, ItemType.ByteString)?.Bytes;
-        var (random, bits) = (parameters.Find(RandomIv, ItemType.Boolean)?.Number, parameters.Count(IvLength));
+        var random = parameters.Find(RandomIv, ItemType.Boolean)?.Number;
+        var bits = parameters.Count(IvLength);
         var size = given?.Length ?? bits / 8 ?? algorithm.IvSize;
         if (
             (algorithm == CipherAlgorithm.AesGcm ? size < (given is null ? Aead.NonceSize : 1) || size > Aead.MaxNonceSize : size != algorithm.IvSize)

@@ -37,7 +37,9 @@ internal sealed class CipherInParts(IDisposable cipher, (Operation, string) purp
         var isWhole = isLast && request.Payload.All(CorrelationValue) is [];
         var data = ((isWhole ? request.Payload.Require(Data, ItemType.ByteString) : request.Payload.Find(Data, ItemType.ByteString))?.Bytes ?? default).Span;
         var output = request.Batch.NewSecret(data.Length + RoomForEnd);
-        var (gcm, block, end) = (cipher as AeadSealStream, cipher as CipherStream, 0);
+        var gcm = cipher as AeadSealStream;
+        var block = cipher as CipherStream;
+        var end = 0;
         gcm?.Update(data, output.AsSpan(0, data.Length));
         var length = block?.Update(data, output) ?? data.Length;
         if (!isLast)
@@ -50,9 +52,16 @@ internal sealed class CipherInParts(IDisposable cipher, (Operation, string) purp
         request.Peer.EndCipher();
 
         // Before KMIP 1.4, the tag follows the ciphertext.
-        return !isRight ? throw KmipCipher.Failure
-            : gcm is not null && request.Version >= 14
-                ? [Ttlv.Of(Data, output.AsMemory(0, length)), iv, Ttlv.Of(AuthenticatedEncryptionTag, output.AsMemory(length, tagSize))]
-            : [Ttlv.Of(Data, output.AsMemory(0, length + end + tagSize)), iv];
+        if (!isRight)
+        {
+            throw KmipCipher.Failure;
+        }
+
+        if (gcm is not null && request.Version >= 14)
+        {
+            return [Ttlv.Of(Data, output.AsMemory(0, length)), iv, Ttlv.Of(AuthenticatedEncryptionTag, output.AsMemory(length, tagSize))];
+        }
+
+        return [Ttlv.Of(Data, output.AsMemory(0, length + end + tagSize)), iv];
     }
 }

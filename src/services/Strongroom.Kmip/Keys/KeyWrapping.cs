@@ -8,8 +8,8 @@ public sealed class KeyWrapping
 {
     private const int HalfBlock = 8;
 
-    private readonly Ttlv _description,
-        _key;
+    private readonly Ttlv _description;
+    private readonly Ttlv _key;
     private readonly bool _isEncoded;
 
     /// <param name="description">A KeyWrappingSpecification or KeyWrappingData.</param>
@@ -44,7 +44,8 @@ public sealed class KeyWrapping
     public Ttlv Wrap(Ttlv content, AttributeSet ofKey, Ttlv key, KmipBatch secrets)
     {
         var value = ObjectContent.IsWrapped(content) ? throw ObjectContent.Wrapped : content.Require(KeyBlock, null).Require(KeyValue, null);
-        var (cipher, plain) = (CipherOf(ofKey), _isEncoded ? secrets.Own(TtlvCodec.WriteSecret(value)) : value.Require(KeyMaterial, ItemType.ByteString).Bytes);
+        var cipher = CipherOf(ofKey);
+        var plain = _isEncoded ? secrets.Own(TtlvCodec.WriteSecret(value)) : value.Require(KeyMaterial, ItemType.ByteString).Bytes;
         if (plain.IsEmpty || (cipher == CipherAlgorithm.AesWrap && !HasWholeBlocks(plain, 2)))
         {
             throw Refusals.Invalid($"This mode can't wrap {plain.Length} bytes. Use the TTLV encoding.");
@@ -59,7 +60,8 @@ public sealed class KeyWrapping
     {
         // PyKMIP puts the wrapped bytes into a KeyMaterial.
         var value = content.Require(KeyBlock, null).Require(KeyValue, null);
-        var (cipher, wrapped) = (CipherOf(ofKey), (value.Find(KeyMaterial, null) ?? value).Expect(ItemType.ByteString).Bytes);
+        var cipher = CipherOf(ofKey);
+        var wrapped = (value.Find(KeyMaterial, null) ?? value).Expect(ItemType.ByteString).Bytes;
         var output = secrets.NewSecret(wrapped.Length + (2 * HalfBlock));
         var plain =
             HasWholeBlocks(wrapped, cipher == CipherAlgorithm.AesWrap ? 3 : 2)

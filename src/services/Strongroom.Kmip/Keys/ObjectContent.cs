@@ -5,8 +5,8 @@ namespace Strongroom.Kmip.Keys;
 /// <summary>The secret part of an object. It is stored as the item that Get returns, such as a SymmetricKey with its KeyBlock.</summary>
 public static class ObjectContent
 {
-    private const int MaxSize = 64 * 1024,
-        Password = 1;
+    private const int MaxSize = 64 * 1024;
+    private const int Password = 1;
 
     /// <summary>Returns the object in a payload.</summary>
     public static Ttlv In(Ttlv payload, ObjectType type) =>

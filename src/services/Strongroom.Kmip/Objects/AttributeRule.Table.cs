@@ -21,8 +21,8 @@ internal enum Settable
 /// <param name="Fields">The fields that a structure can have.</param>
 internal sealed record AttributeRule(KmipTag Tag, ItemType Type, Settable Settable, bool IsMultiple = false, params KmipTag[] Fields)
 {
-    private const bool Several = true,
-        One = false;
+    private const bool Several = true;
+    private const bool One = false;
 
     public static readonly KmipTag[] CipherFields =
     [

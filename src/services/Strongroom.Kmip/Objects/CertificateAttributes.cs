@@ -7,8 +7,8 @@ namespace Strongroom.Kmip.Objects;
 internal static class CertificateAttributes
 {
     // With these limits, the parts of both names fit into the attributes of an object.
-    private const int MaxParts = 24,
-        MaxPartSize = 256;
+    private const int MaxParts = 24;
+    private const int MaxPartSize = 256;
 
     // In the order of their tags, which begin with CertificateSubjectCN and with CertificateIssuerCN.
     private static readonly (string Name, string Oid)[] Parts =

@@ -5,9 +5,9 @@ namespace Strongroom.Kmip.Objects;
 /// <summary>The changes that clients can make to attributes.</summary>
 public static class ClientAttributes
 {
-    private const int MaxCount = 200,
-        MaxSize = 24 * 1024,
-        MaxNameLength = 512;
+    private const int MaxCount = 200;
+    private const int MaxSize = 24 * 1024;
+    private const int MaxNameLength = 512;
 
     /// <summary>Adds attributes to a new object. A single value replaces one from an earlier call, such as that of a template.</summary>
     public static void Include(this AttributeSet set, IEnumerable<KmipAttribute> given)
@@ -47,9 +47,17 @@ public static class ClientAttributes
             var name = reference is null ? current!.Name : KmipAttribute.ReadName(reference);
             var gone = Find(set, name, request.Version < 20 ? payload.Count(AttributeIndex) ?? 0 : null, current);
             set.Remove(gone.Contains);
-            return gone is [] ? throw NotFound(name)
-                : gone[0].Rule is { Settable: not Settable.Always } ? throw ReadOnly(gone[0])
-                : gone[0];
+            if (gone is [])
+            {
+                throw NotFound(name);
+            }
+
+            if (gone[0].Rule is { Settable: not Settable.Always })
+            {
+                throw ReadOnly(gone[0]);
+            }
+
+            return gone[0];
         }
 
         var given =
@@ -84,10 +92,20 @@ public static class ClientAttributes
             ),
         ];
 
-    private static KmipAttribute? Inner(Ttlv? wrapper) =>
-        wrapper is null ? null
-        : wrapper.Items is [var only] ? KmipAttribute.Read(only)
-        : throw Refusals.Invalid($"{wrapper.Tag} must have exactly one attribute.");
+    private static KmipAttribute? Inner(Ttlv? wrapper)
+    {
+        if (wrapper is null)
+        {
+            return null;
+        }
+
+        if (wrapper.Items is [var only])
+        {
+            return KmipAttribute.Read(only);
+        }
+
+        throw Refusals.Invalid($"{wrapper.Tag} must have exactly one attribute.");
+    }
 
     private static bool IsSettable(AttributeSet set, KmipAttribute given, DateTimeOffset now) =>
         given.Rule?.Settable switch

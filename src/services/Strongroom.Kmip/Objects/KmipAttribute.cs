@@ -7,8 +7,8 @@ namespace Strongroom.Kmip.Objects;
 /// <param name="Value">It has the attribute's own tag, or AttributeValue if the attribute is a custom one.</param>
 public sealed record KmipAttribute(string Name, Ttlv Value, int Index = 0)
 {
-    private const int MaxNameLength = 256,
-        MaxValueSize = 8192;
+    private const int MaxNameLength = 256;
+    private const int MaxValueSize = 8192;
 
     // Servers before 0.10.0 can't read a record with a certificate's attributes. So records have them as custom attributes of this vendor.
     private const string OwnVendor = "Strongroom";
@@ -58,10 +58,15 @@ public sealed record KmipAttribute(string Name, Ttlv Value, int Index = 0)
             : Wrap(version < 20 ? [Ttlv.Of(AttributeName, Name)] : VendorAndName(), version < 20 ? Index : 0, value);
     }
 
-    public Ttlv WriteName(int version) =>
-        version < 20 ? Ttlv.Of(AttributeName, Name)
-        : Rule is null ? Ttlv.Of(AttributeReference, VendorAndName())
-        : Ttlv.Of(AttributeReference, Value.Tag);
+    public Ttlv WriteName(int version)
+    {
+        if (version < 20)
+        {
+            return Ttlv.Of(AttributeName, Name);
+        }
+
+        return Rule is null ? Ttlv.Of(AttributeReference, VendorAndName()) : Ttlv.Of(AttributeReference, Value.Tag);
+    }
 
     /// <summary>The form in records, which <see cref="Read"/> reads too.</summary>
     internal Ttlv Store() =>

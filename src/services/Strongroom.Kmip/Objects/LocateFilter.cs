@@ -5,9 +5,9 @@ namespace Strongroom.Kmip.Objects;
 /// <summary>The conditions of Locate (KMIP 1.4, section 4.9). A condition that it does not understand is refused.</summary>
 public sealed class LocateFilter
 {
-    private const int MaxConditions = 64,
-        Online = 1,
-        Destroyed = 4;
+    private const int MaxConditions = 64;
+    private const int Online = 1;
+    private const int Destroyed = 4;
 
     private readonly ILookup<string, Ttlv> _wanted;
     private readonly int _storage;
@@ -66,10 +66,15 @@ public sealed class LocateFilter
         );
 
     /// <summary>Returns the texts in attributes, except for names and identifiers, which have their own indexes.</summary>
-    public static IEnumerable<string> TextsIn(Ttlv item) =>
-        item.Tag is AttributeName or VendorIdentification or NameValue or UniqueIdentifier ? []
-        : item.Type == ItemType.TextString ? [item.Text]
-        : item.Items.SelectMany(TextsIn);
+    public static IEnumerable<string> TextsIn(Ttlv item)
+    {
+        if (item.Tag is AttributeName or VendorIdentification or NameValue or UniqueIdentifier)
+        {
+            return [];
+        }
+
+        return item.Type == ItemType.TextString ? [item.Text] : item.Items.SelectMany(TextsIn);
+    }
 
     public bool Matches(byte[] attributes, bool isDestroyed, DateTimeOffset now) =>
         (_storage & (isDestroyed ? Destroyed : Online)) != 0

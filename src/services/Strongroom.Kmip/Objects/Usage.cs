@@ -5,10 +5,10 @@ namespace Strongroom.Kmip.Objects;
 /// <summary>The uses that an object's attributes allow.</summary>
 public static class Usage
 {
-    public const int Encrypt = 0x4,
-        Decrypt = 0x8,
-        WrapKey = 0x10,
-        UnwrapKey = 0x20;
+    public const int Encrypt = 0x4;
+    public const int Decrypt = 0x8;
+    public const int WrapKey = 0x10;
+    public const int UnwrapKey = 0x20;
     internal const int LeaseSeconds = 3600;
 
     // Sign, Encrypt, Wrap Key, MAC Generate, Certificate Sign and CRL Sign.
@@ -37,7 +37,8 @@ public static class Usage
     /// <summary>Removes Sensitive and Extractable. A key that was generated with one of them keeps it, because no client can depend on fetching it.</summary>
     public static void AllowGet(this AttributeSet set)
     {
-        var (staysSensitive, staysInside) = (set[AlwaysSensitive]?.Number == 1, set[NeverExtractable]?.Number == 1);
+        var staysSensitive = set[AlwaysSensitive]?.Number == 1;
+        var staysInside = set[NeverExtractable]?.Number == 1;
         set.Remove(one => (one.Value.Tag == Sensitive && !staysSensitive) || (one.Value.Tag == Extractable && !staysInside));
     }
 

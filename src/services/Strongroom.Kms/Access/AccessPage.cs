@@ -12,7 +12,8 @@ internal sealed record AccessPage((Caller Caller, bool IsAnySession)[] Callers, 
     /// <param name="call">Has Limit, and can have Offset and Text.</param>
     public static AccessPage Of(AwsCall call, KeyPermissions permissions, (Caller Caller, bool IsAnySession)[] callers, KeyPermission[] ofClients)
     {
-        var (text, clients) = (call.Input.OptionalText("Text") ?? "", ofClients.ToLookup(one => one.Principal));
+        var text = call.Input.OptionalText("Text") ?? "";
+        var clients = ofClients.ToLookup(one => one.Principal);
         var matches = callers
             .GroupBy(one => Partitions.Shown(one.Caller.PrincipalArn, call.Region))
             .Where(principal => principal.Key.Split(':', 6)[^1].Contains(text, StringComparison.OrdinalIgnoreCase))

@@ -12,7 +12,11 @@ internal sealed class EncryptionContext
 {
     private const int MaxCanonicalLength = 8192;
 
-    private EncryptionContext(Dictionary<string, string> entries, byte[] canonical) => (Entries, Canonical) = (entries, canonical);
+    private EncryptionContext(Dictionary<string, string> entries, byte[] canonical)
+    {
+        Entries = entries;
+        Canonical = canonical;
+    }
 
     public static EncryptionContext None { get; } = new([], []);
 

@@ -46,9 +46,18 @@ internal sealed class GrantSummary
     /// <summary>Returns the real constraints of one of <see cref="Grants"/> in words, and a hash of all of them. Both are empty if it has none.</summary>
     public (string Words, string Hash) ConstraintsOf(GrantRecord grant) => _constraints.GetValueOrDefault(grant.Id, ("", ""));
 
-    private static string? Describe(GrantRecord grant) =>
-        grant.ContextEquals is { Count: 0 } ? "is empty"
-        : (grant.ContextEquals ?? grant.ContextSubset) is { Count: > 0 } wanted
-            ? $"{(grant.ContextEquals is null ? "contains" : "is")} {string.Join(", ", wanted.Select(entry => $"{entry.Key}={entry.Value}").Order(StringComparer.Ordinal))}"
-        : null;
+    private static string? Describe(GrantRecord grant)
+    {
+        if (grant.ContextEquals is { Count: 0 })
+        {
+            return "is empty";
+        }
+
+        if ((grant.ContextEquals ?? grant.ContextSubset) is { Count: > 0 } wanted)
+        {
+            return $"{(grant.ContextEquals is null ? "contains" : "is")} {string.Join(", ", wanted.Select(entry => $"{entry.Key}={entry.Value}").Order(StringComparer.Ordinal))}";
+        }
+
+        return null;
+    }
 }

@@ -35,9 +35,17 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
 
         // Operations that do not use the key itself work even while its key store is not connected.
         KeyStates.Require(key.Record, rule.Need, rule.Usage is null || state.IsAvailable(key.Record));
-        return ciphertextKey is not null && ciphertextKey != key.Record.Id ? throw KmsErrors.IncorrectKey
-            : rule.Usage is null || rule.Usage == key.Record.Usage ? key
-            : throw KmsErrors.Usage(key.Arn, key.Record.Usage, operation);
+        if (ciphertextKey is not null && ciphertextKey != key.Record.Id)
+        {
+            throw KmsErrors.IncorrectKey;
+        }
+
+        if (rule.Usage is null || rule.Usage == key.Record.Usage)
+        {
+            return key;
+        }
+
+        throw KmsErrors.Usage(key.Arn, key.Record.Usage, operation);
     }
 
     /// <summary>
@@ -80,10 +88,17 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
         }
 
         KeyStates.Require(key.Record, KeyNeed.Usable, state.IsAvailable(key.Record));
-        return key.Record.Origin == KeyRecord.Imported
-                ? throw KmsErrors.Invalid($"{key.Arn} has imported key material, which can expire or be deleted at once. KMIP needs another key.")
-            : key.Record.Spec == KeyKinds.Symmetric ? key
-            : throw KmsErrors.Algorithm(KeyKinds.Symmetric, key.Record.Spec);
+        if (key.Record.Origin == KeyRecord.Imported)
+        {
+            throw KmsErrors.Invalid($"{key.Arn} has imported key material, which can expire or be deleted at once. KMIP needs another key.");
+        }
+
+        if (key.Record.Spec == KeyKinds.Symmetric)
+        {
+            return key;
+        }
+
+        throw KmsErrors.Algorithm(KeyKinds.Symmetric, key.Record.Spec);
     }
 
     /// <summary>Returns the key of a KMIP object. As with a grant, no policy needs to allow its use, but a denial takes precedence.</summary>
@@ -149,7 +164,8 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
     /// <summary>Prepares the forecasts of one call with several grants and outlooks. They are valid until the call gets other values.</summary>
     public Func<KeyGrants, Outlook, string?> PrepareForecasts(AwsCall call, string operation, KeyView view, string? alias, EncryptionContext? context = null)
     {
-        var (key, rule) = (view.Key, OperationRule.Of(operation));
+        var key = view.Key;
+        var rule = OperationRule.Of(operation);
         var request = PolicyRequest.WithoutValues(rule.Action, key.Arn);
         if (call.Rights.NeedsValues || key.Policy.NeedsValues)
         {
@@ -172,7 +188,8 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
     /// </summary>
     public OperationRule[] FindPossible(AwsCall call, OperationRule[] rules, KeyView view, Known known)
     {
-        var (key, outlook) = (view.Key, new Outlook(known & ~Known.Alias) { IsForAllActions = true });
+        var key = view.Key;
+        var outlook = new Outlook(known & ~Known.Alias) { IsForAllActions = true };
         var any = PolicyRequest.WithoutValues("", key.Arn);
         if (call.Rights.NeedsValues || key.Policy.NeedsValues)
         {
@@ -181,7 +198,8 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
             _ = any.Context; // The copies below then share the normalised values.
         }
 
-        var (decideOwn, policy) = (call.Rights.PrepareForecasts(outlook), key.Policy.For(outlook));
+        var decideOwn = call.Rights.PrepareForecasts(outlook);
+        var policy = key.Policy.For(outlook);
         return Array.FindAll(rules, rule =>
         {
             var request = any with { Action = rule.Action };
@@ -192,7 +210,8 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
     /// <summary>Returns a test that is quicker than <see cref="FindPossible"/>. If it is false, the user who calls can't use the key.</summary>
     public Predicate<KeyView> PrepareUseTest(AwsCall user, Known known)
     {
-        var (call, outlook) = (user with { Rights = user.Rights.Of(user.Caller) }, new Outlook(known & ~Known.Alias) { IsForAllActions = true });
+        var call = user with { Rights = user.Rights.Of(user.Caller) };
+        var outlook = new Outlook(known & ~Known.Alias) { IsForAllActions = true };
         var decideOwn = call.Rights.PrepareForecasts(outlook with { IgnoresActions = true });
         return view =>
         {
@@ -257,11 +276,27 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
     )
     {
         var (own, byKey) = decisions;
-        return own == Decision.Denied ? call.Rights.ExplainDenial(OperationRule.Of(operation).Action, key.Arn)
-            : byKey.IsDenied ? "with an explicit deny in a resource-based policy"
-            : IsAllowed(call, key, own, byKey) || GrantRules.Allow(grants ?? state.GrantsOf(key.Record.Name), call, operation, context, own) ? null
-            : byKey.AllowsAccount ? $"because no identity-based policy allows the kms:{operation} action"
-            : $"because no resource-based policy allows the kms:{operation} action";
+        if (own == Decision.Denied)
+        {
+            return call.Rights.ExplainDenial(OperationRule.Of(operation).Action, key.Arn);
+        }
+
+        if (byKey.IsDenied)
+        {
+            return "with an explicit deny in a resource-based policy";
+        }
+
+        if (IsAllowed(call, key, own, byKey) || GrantRules.Allow(grants ?? state.GrantsOf(key.Record.Name), call, operation, context, own))
+        {
+            return null;
+        }
+
+        if (byKey.AllowsAccount)
+        {
+            return $"because no identity-based policy allows the kms:{operation} action";
+        }
+
+        return $"because no resource-based policy allows the kms:{operation} action";
     }
 
     /// <summary>Whether policies allow an operation without any grant. The values of the request's condition keys must already be set.</summary>

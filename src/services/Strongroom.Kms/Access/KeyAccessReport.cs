@@ -76,7 +76,8 @@ internal sealed class KeyAccessReport(KmsState state, KeyAccess access)
 
     private static GrantRecord GrantOf(AwsCall call, KeyRecord key, JsonObject input)
     {
-        var (grantee, (equal, subset)) = (Partitions.Stored(input.Text("GranteePrincipal")), GrantConstraint.Read(input));
+        var grantee = Partitions.Stored(input.Text("GranteePrincipal"));
+        var (equal, subset) = GrantConstraint.Read(input);
         return new(key.Region, key.Id, "proposed", grantee, input.Texts("Operations"), key.Account, default)
         {
             ContextEquals = equal,
@@ -169,9 +170,10 @@ internal sealed class KeyAccessReport(KmsState state, KeyAccess access)
 
         if (present != proposed)
         {
-            KeyPermission[] before = [.. OfOwnAccount(present), .. present.OfOtherAccounts()],
-                after = [.. own, .. others];
-            (report["Gains"], report["Losses"]) = (Show(Beyond(after, before)), Show(Beyond(before, after)));
+            KeyPermission[] before = [.. OfOwnAccount(present), .. present.OfOtherAccounts()];
+            KeyPermission[] after = [.. own, .. others];
+            report["Gains"] = Show(Beyond(after, before));
+            report["Losses"] = Show(Beyond(before, after));
             RequestConditions.AddRequest(call, "PutKeyPolicy");
             report["LocksOut"] =
                 now.Key.Record.Policy != next.Key.Record.Policy

@@ -6,8 +6,8 @@ namespace Strongroom.Kms.Access;
 /// <summary>Finds out who can use a key, by asking <see cref="KeyAccess"/> for each caller and operation.</summary>
 internal sealed class KeyPermissions
 {
-    private const string ByPolicies = "Policies",
-        ByGrant = "A grant";
+    private const string ByPolicies = "Policies";
+    private const string ByGrant = "A grant";
     public const Known Facts = Known.Arn | Known.Resource | Known.Alias;
     private readonly AwsCall _asking;
     private readonly KeyAccess _access;
@@ -18,7 +18,9 @@ internal sealed class KeyPermissions
     /// <param name="asking">The call that asks. Its time and region apply.</param>
     public KeyPermissions(AwsCall asking, KeyAccess access, KeyView view)
     {
-        (_asking, _access, _grants) = (asking, access, GrantSummary.Of(view.Grants));
+        _asking = asking;
+        _access = access;
+        _grants = GrantSummary.Of(view.Grants);
         _rules = OperationRule.For(view.Key.Record);
         _view = view with { Grants = _grants.Grants };
     }
@@ -167,7 +169,8 @@ internal sealed class KeyPermissions
 
     private KeyPermission? Find(AwsCall call, OperationRule rule, string? alias, Known known)
     {
-        var (best, worst) = (new Outlook(known, rule.Action), new Outlook(known, rule.Action, IsWorst: true));
+        var best = new Outlook(known, rule.Action);
+        var worst = new Outlook(known, rule.Action, IsWorst: true);
         var forecast = _access.PrepareForecasts(call, rule.Operation, _view, alias);
         var isCertain = Allows(_view.Grants, worst);
         if (!isCertain && !Allows(_view.Grants, best))
@@ -212,10 +215,17 @@ internal sealed class KeyPermissions
     // Describes the check that an operation makes besides the permission for the key. Null if that always fails.
     private string? LimitOf(AwsCall call, OperationRule rule, string through)
     {
-        return rule.Operation == "CreateGrant" && through == ByGrant ? "only within the limits of that grant"
-            : !rule.Operation.EndsWith("Alias", StringComparison.Ordinal) || AllowsAliases(isWorst: true) ? ""
-            : AllowsAliases(isWorst: false) ? "only for the aliases that the caller's own policies allow"
-            : null;
+        if (rule.Operation == "CreateGrant" && through == ByGrant)
+        {
+            return "only within the limits of that grant";
+        }
+
+        if (!rule.Operation.EndsWith("Alias", StringComparison.Ordinal) || AllowsAliases(isWorst: true))
+        {
+            return "";
+        }
+
+        return AllowsAliases(isWorst: false) ? "only for the aliases that the caller's own policies allow" : null;
 
         bool AllowsAliases(bool isWorst) =>
             _asking

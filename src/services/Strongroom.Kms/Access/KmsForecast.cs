@@ -21,7 +21,8 @@ internal sealed partial class KmsForecast(KmsState state, KeyAccess access)
             _ => call,
         };
         var action = $"kms:{call.Operation}";
-        var (name, alias) = (call.Input.OptionalText("KeyId"), call.Input.OptionalText("AliasName"));
+        var name = call.Input.OptionalText("KeyId");
+        var alias = call.Input.OptionalText("AliasName");
         if (call.Operation is "CreateAlias" or "DeleteAlias")
         {
             call.Rights.RequirePossible(action, alias is null ? null : AliasRecord.ArnOf(call.Region, call.Caller.AccountId, alias));

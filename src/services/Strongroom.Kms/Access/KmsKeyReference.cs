@@ -12,19 +12,20 @@ internal sealed record KmsKeyReference(string Account, string? Id, string? Alias
 {
     public const string NameRule = "must have 1 to 256 printable characters, and must not begin with alias/ or arn:";
 
-    private const string KeyPrefix = "key/",
-        AliasPrefix = "alias/",
-        MultiRegionPrefix = "mrk-";
+    private const string KeyPrefix = "key/";
+    private const string AliasPrefix = "alias/";
+    private const string MultiRegionPrefix = "mrk-";
 
-    private static readonly SearchValues<char> Digits = SearchValues.Create("0123456789abcdef"),
-        DigitsAndDash = SearchValues.Create("0123456789abcdef-");
+    private static readonly SearchValues<char> Digits = SearchValues.Create("0123456789abcdef");
+    private static readonly SearchValues<char> DigitsAndDash = SearchValues.Create("0123456789abcdef-");
 
     /// <param name="seeded">The keys that can also be found by <see cref="IdOfName"/>. Null in production.</param>
     /// <exception cref="AwsException">The text names a key of another region, is not the name of a key, or is an alias that the operation
     /// does not accept.</exception>
     public static KmsKeyReference Parse(string text, AwsCall call, bool takesAlias, KmsState? seeded)
     {
-        var (account, resource) = (call.Caller.AccountId, text);
+        var account = call.Caller.AccountId;
+        var resource = text;
         if (text.StartsWith("arn:", StringComparison.Ordinal))
         {
             if (
@@ -40,7 +41,8 @@ internal sealed record KmsKeyReference(string Account, string? Id, string? Alias
                 throw KmsErrors.NotFound($"Invalid arn {region}");
             }
 
-            (account, resource) = (named, rest.StartsWith(KeyPrefix, StringComparison.Ordinal) ? rest[KeyPrefix.Length..] : rest);
+            account = named;
+            resource = rest.StartsWith(KeyPrefix, StringComparison.Ordinal) ? rest[KeyPrefix.Length..] : rest;
         }
 
         if (resource.StartsWith(AliasPrefix, StringComparison.Ordinal) && !takesAlias)
@@ -50,10 +52,22 @@ internal sealed record KmsKeyReference(string Account, string? Id, string? Alias
                 : new AwsException("InvalidArnException", "Key Aliases are not supported for this operation.");
         }
 
-        return resource.StartsWith(AliasPrefix, StringComparison.Ordinal) ? new KmsKeyReference(account, null, resource)
-            : IsId(resource) ? new KmsKeyReference(account, resource, null)
-            : seeded?.Key(new KeyName(call.Region, IdOfName(resource))) is { } key ? new KmsKeyReference(account, key.Record.Id, null)
-            : throw KmsErrors.NotFound($"Invalid keyId '{resource}'");
+        if (resource.StartsWith(AliasPrefix, StringComparison.Ordinal))
+        {
+            return new KmsKeyReference(account, null, resource);
+        }
+
+        if (IsId(resource))
+        {
+            return new KmsKeyReference(account, resource, null);
+        }
+
+        if (seeded?.Key(new KeyName(call.Region, IdOfName(resource))) is { } key)
+        {
+            return new KmsKeyReference(account, key.Record.Id, null);
+        }
+
+        throw KmsErrors.NotFound($"Invalid keyId '{resource}'");
     }
 
     /// <summary>Whether a test can choose this text as a key's id.</summary>

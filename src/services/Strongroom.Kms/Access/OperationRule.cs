@@ -10,9 +10,9 @@ namespace Strongroom.Kms.Access;
 /// <param name="Usage">The usage that the key must have; null if any usage is accepted.</param>
 internal sealed record OperationRule(string Operation, KeyNeed Need, bool TakesAlias, bool OtherAccounts, string? Usage = null)
 {
-    private const bool Alias = true,
-        Others = true,
-        No = false;
+    private const bool Alias = true;
+    private const bool Others = true;
+    private const bool No = false;
 
     private static readonly Dictionary<string, OperationRule> All = (
         (OperationRule[])

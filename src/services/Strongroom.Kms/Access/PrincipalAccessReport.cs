@@ -15,7 +15,8 @@ internal sealed class PrincipalAccessReport(KmsState state, KeyAccess access)
     {
         call.Rights.Require(KeyAccessReport.Permission, "*");
         call.Rights.Require("kms:ListKeys", "*");
-        var (type, name) = (call.Input.Text("PrincipalType"), call.Input.Text("PrincipalName"));
+        var type = call.Input.Text("PrincipalType");
+        var name = call.Input.Text("PrincipalName");
         var principal = call
             .Rights.CallersOf(call.Caller.AccountId, [])
             .FirstOrDefault(one => one.IsAnySession == (type == "Role") && one.Caller.PrincipalArn.Split('/')[^1] == name);
@@ -29,7 +30,8 @@ internal sealed class PrincipalAccessReport(KmsState state, KeyAccess access)
 
     private JsonObject List(AwsCall call, (Caller Caller, bool IsAnySession) principal, CancellationToken cancel)
     {
-        var (caller, account) = (principal.Caller, call.Caller.AccountId);
+        var caller = principal.Caller;
+        var account = call.Caller.AccountId;
         var seesAliases = call.Rights.Decide("kms:ListAliases", "*") == Decision.Allowed;
         var hasClients = state.Kmip.Clients.Any(client => client.UserId == caller.UserId);
         var seesClients = call.Rights.Decide("kms:ListKmipClients", "*") == Decision.Allowed;

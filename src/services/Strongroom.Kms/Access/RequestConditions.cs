@@ -7,8 +7,8 @@ namespace Strongroom.Kms.Access;
 /// <summary>Sets the values of KMS's condition keys for policies.</summary>
 internal static class RequestConditions
 {
-    private const string TagOfKey = "aws:ResourceTag/",
-        EntryOfContext = "kms:EncryptionContext:";
+    private const string TagOfKey = "aws:ResourceTag/";
+    private const string EntryOfContext = "kms:EncryptionContext:";
     private static readonly string[] False = ["false"];
     private static readonly string[] Principals = ["kms:GranteePrincipal", "kms:RetiringPrincipal"];
 

@@ -81,7 +81,8 @@ internal sealed class AliasOperations(RecordStore records, KmsState state, KeyAc
     public Task<JsonObject> ListAsync(AwsCall call, CancellationToken cancel)
     {
         call.Rights.Require("kms:ListAliases", "*");
-        var (region, account) = (call.Region, call.Caller.AccountId);
+        var region = call.Region;
+        var account = call.Caller.AccountId;
         if (call.Input.ContainsKey("KeyId"))
         {
             return Task.FromResult(
@@ -110,18 +111,27 @@ internal sealed class AliasOperations(RecordStore records, KmsState state, KeyAc
         return Task.FromResult(Paging.Of(call, "Aliases", 50, Next, name => Show(region, account, name), most: 100));
     }
 
-    private JsonObject? Show(string region, string account, string name) =>
-        state.Alias(region, account, name) is { } alias
-            ? new JsonObject
+    private JsonObject? Show(string region, string account, string name)
+    {
+        if (state.Alias(region, account, name) is { } alias)
+        {
+            return new JsonObject
             {
                 ["AliasName"] = name,
                 ["AliasArn"] = alias.Arn,
                 ["TargetKeyId"] = alias.Key,
                 ["CreationDate"] = Members.Seconds(alias.Created),
                 ["LastUpdatedDate"] = Members.Seconds(alias.Updated),
-            }
-        : ManagedKeys.ServiceOf(name) is null ? null
-        : new JsonObject { ["AliasName"] = name, ["AliasArn"] = AliasRecord.ArnOf(region, account, name) };
+            };
+        }
+
+        if (ManagedKeys.ServiceOf(name) is null)
+        {
+            return null;
+        }
+
+        return new JsonObject { ["AliasName"] = name, ["AliasArn"] = AliasRecord.ArnOf(region, account, name) };
+    }
 
     private async Task<JsonObject> WriteAsync(Func<ChangeSet, AliasRecord> change, KeyRecord key, CancellationToken cancel)
     {
@@ -156,17 +166,28 @@ internal sealed class AliasOperations(RecordStore records, KmsState state, KeyAc
     private static (string Name, string Arn) ReadName(AwsCall call)
     {
         var name = call.Input.Text("AliasName");
-        return !name.StartsWith("alias/", StringComparison.Ordinal) || name.Length == "alias/".Length
-                ? throw KmsErrors.Invalid(
-                    "Alias must start with the prefix \"alias/\". Please see https://docs.aws.amazon.com/kms/latest/developerguide/kms-alias.html"
-                )
-            : name.StartsWith(ManagedKeys.Prefix, StringComparison.Ordinal)
-                ? throw new AwsException("NotAuthorizedException", $"The alias name for a customer managed CMK cannot begin with {ManagedKeys.Prefix}.")
-            : (name, AliasRecord.ArnOf(call.Region, call.Caller.AccountId, name));
+        if (!name.StartsWith("alias/", StringComparison.Ordinal) || name.Length == "alias/".Length)
+        {
+            throw KmsErrors.Invalid(
+                "Alias must start with the prefix \"alias/\". Please see https://docs.aws.amazon.com/kms/latest/developerguide/kms-alias.html"
+            );
+        }
+
+        if (name.StartsWith(ManagedKeys.Prefix, StringComparison.Ordinal))
+        {
+            throw new AwsException("NotAuthorizedException", $"The alias name for a customer managed CMK cannot begin with {ManagedKeys.Prefix}.");
+        }
+
+        return (name, AliasRecord.ArnOf(call.Region, call.Caller.AccountId, name));
     }
 
-    private static string Kind(KeyRecord key) =>
-        key.Spec == KeyKinds.Symmetric ? "symmetric"
-        : KeyKinds.IsAsymmetric(key.Spec) ? "asymmetric"
-        : "HMAC";
+    private static string Kind(KeyRecord key)
+    {
+        if (key.Spec == KeyKinds.Symmetric)
+        {
+            return "symmetric";
+        }
+
+        return KeyKinds.IsAsymmetric(key.Spec) ? "asymmetric" : "HMAC";
+    }
 }

@@ -13,11 +13,11 @@ namespace Strongroom.Kms.Attestation;
 /// <param name="PublicKey">The program's public key, which is an RSA key.</param>
 internal sealed record AttestationDocument(IReadOnlyDictionary<int, byte[]> Measurements, PublicKey PublicKey)
 {
-    private const int Es384 = -35,
-        SignatureSize = 96,
-        MaxMeasurements = 32,
-        MaxCertificates = 16,
-        MinKeyLength = 2048;
+    private const int Es384 = -35;
+    private const int SignatureSize = 96;
+    private const int MaxMeasurements = 32;
+    private const int MaxCertificates = 16;
+    private const int MinKeyLength = 2048;
     private static readonly TimeSpan Fresh = TimeSpan.FromMinutes(5);
 
     /// <summary>Returns the measurements in a document before anything in it is verified. Empty if the document can't be read.</summary>
@@ -105,13 +105,11 @@ internal sealed record AttestationDocument(IReadOnlyDictionary<int, byte[]> Meas
         public static Content Read(CoseSign1Message message)
         {
             var reader = new CborReader(message.Content.GetValueOrDefault(), CborConformanceMode.Lax);
-            var (time, measurements, certificate, bundle, publicKey) = (
-                DateTimeOffset.MinValue,
-                new Dictionary<int, byte[]>(),
-                (byte[]?)null,
-                new List<byte[]>(),
-                (byte[]?)null
-            );
+            var time = DateTimeOffset.MinValue;
+            var measurements = new Dictionary<int, byte[]>();
+            var certificate = (byte[]?)null;
+            var bundle = new List<byte[]>();
+            var publicKey = (byte[]?)null;
             reader.ReadStartMap();
             while (reader.PeekState() != CborReaderState.EndMap)
             {

@@ -26,8 +26,8 @@ internal sealed class KeyTokenRenewal(
 )
 {
     // The maximum size and number of tokens in one request. Most tokens have 200 bytes; those of large RSA keys have 2,500.
-    private const int Together = 256 << 10,
-        TokensTogether = 100;
+    private const int Together = 256 << 10;
+    private const int TokensTogether = 100;
     private static readonly TimeSpan TryAgain = TimeSpan.FromHours(1);
 
     // The epoch and the time of the last attempt to renew all keys. The KMS makes one after each start, to find unusable keys.
@@ -65,7 +65,8 @@ internal sealed class KeyTokenRenewal(
                 await RenewAsync(keys, refused, cancel);
             }
 
-            (_tried, _refused) = ((epoch, time.GetTimestamp()), [.. refused]);
+            _tried = (epoch, time.GetTimestamp());
+            _refused = [.. refused];
             await ReportAsync(epoch, cancel);
             check.Answer(Unusable(), isAsked);
         }
@@ -109,18 +110,23 @@ internal sealed class KeyTokenRenewal(
     private static IEnumerable<List<KeyRecord>> Portions(IEnumerable<KeyRecord> keys)
     {
         var portion = new List<KeyRecord>();
-        var (bytes, tokens) = (0, 0);
+        var bytes = 0;
+        var tokens = 0;
         foreach (var key in keys)
         {
-            var (more, count) = (key.Materials.Sum(material => material.Token.Length), key.Materials.Length);
+            var more = key.Materials.Sum(material => material.Token.Length);
+            var count = key.Materials.Length;
             if (portion.Count > 0 && (bytes + more > Together || tokens + count > TokensTogether))
             {
                 yield return portion;
-                (portion, bytes, tokens) = ([], 0, 0);
+                portion = [];
+                bytes = 0;
+                tokens = 0;
             }
 
             portion.Add(key);
-            (bytes, tokens) = (bytes + more, tokens + count);
+            bytes = bytes + more;
+            tokens = tokens + count;
         }
 
         if (portion.Count > 0)

@@ -14,15 +14,15 @@ internal sealed record CiphertextName(string Key, string Material)
     /// <summary>
     /// The formats. Data is encrypted by the KMS's own HSMs, by a customer's cluster, or by the HSMs and then by an external key behind a proxy.
     /// </summary>
-    public const byte InHsms = 1,
-        InCluster = 2,
-        BehindProxy = 3;
+    public const byte InHsms = 1;
+    public const byte InCluster = 2;
+    public const byte BehindProxy = 3;
 
-    private const int IdAt = 2,
-        MaterialAt = 18,
-        MaterialSize = 32,
-        IvAndTag = 28,
-        Salt = 32;
+    private const int IdAt = 2;
+    private const int MaterialAt = 18;
+    private const int MaterialSize = 32;
+    private const int IvAndTag = 28;
+    private const int Salt = 32;
     private const string MultiRegion = "mrk-";
 
     /// <returns>Null if the data is not a ciphertext of this KMS.</returns>

@@ -33,10 +33,20 @@ internal sealed record Decryption(KnownKey Key, Material? Material, string Algor
 
     /// <summary>Returns the key with which a request decrypts, for conditions that compare keys; null if the key can't be found.</summary>
     /// <param name="prefix">The beginning of the members' names: empty or Source.</param>
-    public static KnownKey? KeyOf(KeyAccess access, KmsState state, AwsCall call, string prefix) =>
-        call.Input.OptionalText($"{prefix}KeyId") is { } named ? access.Find(call, named)
-        : call.Input.Blob("CiphertextBlob") is { } ciphertext && CiphertextName.Read(ciphertext) is { } name ? state.Key(new KeyName(call.Region, name.Key))
-        : null;
+    public static KnownKey? KeyOf(KeyAccess access, KmsState state, AwsCall call, string prefix)
+    {
+        if (call.Input.OptionalText($"{prefix}KeyId") is { } named)
+        {
+            return access.Find(call, named);
+        }
+
+        if (call.Input.Blob("CiphertextBlob") is { } ciphertext && CiphertextName.Read(ciphertext) is { } name)
+        {
+            return state.Key(new KeyName(call.Region, name.Key));
+        }
+
+        return null;
+    }
 
     /// <summary>Finds the key and checks that the caller can decrypt with it.</summary>
     /// <param name="operation">Decrypt or ReEncryptFrom.</param>

@@ -114,10 +114,20 @@ internal sealed class EncryptionOperations(KmsState state, KeyAccess access, Key
         EncryptionContext context,
         ReadOnlyMemory<byte> plaintext,
         CancellationToken cancel
-    ) =>
-        algorithm != KeyKinds.Symmetric ? fleet.UseAsync(UseRequest.Current(call, key), Wire.Use.Encrypt, algorithm, isDigest: false, plaintext, cancel)
-        : key.Record.Store is null ? fleet.EncryptAsync(UseRequest.Current(call, key), context.Canonical, plaintext, cancel)
-        : symmetric.EncryptAsync(UseRequest.Current(call, key), context.Canonical, plaintext, cancel);
+    )
+    {
+        if (algorithm != KeyKinds.Symmetric)
+        {
+            return fleet.UseAsync(UseRequest.Current(call, key), Wire.Use.Encrypt, algorithm, isDigest: false, plaintext, cancel);
+        }
+
+        if (key.Record.Store is null)
+        {
+            return fleet.EncryptAsync(UseRequest.Current(call, key), context.Canonical, plaintext, cancel);
+        }
+
+        return symmetric.EncryptAsync(UseRequest.Current(call, key), context.Canonical, plaintext, cancel);
+    }
 
     private Task<ReadOnlyMemory<byte>> DecryptAsync(AwsCall call, Decryption from, CancellationToken cancel) =>
         from.Algorithm == KeyKinds.Symmetric

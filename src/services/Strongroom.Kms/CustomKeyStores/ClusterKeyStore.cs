@@ -21,8 +21,8 @@ internal sealed class ClusterKeyStore(StandingLogin hsms, Func<Task<bool>> isOut
 
     // Attributes, mechanisms and return values of PKCS#11.
     private const ulong GcmShape = 2;
-    private const ulong KeySize = 32,
-        TagBits = 128;
+    private const ulong KeySize = 32;
+    private const ulong TagBits = 128;
     private volatile bool _isLost;
 
     public bool IsLost => _isLost;
@@ -110,7 +110,9 @@ internal sealed class ClusterKeyStore(StandingLogin hsms, Func<Task<bool>> isOut
 
     private async Task<ReadOnlyMemory<byte>> UseAsync(KeyFleet.Sealed key, Wire.Use use, byte[] bound, ReadOnlyMemory<byte> data, CancellationToken cancel)
     {
-        var (request, label, arn) = (Guid.Parse(key.Call.RequestId), LabelOf(key.Material), key.Key.Arn);
+        var request = Guid.Parse(key.Call.RequestId);
+        var label = LabelOf(key.Material);
+        var arn = key.Key.Arn;
         var done = await AskAsync(
             arn,
             hsms.PerformAsync(request, use, new WireMechanism(Ckm.CloudhsmAesGcm, GcmShape, Aad: bound, Bits: TagBits), label, data, cancel)

@@ -10,7 +10,8 @@ internal sealed class KeyStoreKeyCreation(RecordStore records, KmsState kmsState
     /// <exception cref="AwsException">The store can't have such a key, or is not ready.</exception>
     public KeyRecord Check(AwsCall call, KeyRecord key)
     {
-        var (named, external) = (call.Input.OptionalText("CustomKeyStoreId"), call.Input.OptionalText("XksKeyId"));
+        var named = call.Input.OptionalText("CustomKeyStoreId");
+        var external = call.Input.OptionalText("XksKeyId");
         if (key.Origin is KeyRecord.FromKms or KeyRecord.Imported)
         {
             return named is null && external is null

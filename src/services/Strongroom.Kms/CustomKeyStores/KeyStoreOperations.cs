@@ -15,7 +15,8 @@ internal sealed class KeyStoreOperations(
     public Task<JsonObject> DescribeAsync(AwsCall call, CancellationToken cancel)
     {
         call.Rights.Require("kms:DescribeCustomKeyStores", "*");
-        var (id, name) = (call.Input.OptionalText("CustomKeyStoreId"), call.Input.OptionalText("CustomKeyStoreName"));
+        var id = call.Input.OptionalText("CustomKeyStoreId");
+        var name = call.Input.OptionalText("CustomKeyStoreName");
         if (id is not null && name is not null)
         {
             throw KmsErrors.Invalid("You can specify either CustomKeyStoreId or CustomKeyStoreName, but not both.");

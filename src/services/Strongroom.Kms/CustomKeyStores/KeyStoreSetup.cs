@@ -180,10 +180,8 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
         var input = call.Input;
         var credential = input["XksProxyAuthenticationCredential"]?.AsObject();
         var connectivity = input.OptionalText("XksProxyConnectivity") ?? old!.Connectivity;
-        var (service, owner) = (
-            input.OptionalText("XksProxyVpcEndpointServiceName") ?? old?.VpcService,
-            input.OptionalText("XksProxyVpcEndpointServiceOwner") ?? old?.VpcOwner ?? call.Caller.AccountId
-        );
+        var service = input.OptionalText("XksProxyVpcEndpointServiceName") ?? old?.VpcService;
+        var owner = input.OptionalText("XksProxyVpcEndpointServiceOwner") ?? old?.VpcOwner ?? call.Caller.AccountId;
         var isPublic = connectivity == "PUBLIC_ENDPOINT";
         if (!isPublic && service is null)
         {

@@ -64,12 +64,10 @@ internal sealed class ProxyKeyStore(XksProxy proxy, KeyFleet fleet) : IKeyStore
             new JsonObject { ["plaintext"] = Convert.ToBase64String(inner.Span), ["ciphertextDataIntegrityValueAlgorithm"] = "SHA_256" },
             cancel
         );
-        var (ciphertext, iv, tag, metadata) = (
-            Bytes(key, answer, "ciphertext"),
-            Bytes(key, answer, "initializationVector"),
-            Bytes(key, answer, "authenticationTag"),
-            answer["ciphertextMetadata"] is not null ? Bytes(key, answer, "ciphertextMetadata") : []
-        );
+        var ciphertext = Bytes(key, answer, "ciphertext");
+        var iv = Bytes(key, answer, "initializationVector");
+        var tag = Bytes(key, answer, "authenticationTag");
+        var metadata = answer["ciphertextMetadata"] is not null ? Bytes(key, answer, "ciphertextMetadata") : [];
         var whole = SHA256.HashData([.. context, .. metadata, .. iv, .. ciphertext, .. tag]);
         return
             iv.Length is 12 or 16

@@ -5,15 +5,15 @@ namespace Strongroom.Kms.CustomKeyStores;
 /// <param name="message">The message for the log.</param>
 internal sealed class ProxyRefusal(string name, string message) : Exception(message)
 {
-    public const string Unreachable = "Unreachable",
-        TimedOut = "TimedOut",
-        Tls = "Tls",
-        Malformed = "Malformed";
+    public const string Unreachable = "Unreachable";
+    public const string TimedOut = "TimedOut";
+    public const string Tls = "Tls";
+    public const string Malformed = "Malformed";
 
-    private const string NotReachable = "XksProxyUriUnreachableException",
-        NotUnderstood = "XksProxyInvalidResponseException",
-        StoreState = "CustomKeyStoreInvalidStateException",
-        BadKey = "XksKeyInvalidConfigurationException";
+    private const string NotReachable = "XksProxyUriUnreachableException";
+    private const string NotUnderstood = "XksProxyInvalidResponseException";
+    private const string StoreState = "CustomKeyStoreInvalidStateException";
+    private const string BadKey = "XksKeyInvalidConfigurationException";
 
     private static readonly Meaning Unclear = new(
         NotUnderstood,

@@ -17,7 +17,8 @@ internal sealed class XksProxy : IDisposable
 
     public XksProxy(ProxySettings settings, string region, ProxyNetwork network)
     {
-        (_settings, _region) = (settings, region);
+        _settings = settings;
+        _region = region;
         _http = new HttpClient(network.CreateHandler()) { Timeout = network.AnswerWithin, MaxResponseContentBufferSize = MaxAnswerLength };
     }
 

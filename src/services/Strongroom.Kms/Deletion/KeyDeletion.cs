@@ -12,8 +12,8 @@ namespace Strongroom.Kms.Deletion;
 /// </summary>
 internal sealed class KeyDeletion(KmsState kmsState, KeyAccess access, KeyChange changes, KeyFleet fleet, PassedTime passedTime, TimeProvider time)
 {
-    private const int MinDays = 7,
-        MaxDays = 30;
+    private const int MinDays = 7;
+    private const int MaxDays = 30;
 
     public async Task<JsonObject> ScheduleAsync(AwsCall call, CancellationToken cancel)
     {

@@ -3,10 +3,10 @@ namespace Strongroom.Kms.Grants;
 /// <summary>Reads the constraint on the encryption context from a CreateGrant request.</summary>
 internal static class GrantConstraint
 {
-    public const string Equal = "EncryptionContextEquals",
-        Subset = "EncryptionContextSubset";
-    private const int MaxPairs = 8,
-        MaxValueLength = 384;
+    public const string Equal = "EncryptionContextEquals";
+    public const string Subset = "EncryptionContextSubset";
+    private const int MaxPairs = 8;
+    private const int MaxValueLength = 384;
 
     /// <summary>
     /// Returns the request's constraints by name. Old SDKs for Java send both kinds, and leave the unused one empty. The empty one is omitted
@@ -49,9 +49,16 @@ internal static class GrantConstraint
     private static Dictionary<string, string> Pairs(JsonNode constraint)
     {
         var pairs = constraint.AsObject().ToDictionary(pair => pair.Key, pair => pair.Value!.GetValue<string>(), StringComparer.Ordinal);
-        return pairs.Count > MaxPairs ? throw KmsErrors.Invalid($"A grant constraint can have at most {MaxPairs} encryption context pairs.")
-            : pairs.Values.Any(value => value.Length > MaxValueLength)
-                ? throw KmsErrors.Invalid($"An encryption context value in a grant constraint can have at most {MaxValueLength} characters.")
-            : pairs;
+        if (pairs.Count > MaxPairs)
+        {
+            throw KmsErrors.Invalid($"A grant constraint can have at most {MaxPairs} encryption context pairs.");
+        }
+
+        if (pairs.Values.Any(value => value.Length > MaxValueLength))
+        {
+            throw KmsErrors.Invalid($"An encryption context value in a grant constraint can have at most {MaxValueLength} characters.");
+        }
+
+        return pairs;
     }
 }

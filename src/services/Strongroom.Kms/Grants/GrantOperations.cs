@@ -47,7 +47,8 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
     {
         var key = access.Require(call).Record;
         var grants = state.GrantsOf(key.Name);
-        var (id, grantee) = (call.Input.OptionalText("GrantId"), PrincipalIn(call.Input, "GranteePrincipal"));
+        var id = call.Input.OptionalText("GrantId");
+        var grantee = PrincipalIn(call.Input, "GranteePrincipal");
         IEnumerable<GrantRecord> all =
             call.Input.ContainsKey("GranteeServicePrincipal") ? []
             : id is not null
@@ -158,7 +159,8 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
 
         var grantee = PrincipalIn(input, "GranteePrincipal") ?? throw KmsErrors.Invalid("GranteePrincipal is required.");
         var retirer = PrincipalIn(input, "RetiringPrincipal");
-        var (granteeId, retirerId) = (Bind(call, grantee), retirer is null ? null : Bind(call, retirer));
+        var granteeId = Bind(call, grantee);
+        var retirerId = retirer is null ? null : Bind(call, retirer);
 
         var operations = input.Texts("Operations").Distinct().ToArray();
         if (operations.FirstOrDefault(operation => !Everywhere.Contains(operation) && !Suits(operation, key)) is { } wrong)

@@ -15,7 +15,8 @@ internal sealed class ImportOperations(KeyAccess access, KeyChange changes, KeyF
     public async Task<JsonObject> BeginAsync(AwsCall call, CancellationToken cancel)
     {
         var key = Require(call);
-        var (algorithm, spec) = (call.Input.Text("WrappingAlgorithm"), call.Input.Text("WrappingKeySpec"));
+        var algorithm = call.Input.Text("WrappingAlgorithm");
+        var spec = call.Input.Text("WrappingKeySpec");
         if (!ImportToken.Takes(algorithm) || spec == "SM2")
         {
             throw KmsErrors.Unsupported($"Wrapping algorithm {algorithm} with wrapping key spec {spec} is not supported.");
@@ -127,10 +128,17 @@ internal sealed class ImportOperations(KeyAccess access, KeyChange changes, KeyF
 
         passed.Look();
         var now = time.GetUtcNow();
-        return !expires ? throw KmsErrors.Invalid("A validTo date must not be set if the ExpirationModel is KEY_MATERIAL_DOES_NOT_EXPIRE")
-            : seconds > now.ToUnixTimeSeconds() && seconds <= (now + MaxValidity).ToUnixTimeSeconds()
-                ? DateTimeOffset.FromUnixTimeMilliseconds((long)(seconds * 1000))
-            : throw KmsErrors.Invalid("ValidTo must be in the future, and within 365 days.");
+        if (!expires)
+        {
+            throw KmsErrors.Invalid("A validTo date must not be set if the ExpirationModel is KEY_MATERIAL_DOES_NOT_EXPIRE");
+        }
+
+        if (seconds > now.ToUnixTimeSeconds() && seconds <= (now + MaxValidity).ToUnixTimeSeconds())
+        {
+            return DateTimeOffset.FromUnixTimeMilliseconds((long)(seconds * 1000));
+        }
+
+        throw KmsErrors.Invalid("ValidTo must be in the future, and within 365 days.");
     }
 
     private KeyRecord Require(AwsCall call)

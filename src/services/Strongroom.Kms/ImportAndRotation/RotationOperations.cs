@@ -137,10 +137,26 @@ internal sealed class RotationOperations(KmsState state, KeyAccess access, KeyCh
     private KeyRecord Require(AwsCall call, bool imported)
     {
         var key = access.Require(call).Record;
-        return key.Spec != KeyKinds.Symmetric ? throw KmsErrors.Unsupported("")
-            : key.Origin != KeyRecord.FromKms && !(imported && key.Origin == KeyRecord.Imported) ? throw KmsErrors.Origin(key.Arn, key.Origin)
-            : key.Service is not null && call.Operation != "ListKeyRotations" ? throw KmsErrors.Managed(key.Arn)
-            : key is { IsMultiRegion: true, IsPrimary: false } && call.Operation != "ListKeyRotations" ? throw KmsErrors.NotPrimary(key.Arn)
-            : key;
+        if (key.Spec != KeyKinds.Symmetric)
+        {
+            throw KmsErrors.Unsupported("");
+        }
+
+        if (key.Origin != KeyRecord.FromKms && !(imported && key.Origin == KeyRecord.Imported))
+        {
+            throw KmsErrors.Origin(key.Arn, key.Origin);
+        }
+
+        if (key.Service is not null && call.Operation != "ListKeyRotations")
+        {
+            throw KmsErrors.Managed(key.Arn);
+        }
+
+        if (key is { IsMultiRegion: true, IsPrimary: false } && call.Operation != "ListKeyRotations")
+        {
+            throw KmsErrors.NotPrimary(key.Arn);
+        }
+
+        return key;
     }
 }

@@ -66,14 +66,34 @@ internal sealed class KeyCreation(RecordStore records, KmsState state, KeyStoreK
     public static AwsException Taken(string id) => new("AlreadyExistsException", $"The key id {id} is in use in this deployment.");
 
     // The HSMs know keys only by their id. So deleting a second key with the same id, in any account or region, would also end the first one.
-    public async Task<KeyRecord> WithIdAsync(KeyRecord key, string id, CancellationToken cancel) =>
-        !KmsKeyReference.IsId(id, key.IsMultiRegion)
-            ? throw KmsErrors.Invalid("NewKeyId must be a UUID in lower case, or mrk- and 32 hexadecimal digits for a multi-Region key.")
-        : key.Origin is not (KeyRecord.FromKms or KeyRecord.Imported) ? throw KmsErrors.Unsupported("A key in a custom key store can't have a chosen id.")
-        : state.AnyKey(id) is not null ? throw Taken(id)
+    public async Task<KeyRecord> WithIdAsync(KeyRecord key, string id, CancellationToken cancel)
+    {
+        if (!KmsKeyReference.IsId(id, key.IsMultiRegion))
+        {
+            throw KmsErrors.Invalid("NewKeyId must be a UUID in lower case, or mrk- and 32 hexadecimal digits for a multi-Region key.");
+        }
+
+        if (key.Origin is not (KeyRecord.FromKms or KeyRecord.Imported))
+        {
+            throw KmsErrors.Unsupported("A key in a custom key store can't have a chosen id.");
+        }
+
+        if (state.AnyKey(id) is not null)
+        {
+            throw Taken(id);
+        }
+
         // Migrations recognize a deleted copy by this message.
-        : await fleet.KnowsEndAsync(id, cancel) ? throw new AwsException("AlreadyExistsException", $"The key id {id} belonged to a deleted key.")
-        : key with { Id = id };
+        if (await fleet.KnowsEndAsync(id, cancel))
+        {
+            throw new AwsException("AlreadyExistsException", $"The key id {id} belonged to a deleted key.");
+        }
+
+        return key with
+        {
+            Id = id,
+        };
+    }
 
     private async Task<KeyRecord> MakeAsync(AwsCall call, KeyRecord key, bool isChosen, CancellationToken cancel)
     {

@@ -11,10 +11,10 @@ namespace Strongroom.Kms.Keys;
 /// </summary>
 internal sealed class KeyDetailsList(KmsState kmsState, KeyAccess access, LastUses uses)
 {
-    private const int DefaultLimit = 50,
-        Batch = 1000;
-    private const string AliasPrefix = "alias/",
-        IdPrefix = "key/";
+    private const int DefaultLimit = 50;
+    private const int Batch = 1000;
+    private const string AliasPrefix = "alias/";
+    private const string IdPrefix = "key/";
 
     public Task<JsonObject> ListAsync(AwsCall call, CancellationToken cancel)
     {
@@ -25,7 +25,8 @@ internal sealed class KeyDetailsList(KmsState kmsState, KeyAccess access, LastUs
             call.Rights.Require("kms:ListKeys", "*");
         }
 
-        var (column, limit) = (call.Input.OptionalText("SortBy"), call.Input.Number("Limit") ?? DefaultLimit);
+        var column = call.Input.OptionalText("SortBy");
+        var limit = call.Input.Number("Limit") ?? DefaultLimit;
         if (
             column is null
                 ? call.Input.ContainsKey("Offset") || call.Input.ContainsKey("Descending")
@@ -88,7 +89,9 @@ internal sealed class KeyDetailsList(KmsState kmsState, KeyAccess access, LastUs
 
     private IEnumerable<(string Marker, KnownKey Key)> InOrder(AwsCall call, string marker, bool seesAliases, CancellationToken cancel)
     {
-        var (state, region, account) = (kmsState, call.Region, call.Caller.AccountId);
+        var state = kmsState;
+        var region = call.Region;
+        var account = call.Caller.AccountId;
         var isAfterAliases = marker.StartsWith(IdPrefix, StringComparison.Ordinal);
         foreach (var name in seesAliases && !isAfterAliases ? After(state.AliasesOf(region, account), marker, cancel) : [])
         {

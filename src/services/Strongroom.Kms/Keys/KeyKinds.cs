@@ -6,11 +6,11 @@ namespace Strongroom.Kms.Keys;
 internal static class KeyKinds
 {
     public const string Symmetric = KmsKeySpec.Symmetric;
-    public const string EncryptDecrypt = KmsKeySpec.EncryptDecrypt,
-        SignVerify = KmsKeySpec.SignVerify,
-        GenerateVerifyMac = KmsKeySpec.GenerateVerifyMac,
-        KeyAgreement = KmsKeySpec.KeyAgreement,
-        EncapsulateDecapsulate = KmsKeySpec.EncapsulateDecapsulate;
+    public const string EncryptDecrypt = KmsKeySpec.EncryptDecrypt;
+    public const string SignVerify = KmsKeySpec.SignVerify;
+    public const string GenerateVerifyMac = KmsKeySpec.GenerateVerifyMac;
+    public const string KeyAgreement = KmsKeySpec.KeyAgreement;
+    public const string EncapsulateDecapsulate = KmsKeySpec.EncapsulateDecapsulate;
 
     /// <summary>Returns the algorithms of a key. Empty if there is no such kind of key.</summary>
     public static string[] AlgorithmsOf(string spec, string usage) => KmsKeySpec.Find(spec)?.AlgorithmsFor(usage) ?? [];

@@ -23,7 +23,8 @@ internal sealed class KeyReading(KmsState state, KeyAccess access, LastUses uses
     public Task<JsonObject> ListAsync(AwsCall call, CancellationToken cancel)
     {
         call.Rights.Require("kms:ListKeys", "*");
-        var (region, account) = (call.Region, call.Caller.AccountId);
+        var region = call.Region;
+        var account = call.Caller.AccountId;
 
         // There is no Resource Access Manager, so no other account shares keys through it.
         var wantsOwn = !call.Input.ContainsKey("ResourceOwners") || call.Input.Texts("ResourceOwners").Contains("SELF");

@@ -39,15 +39,30 @@ internal enum KeyNeed
 internal static class KeyStates
 {
     /// <param name="isAvailable">Whether the key store that has the key is connected.</param>
-    public static KeyState Of(KeyRecord key, bool isAvailable = true) =>
-        key.IsUnmade ? KeyState.Creating
-        : key.DeletionWait is not null
-            ? key is { IsPrimary: true, ReplicaRegions.Length: > 0 } ? KeyState.PendingReplicaDeletion
-                : KeyState.PendingDeletion
-        : key.Current is null || Array.Exists(key.Materials, material => material is { IsThere: false, IsPending: false }) ? KeyState.PendingImport
-        : !isAvailable ? KeyState.Unavailable
-        : key.IsDisabled ? KeyState.Disabled
-        : KeyState.Enabled;
+    public static KeyState Of(KeyRecord key, bool isAvailable = true)
+    {
+        if (key.IsUnmade)
+        {
+            return KeyState.Creating;
+        }
+
+        if (key.DeletionWait is not null)
+        {
+            return key is { IsPrimary: true, ReplicaRegions.Length: > 0 } ? KeyState.PendingReplicaDeletion : KeyState.PendingDeletion;
+        }
+
+        if (key.Current is null || Array.Exists(key.Materials, material => material is { IsThere: false, IsPending: false }))
+        {
+            return KeyState.PendingImport;
+        }
+
+        if (!isAvailable)
+        {
+            return KeyState.Unavailable;
+        }
+
+        return key.IsDisabled ? KeyState.Disabled : KeyState.Enabled;
+    }
 
     /// <exception cref="AwsException">The key does not have the required state.</exception>
     public static void Require(KeyRecord key, KeyNeed need, bool isAvailable = true)

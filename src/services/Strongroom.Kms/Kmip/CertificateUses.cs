@@ -5,8 +5,8 @@ namespace Strongroom.Kms.Kmip;
 /// <summary>Stores when each client's certificate was last used, so that operators see whether a renewal has reached the client.</summary>
 internal sealed class CertificateUses(RecordStore records)
 {
-    private static readonly TimeSpan Every = TimeSpan.FromHours(1),
-        MaxWait = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan Every = TimeSpan.FromHours(1);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(2);
 
     // By fingerprint. It keeps a store that can't be written from delaying every request.
     private readonly ConcurrentDictionary<string, DateTimeOffset> _attempts = new();

@@ -9,13 +9,14 @@ namespace Strongroom.Kms.Kmip;
 /// <summary>The operations of the KMS API that create, renew, revoke and list KMIP's clients.</summary>
 internal sealed class ClientManagement(RecordStore records, KeyAccess access, RightsApproval rights, TimeProvider time)
 {
-    private const int MaxClientsOfAccount = 10_000,
-        MaxCertificates = 4;
+    private const int MaxClientsOfAccount = 10_000;
+    private const int MaxCertificates = 4;
     public const string Turn = "kmip-clients";
 
     public async Task<JsonObject> CreateAsync(AwsCall call, CancellationToken cancel)
     {
-        var (account, name) = (call.Caller.AccountId, call.Input.Text("UserName"));
+        var account = call.Caller.AccountId;
+        var name = call.Input.Text("UserName");
         var found = call.Rights.FindUser(account, name);
         var scope = KmipScope.Of(call, call.Input.OptionalText("Scope") ?? found?.Name ?? name);
         KmipAccess.RequireOperator(call, scope);
@@ -96,15 +97,27 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
                             throw KmsErrors.NotFound($"The KMIP client {old.Name} was replaced during its renewal. Check its user and scope, and try again.");
                         }
 
-                        return !old.HasUser(call)
-                                ? throw KmsErrors.NotFound(
-                                    $"The user {old.UserName} was deleted. Create a client for another user, with the scope {old.Scope}."
-                                )
-                            : old.Certificate(certificate.Fingerprint) is not null ? old
-                            : old.Certificates.Length < MaxCertificates ? Add(set, old, certificate)
-                            : Array.Find(old.Certificates, one => one.NotAfter < time.GetUtcNow()) is { } expired
-                                ? Add(set, old with { Certificates = [.. old.Certificates.Except([expired])] }, certificate)
-                            : throw KmsErrors.Limit($"A KMIP client can have at most {MaxCertificates} certificates. Revoke an old one by its fingerprint.");
+                        if (!old.HasUser(call))
+                        {
+                            throw KmsErrors.NotFound($"The user {old.UserName} was deleted. Create a client for another user, with the scope {old.Scope}.");
+                        }
+
+                        if (old.Certificate(certificate.Fingerprint) is not null)
+                        {
+                            return old;
+                        }
+
+                        if (old.Certificates.Length < MaxCertificates)
+                        {
+                            return Add(set, old, certificate);
+                        }
+
+                        if (Array.Find(old.Certificates, one => one.NotAfter < time.GetUtcNow()) is { } expired)
+                        {
+                            return Add(set, old with { Certificates = [.. old.Certificates.Except([expired])] }, certificate);
+                        }
+
+                        throw KmsErrors.Limit($"A KMIP client can have at most {MaxCertificates} certificates. Revoke an old one by its fingerprint.");
                     },
                     cancel
                 ),
@@ -220,10 +233,17 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
             using var certificate = X509CertificateLoader.LoadCertificate(call.Input.Blob("Certificate")!);
             using var rsa = certificate.GetRSAPublicKey();
             using var ec = certificate.GetECDsaPublicKey();
-            return certificate.NotAfter < time.GetUtcNow() ? throw KmsErrors.Invalid("The certificate has expired.")
-                : rsa?.KeySize >= 2048 || ec?.KeySize >= 256
-                    ? new KmipCertificate(KmipPeer.FingerprintOf(certificate.RawData), certificate.NotAfter.ToUniversalTime())
-                : throw KmsErrors.Invalid("The certificate needs an RSA key of at least 2048 bits, or an EC key of at least 256 bits.");
+            if (certificate.NotAfter < time.GetUtcNow())
+            {
+                throw KmsErrors.Invalid("The certificate has expired.");
+            }
+
+            if (rsa?.KeySize >= 2048 || ec?.KeySize >= 256)
+            {
+                return new KmipCertificate(KmipPeer.FingerprintOf(certificate.RawData), certificate.NotAfter.ToUniversalTime());
+            }
+
+            throw KmsErrors.Invalid("The certificate needs an RSA key of at least 2048 bits, or an EC key of at least 256 bits.");
         }
         catch (Exception unreadable) when (unreadable is CryptographicException or PlatformNotSupportedException)
         {

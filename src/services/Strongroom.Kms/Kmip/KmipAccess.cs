@@ -9,11 +9,20 @@ namespace Strongroom.Kms.Kmip;
 internal static class KmipAccess
 {
     /// <summary>Returns why a certificate is refused, or else null.</summary>
-    public static string? Refuse(KmipClient? client, string fingerprint, DateTimeOffset now) =>
-        client?.Certificate(fingerprint) is not { } certificate
-            ? $"the certificate {fingerprint} was revoked or belongs to no client. Run: strongroom kmip list-clients"
-        : certificate.NotAfter < now ? $"the certificate of the client {client.Name} has expired. Run: strongroom kmip renew-client"
-        : null;
+    public static string? Refuse(KmipClient? client, string fingerprint, DateTimeOffset now)
+    {
+        if (client?.Certificate(fingerprint) is not { } certificate)
+        {
+            return $"the certificate {fingerprint} was revoked or belongs to no client. Run: strongroom kmip list-clients";
+        }
+
+        if (certificate.NotAfter < now)
+        {
+            return $"the certificate of the client {client.Name} has expired. Run: strongroom kmip renew-client";
+        }
+
+        return null;
+    }
 
     public static KmipCall Authorise(AwsCall call, KmipRequest request, KmipClient? client, KmipIndex index, MissingObjects missing, DateTimeOffset now)
     {
@@ -74,20 +83,39 @@ internal static class KmipAccess
         }
 
         call.Call.Rights.Require($"kmip:{operation}", call.Client.Place.ArnOf(id));
-        return found is null ? throw Refusals.Of(Reason.ItemNotFound, $"The scope {call.Client.Scope} has no object {id}.")
-            : found.Deletion is null || operation is Operation.GetAttributes or Operation.GetAttributeList or Operation.Revoke ? found
-            : throw Refusals.Of(
-                Reason.ObjectDestroyed,
-                $"The object was destroyed. An operator can undo this: strongroom kmip restore --id {found.Id} --scope {found.Scope.Name}"
-            );
+        if (found is null)
+        {
+            throw Refusals.Of(Reason.ItemNotFound, $"The scope {call.Client.Scope} has no object {id}.");
+        }
+
+        if (found.Deletion is null || operation is Operation.GetAttributes or Operation.GetAttributeList or Operation.Revoke)
+        {
+            return found;
+        }
+
+        throw Refusals.Of(
+            Reason.ObjectDestroyed,
+            $"The object was destroyed. An operator can undo this: strongroom kmip restore --id {found.Id} --scope {found.Scope.Name}"
+        );
     }
 
     /// <summary>Checks again in a transaction. Returns the newest version of the request's object.</summary>
-    public static KmipObject? Confirm(KmipCall call, ChangeSet set) =>
-        set.KmipClient(call.Client.Path) is not { } client
-        || client with { Certificates = call.Client.Certificates, Key = call.Client.Key } != call.Client
-        || client.Certificate(call.Request.Peer.Fingerprint) is null
-            ? throw Refusals.Of(Reason.AuthenticationNotSuccessful, "The client was revoked.")
-        : call.Target is { } target ? Require(call, call.Request.Operation, target.Identifier, set.KmipObject(target.Id))
-        : null;
+    public static KmipObject? Confirm(KmipCall call, ChangeSet set)
+    {
+        if (
+            set.KmipClient(call.Client.Path) is not { } client
+            || client with { Certificates = call.Client.Certificates, Key = call.Client.Key } != call.Client
+            || client.Certificate(call.Request.Peer.Fingerprint) is null
+        )
+        {
+            throw Refusals.Of(Reason.AuthenticationNotSuccessful, "The client was revoked.");
+        }
+
+        if (call.Target is { } target)
+        {
+            return Require(call, call.Request.Operation, target.Identifier, set.KmipObject(target.Id));
+        }
+
+        return null;
+    }
 }

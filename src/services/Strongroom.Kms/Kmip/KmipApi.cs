@@ -13,7 +13,8 @@ internal sealed class KmipApi(RecordStore records, KmipOperations operations, Mi
 
     public async Task<Ttlv> AnswerAsync(KmsApi kms, KmipRequest request, UserCalls users, CancellationToken cancel)
     {
-        var (index, peer) = (records.State.Kmip, request.Peer);
+        var index = records.State.Kmip;
+        var peer = request.Peer;
         var client = index.ClientWith(peer.Fingerprint);
         var call = users.Begin(
             client is null

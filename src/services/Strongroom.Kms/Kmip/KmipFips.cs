@@ -17,16 +17,26 @@ internal sealed class KmipFips(ClusterFips cluster)
             : Task.CompletedTask;
 
     // SP 800-38D, 8.2.2
-    public Task RequireUseAsync(KmipRequest request, AttributeSet attributes, Ttlv content, CancellationToken cancel) =>
-        !cluster.IsOtherMode && KmipCipher.HasSmallExponent(request, attributes, content)
-            ? RefuseAsync("In FIPS mode, the exponent of an RSA key must be at least 65537.", cancel)
-        : request.Operation == Operation.Encrypt
-        && request.Payload.All(KmipTag.IvCounterNonce) is not []
-        && (request.Payload.Find(KmipTag.CryptographicParameters, ItemType.Structure) ?? attributes[KmipTag.CryptographicParameters])?.Choice<BlockMode>(
-            KmipTag.BlockCipherMode
-        ) == BlockMode.Gcm
-            ? RefuseAsync("In FIPS mode, the server generates the IV of GCM. Leave out IvCounterNonce.", cancel)
-        : Task.CompletedTask;
+    public Task RequireUseAsync(KmipRequest request, AttributeSet attributes, Ttlv content, CancellationToken cancel)
+    {
+        if (!cluster.IsOtherMode && KmipCipher.HasSmallExponent(request, attributes, content))
+        {
+            return RefuseAsync("In FIPS mode, the exponent of an RSA key must be at least 65537.", cancel);
+        }
+
+        if (
+            request.Operation == Operation.Encrypt
+            && request.Payload.All(KmipTag.IvCounterNonce) is not []
+            && (request.Payload.Find(KmipTag.CryptographicParameters, ItemType.Structure) ?? attributes[KmipTag.CryptographicParameters])?.Choice<BlockMode>(
+                KmipTag.BlockCipherMode
+            ) == BlockMode.Gcm
+        )
+        {
+            return RefuseAsync("In FIPS mode, the server generates the IV of GCM. Leave out IvCounterNonce.", cancel);
+        }
+
+        return Task.CompletedTask;
+    }
 
     private async Task RefuseAsync(string why, CancellationToken cancel)
     {

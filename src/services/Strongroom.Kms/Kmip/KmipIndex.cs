@@ -6,8 +6,8 @@ namespace Strongroom.Kms.Kmip;
 /// <summary>KMIP's clients and objects in memory. Only the thread that applies commits changes this object. All threads read it.</summary>
 internal sealed class KmipIndex
 {
-    private const int Page = 256,
-        MaxTexts = 64;
+    private const int Page = 256;
+    private const int MaxTexts = 64;
 
     // PyKMIP gives these names to all objects that have none.
     private static readonly string[] CommonNames = ["Symmetric Key", "Public Key", "Private Key", "Secret Data", "Opaque Object"];
@@ -114,10 +114,20 @@ internal sealed class KmipIndex
     public KmipObject? At(string position) => Object(position[(position.LastIndexOf('/') + 1)..]);
 
     /// <summary>Names a client or object that needs a KMS key. Null if there is none.</summary>
-    public string? NeedOf(KeyName key) =>
-        Clients.FirstOrDefault(client => new KeyName(client.Region, client.Key) == key) is { } found ? $"the KMIP client {found.Name}"
-        : Objects.FirstOrDefault(one => new KeyName(one.Scope.Region, one.Key) == key) is { } kept ? $"the KMIP object {kept.Id} of the scope {kept.Scope.Name}"
-        : null;
+    public string? NeedOf(KeyName key)
+    {
+        if (Clients.FirstOrDefault(client => new KeyName(client.Region, client.Key) == key) is { } found)
+        {
+            return $"the KMIP client {found.Name}";
+        }
+
+        if (Objects.FirstOrDefault(one => new KeyName(one.Scope.Region, one.Key) == key) is { } kept)
+        {
+            return $"the KMIP object {kept.Id} of the scope {kept.Scope.Name}";
+        }
+
+        return null;
+    }
 
     /// <param name="client">Null removes the client.</param>
     public void Put(string path, KmipClient? client)
@@ -174,7 +184,8 @@ internal sealed class KmipIndex
 
     private void Count(KmipObject one, int change)
     {
-        var (counts, kind) = (CountsIn(one.Scope), (one.Key, one.Deletion is not null));
+        var counts = CountsIn(one.Scope);
+        var kind = (one.Key, one.Deletion is not null);
         _counts[one.Scope] = counts.GetValueOrDefault(kind) + change is > 0 and var count ? counts.SetItem(kind, count) : counts.Remove(kind);
     }
 

@@ -15,7 +15,8 @@ internal sealed class KmipOperations(KmipIndex index, ObjectEncryption encryptio
     /// <returns>The payload of the response.</returns>
     public async Task<Ttlv> RunAsync(KmipCall call, CancellationToken cancel)
     {
-        var (version, now) = (call.Request.Version, call.Now);
+        var version = call.Request.Version;
+        var now = call.Now;
         IEnumerable<Ttlv?> fields = call.Request.Operation switch
         {
             Operation.Query => ServerFacts.Query(call.Payload, version),
@@ -57,7 +58,8 @@ internal sealed class KmipOperations(KmipIndex index, ObjectEncryption encryptio
 
     private Ttlv[] Locate(KmipCall call, CancellationToken cancel)
     {
-        var (filter, scope) = (new LocateFilter(call.Payload), call.Client.Place);
+        var filter = new LocateFilter(call.Payload);
+        var scope = call.Client.Place;
         call.Call.Input["filter"] = filter.Summary;
         var named =
             filter.Id is { } id ? [.. new[] { index.Object(scope, id) }.OfType<KmipObject>()]
@@ -109,7 +111,8 @@ internal sealed class KmipOperations(KmipIndex index, ObjectEncryption encryptio
 
     private async Task<Ttlv?[]> UseAsync(KmipCall call, CancellationToken cancel)
     {
-        var (attributes, encrypts) = (call.ReadAttributes(), call.Request.Operation == Operation.Encrypt);
+        var attributes = call.ReadAttributes();
+        var encrypts = call.Request.Operation == Operation.Encrypt;
         attributes.RequireUse(encrypts ? Usage.Encrypt : Usage.Decrypt, call.Now);
         var content = await encryption.OpenAsync(call, call.Target!, cancel);
         await fips.RequireUseAsync(call.Request, attributes, content, cancel);

@@ -11,12 +11,13 @@ namespace Strongroom.Kms.Kmip;
 /// <summary>Create, Register, Import, Create Key Pair and Re-key.</summary>
 internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryption, ObjectWrites writes, MissingObjects missing, KmipFips fips)
 {
-    private const int MaxTemplates = 8,
-        MaxIdentifierLength = 256;
+    private const int MaxTemplates = 8;
+    private const int MaxIdentifierLength = 256;
 
     public async Task<Ttlv?[]> CreateAsync(KmipCall call, CancellationToken cancel)
     {
-        var (id, type) = (NewId(), call.Payload.Require(KmipTag.ObjectType, null).Choice<ObjectType>());
+        var id = NewId();
+        var type = call.Payload.Require(KmipTag.ObjectType, null).Choice<ObjectType>();
         var attributes = Merge(new(), type, await ReadAsync(call, [TemplateAttribute, Attributes], cancel));
         var isGenerated = call.Request.Operation == Operation.Create;
         var content = isGenerated ? await GenerateAsync(call, id, attributes, cancel) : ObjectContent.Read(ObjectContent.In(call.Payload, type), attributes);
@@ -28,7 +29,8 @@ internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryptio
 
     public async Task<Ttlv?[]> ImportAsync(KmipCall call, CancellationToken cancel)
     {
-        var (payload, identifier) = (call.Payload, call.Request.Id);
+        var payload = call.Payload;
+        var identifier = call.Request.Id;
         if (identifier.Length is 0 or > MaxIdentifierLength || identifier.Any(char.IsControl))
         {
             throw Refusals.Invalid($"An identifier has 1 to {MaxIdentifierLength} characters, and no control characters.");
@@ -62,7 +64,8 @@ internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryptio
 
     public async Task<Ttlv?[]> CreatePairAsync(KmipCall call, CancellationToken cancel)
     {
-        var (privateId, publicId) = (NewId(), NewId());
+        var privateId = NewId();
+        var publicId = NewId();
         var common = await ReadAsync(call, [CommonTemplateAttribute, CommonAttributes], cancel);
         var ofPrivate = Merge(new(), ObjectType.PrivateKey, [.. common, .. await ReadAsync(call, [PrivateKeyTemplateAttribute, PrivateKeyAttributes], cancel)]);
         var ofPublic = Merge(new(), ObjectType.PublicKey, [.. common, .. await ReadAsync(call, [PublicKeyTemplateAttribute, PublicKeyAttributes], cancel)]);
@@ -88,7 +91,8 @@ internal sealed class ObjectCreation(KmipIndex index, ObjectEncryption encryptio
 
     public async Task<Ttlv?[]> ReKeyAsync(KmipCall call, CancellationToken cancel)
     {
-        var (id, given) = (NewId(), await ReadAsync(call, [TemplateAttribute, Attributes], cancel));
+        var id = NewId();
+        var given = await ReadAsync(call, [TemplateAttribute, Attributes], cancel);
         var planned = Inherit(call.ReadAttributes());
         var made = await encryption.SealAsync(call, id, await GenerateAsync(call, id, planned, cancel), cancel);
         await writes.WriteAsync(

@@ -10,7 +10,9 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
     /// <summary>For clients that only fetch keys, such as Ceph's gateway.</summary>
     public async Task<JsonObject> CreateKeyAsync(AwsCall call, CancellationToken cancel)
     {
-        var (client, name, now) = (ClientManagement.Find(call, index.Client), call.Input.Text("Name"), time.GetUtcNow());
+        var client = ClientManagement.Find(call, index.Client);
+        var name = call.Input.Text("Name");
+        var now = time.GetUtcNow();
         if (!KmipIndex.IsUnique(name))
         {
             throw KmsErrors.Invalid($"{name} is one of PyKMIP's default names, which are not unique. Choose another one.");
@@ -58,7 +60,8 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
 
     public Task<JsonObject> ListAsync(AwsCall call, CancellationToken cancel)
     {
-        var (scope, onlyDestroyed) = (call.Input.OptionalText("Scope"), call.Input.Flag("OnlyDestroyed"));
+        var scope = call.Input.OptionalText("Scope");
+        var onlyDestroyed = call.Input.Flag("OnlyDestroyed");
         KmipAccess.RequireOperator(call, scope is null ? null : KmipScope.Of(call, scope));
         string[] Next(string after, int count) =>
             [
@@ -184,14 +187,22 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
     // Returns the request's object, if the caller has the operation's permission for its scope.
     private KmipObject Find(AwsCall call, Func<string, KmipObject?> byId)
     {
-        var (id, named) = (call.Input.Text("ObjectId"), call.Input.OptionalText("Scope"));
+        var id = call.Input.Text("ObjectId");
+        var named = call.Input.OptionalText("Scope");
         var found = byId((named is null ? null : index.Object(KmipScope.Of(call, named), id)?.Id) ?? id);
         var own = found is not null && found.Scope == KmipScope.Of(call, named ?? found.Scope.Name) ? found : null;
         KmipAccess.RequireOperator(call, own?.Scope);
-        return own is null ? throw KmsErrors.NotFound($"There is no KMIP object {id} in {(named is null ? call.Region : $"the scope {named}")}.")
-            : named is null && index.Scopes.Any(other => other != own.Scope && other == KmipScope.Of(call, other.Name) && index.Object(other, id) is not null)
-                ? throw KmsErrors.Invalid($"Several scopes have an object with the identifier {id}. Name the scope with --scope.")
-            : own;
+        if (own is null)
+        {
+            throw KmsErrors.NotFound($"There is no KMIP object {id} in {(named is null ? call.Region : $"the scope {named}")}.");
+        }
+
+        if (named is null && index.Scopes.Any(other => other != own.Scope && other == KmipScope.Of(call, other.Name) && index.Object(other, id) is not null))
+        {
+            throw KmsErrors.Invalid($"Several scopes have an object with the identifier {id}. Name the scope with --scope.");
+        }
+
+        return own;
     }
 
     private async Task<KmipObject> ChangeAsync(AwsCall call, Action<KmipObject, AttributeSet> change, CancellationToken cancel)

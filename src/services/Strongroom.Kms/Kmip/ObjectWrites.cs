@@ -87,7 +87,8 @@ internal sealed class ObjectWrites(RecordStore records, MissingObjects missing, 
     // Objects that are written together can share a name, like the halves of a pair.
     private void Check(ChangeSet set, KmipObject one, KmipObject[] written)
     {
-        var (index, old) = (set.State.Kmip, set.KmipObject(one.Id));
+        var index = set.State.Kmip;
+        var old = set.KmipObject(one.Id);
         if (one.Format > (old?.Format ?? RecordJson.Format))
         {
             records.RequireUpgradedServers();

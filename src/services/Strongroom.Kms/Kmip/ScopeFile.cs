@@ -58,7 +58,8 @@ internal sealed class ScopeFile(string folder, KmipIndex index)
             var text = string.Join('\n', lines);
             DurableFile.Replace(_path, Encoding.UTF8.GetBytes($"{HashOf(text)}\n{text}"), UnixFileMode.UserRead | UnixFileMode.UserWrite);
             _found.Clear();
-            (_writtenAdditions, _hasFailed) = (additions, false);
+            _writtenAdditions = additions;
+            _hasFailed = false;
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
         {

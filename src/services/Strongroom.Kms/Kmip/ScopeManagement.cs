@@ -16,9 +16,9 @@ internal sealed class ScopeManagement(
 )
 {
     // Five of the largest objects fit into a transaction.
-    private const int ObjectsOfCommit = 5,
-        ObjectsOfCall = 50,
-        ClientsOfCommit = 100;
+    private const int ObjectsOfCommit = 5;
+    private const int ObjectsOfCall = 50;
+    private const int ClientsOfCommit = 100;
 
     private KmipIndex Index => records.State.Kmip;
 
@@ -104,10 +104,20 @@ internal sealed class ScopeManagement(
             ? position
             : null;
 
-    private KeyRecord RequireKeys(AwsCall call, KmipScope scope) =>
-        Index.KeysOf(scope) is [] ? throw KmsErrors.NotFound($"There is no KMIP scope {scope.Name} in {call.Region}.")
-        : missing.CauseIn(scope) is { } cause ? throw new AwsException("KMSInvalidStateException", $"An object might stay under the old key: {cause}.")
-        : access.RequireForKmipScope(call, scope, call.Input.Text("KeyId")).Record;
+    private KeyRecord RequireKeys(AwsCall call, KmipScope scope)
+    {
+        if (Index.KeysOf(scope) is [])
+        {
+            throw KmsErrors.NotFound($"There is no KMIP scope {scope.Name} in {call.Region}.");
+        }
+
+        if (missing.CauseIn(scope) is { } cause)
+        {
+            throw new AwsException("KMSInvalidStateException", $"An object might stay under the old key: {cause}.");
+        }
+
+        return access.RequireForKmipScope(call, scope, call.Input.Text("KeyId")).Record;
+    }
 
     // No client may risk losing an operation that it has under an object's present key. An object without a key stands for the client's next one.
     private void RequireAccess(AwsCall call, KmipScope scope, KeyRecord key, string operation, IEnumerable<(string Id, string? Key)> objects)

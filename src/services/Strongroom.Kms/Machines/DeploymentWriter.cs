@@ -7,8 +7,8 @@ namespace Strongroom.Kms.Machines;
 internal sealed class DeploymentWriter(RecordStore store)
 {
     // The rest of a transaction is for both heads, the paths and the encryption.
-    private const int MaxWrites = StoreLimits.Operations - 6,
-        MaxBytes = StoreLimits.TransactionBytes - 100_000;
+    private const int MaxWrites = StoreLimits.Operations - 6;
+    private const int MaxBytes = StoreLimits.TransactionBytes - 100_000;
 
     /// <summary>Commits writes in their order, and completes the head. Writes that exceed a transaction take several commits.</summary>
     /// <param name="basis">The records from which the writes were computed.</param>
@@ -18,7 +18,8 @@ internal sealed class DeploymentWriter(RecordStore store)
     /// <exception cref="AwsException">The store can't be written. With the code of an unavailable key, nothing was written.</exception>
     public async Task<bool> WriteAsync(StoredDeployment basis, RecordWrite[] writes, DeploymentStage meanwhile, long copied, CancellationToken cancel)
     {
-        var (expected, portions) = (basis.Head, Portions(writes));
+        var expected = basis.Head;
+        var portions = Portions(writes);
         foreach (var portion in portions)
         {
             var isLast = portion == portions[^1];

@@ -23,9 +23,9 @@ internal sealed class RecordSync(
 )
 #pragma warning restore CA1001
 {
-    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250),
-        MachinesEvery = TimeSpan.FromSeconds(1),
-        PrepareEvery = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan MachinesEvery = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PrepareEvery = TimeSpan.FromSeconds(2);
 
     // A server with shared records needs an HSM to write them. Without this limit, one waiting write would hold up all calls.
     private static readonly TimeSpan MaxWrite = TimeSpan.FromSeconds(10);
@@ -177,7 +177,8 @@ internal sealed class RecordSync(
         while (!IsSynced)
         {
             cancel.ThrowIfCancellationRequested();
-            var (stored, home) = (store.State.Deployment, _home);
+            var stored = store.State.Deployment;
+            var home = _home;
             if (await TakeStepAsync(stored, home, cancel) is { } local)
             {
                 return _synced = new Synced(stored, local, home);
@@ -277,7 +278,8 @@ internal sealed class RecordSync(
 
     private async Task ImportAsync(StoredDeployment stored, LocalRecords local, CancellationToken cancel)
     {
-        var (id, now) = (records.Machine, time.GetUtcNow());
+        var id = records.Machine;
+        var now = time.GetUtcNow();
         var joined = RecordImport.Join(stored.Records, local, id, machine?.IsUnused(local.WithQueue()) == true, now);
         var writes = stored.Records.WritesTo(joined.Without(Receipt.AwaitedImports, awaited => awaited.Id == machine?.Server));
         if (RightsGain.NeedsApproval(stored.Records) && RightsGain.Describe(stored.Records, writes) is { } act)
@@ -293,10 +295,8 @@ internal sealed class RecordSync(
 
     private async Task<bool> ApplyAsync(StoredDeployment stored, QueuedChange change, CancellationToken cancel)
     {
-        var (fits, paths) = (
-            change.Fits(stored.Records) && !await LacksApprovalAsync(stored, change, cancel),
-            string.Join(", ", change.Writes.Select(write => write.Path))
-        );
+        var fits = change.Fits(stored.Records) && !await LacksApprovalAsync(stored, change, cancel);
+        var paths = string.Join(", ", change.Writes.Select(write => write.Path));
         var receipt = Receipt.Write(Receipt.QueuedChanges, change.Id, time.GetUtcNow());
         var act = fits ? RightsGain.Describe(stored.Records, change.Writes) : null;
         if (!await LoggedAsync(act, () => _writer.WriteAsync(stored, [.. fits ? change.Writes : [], receipt], DeploymentStage.Complete, 0, cancel)))

@@ -51,7 +51,9 @@ public static class MaintenanceSocket
 
     private static MaintenanceReport Answer(KmsServer kms, string folder, MaintenanceRequest request)
     {
-        var (older, damaged, check) = (new OlderRecords(folder), new DamagedRecords(folder), new KeyCheck(folder));
+        var older = new OlderRecords(folder);
+        var damaged = new DamagedRecords(folder);
+        var check = new KeyCheck(folder);
         var setAside = new SetAsideRecords(folder, kms.Records);
         var fork = new ForkFiles(Path.Combine(folder, "records"));
         try
@@ -91,7 +93,8 @@ public static class MaintenanceSocket
             }
 
             // The KMS writes a result before it deletes its request, so the request is read first.
-            var (found, isChecking) = (damaged.Found, older.IsUndecided || check.IsAsked);
+            var found = damaged.Found;
+            var isChecking = older.IsUndecided || check.IsAsked;
             return new(older.Found?.Encode(), found, setAside.Read(), isChecking, [.. check.Unusable], kms.Rotation)
             {
                 NewKeys = request.CountKeysAfter is { } sequence ? kms.CountKeysAfter(sequence) : 0,

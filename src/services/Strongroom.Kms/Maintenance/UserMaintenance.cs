@@ -53,7 +53,8 @@ internal sealed class UserMaintenance(RecordStore records, KeyAccess access)
     {
         var state = records.State;
         var ofClients = clients.SelectMany(client => state.Kmip.KeysOf(client.Place).Append(client.Key)).ToHashSet();
-        var (usable, hidden) = (new List<UsableKey>(), 0);
+        var usable = new List<UsableKey>();
+        var hidden = 0;
         foreach (var region in state.Keys.GroupBy(key => key.Record.Region))
         {
             var call = users.Begin(caller, "", [], new CallOrigin("", IsSecure: true, region.Key));

@@ -6,10 +6,10 @@ namespace Strongroom.Kms.Records;
 /// <remarks>An HSM reads some of the fields to verify a backup: see its KmsKeyRecord.</remarks>
 internal sealed record KeyRecord
 {
-    public const string FromKms = "AWS_KMS",
-        Imported = "EXTERNAL",
-        InCluster = "AWS_CLOUDHSM",
-        BehindProxy = "EXTERNAL_KEY_STORE";
+    public const string FromKms = "AWS_KMS";
+    public const string Imported = "EXTERNAL";
+    public const string InCluster = "AWS_CLOUDHSM";
+    public const string BehindProxy = "EXTERNAL_KEY_STORE";
 
     public int Format { get; init; } = RecordJson.Format;
 

@@ -7,10 +7,10 @@ namespace Strongroom.Kms.Records;
 /// <param name="Name">The name that the customer gave the store.</param>
 internal sealed record KeyStoreRecord(string Account, string Region, string Id, string Name, DateTimeOffset Created)
 {
-    public const string Disconnected = "DISCONNECTED",
-        Connecting = "CONNECTING",
-        Connected = "CONNECTED",
-        Failed = "FAILED";
+    public const string Disconnected = "DISCONNECTED";
+    public const string Connecting = "CONNECTING";
+    public const string Connected = "CONNECTED";
+    public const string Failed = "FAILED";
 
     public int Format { get; init; } = RecordJson.Format;
 

@@ -262,7 +262,8 @@ internal sealed class RecordOpening(
     // Without a usable anchor, the records need an acceptance, like a restored cluster. The old file stays until then.
     private Anchor OpenAnchor(Acceptance? accepted)
     {
-        var (path, draft) = (AnchorIn(folder), AnchorIn(folder) + ".new");
+        var path = AnchorIn(folder);
+        var draft = AnchorIn(folder) + ".new";
         File.Delete(draft);
         try
         {

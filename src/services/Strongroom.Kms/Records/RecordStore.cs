@@ -28,8 +28,14 @@ internal sealed class RecordStore : IAsyncDisposable
     // There are enough turns that changes of different subjects seldom wait for each other.
     private readonly SemaphoreSlim[] _turns = [.. Enumerable.Range(0, 64).Select(_ => new SemaphoreSlim(1, 1))];
 
-    private RecordStore(ClusterKeys keys, SealedStore store, KmsState state, bool isShared) =>
-        (_keys, _store, _freshness, State, IsShared) = (keys, store, new(store, BootClock.System), state, isShared);
+    private RecordStore(ClusterKeys keys, SealedStore store, KmsState state, bool isShared)
+    {
+        _keys = keys;
+        _store = store;
+        _freshness = new(store, BootClock.System);
+        State = state;
+        IsShared = isShared;
+    }
 
     public KmsState State { get; }
 

@@ -50,7 +50,8 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, Ob
             );
         }
 
-        var (objects, mayLoseNames) = (records.OfType<KmipObject>().ToArray(), call.Input.Flag("WithoutTakenNames"));
+        var objects = records.OfType<KmipObject>().ToArray();
+        var mayLoseNames = call.Input.Flag("WithoutTakenNames");
         var warnings = await kmsStore.ChangeInTurnAsync(
             objects.FirstOrDefault()?.Scope.Arn ?? "",
             set =>
@@ -118,7 +119,8 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, Ob
     // Returns a warning, or null. An object that has already returned stays as it is, so an interrupted repair can be repeated.
     private static string? Put(ChangeSet set, KmipObject one, List<object> records, bool mayLoseNames)
     {
-        var (present, key) = (set.KmipObject(one.Id) ?? set.State.Kmip.Object(one.Scope, one.Identifier), new KeyName(one.Scope.Region, one.Key));
+        var present = set.KmipObject(one.Id) ?? set.State.Kmip.Object(one.Scope, one.Identifier);
+        var key = new KeyName(one.Scope.Region, one.Key);
         string[] lost = [];
         if (present is null)
         {
@@ -136,12 +138,27 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, Ob
             throw new AwsException("AlreadyExistsException", $"Another object has the identifier of {one.Id} now.");
         }
 
-        return (present ?? one).Deletion is not null ? $"{one.Id} is destroyed. To undo that, run: strongroom kmip restore --id {one.Id}"
-            : lost is not [] ? $"{one.Id} has lost these names, because other objects have them now: {string.Join(", ", lost)}"
-            : present is not null ? $"{one.Id} was not missing, and is unchanged."
-            : set.State.Kmip.KeysOf(one.Scope).Any(other => other != one.Key)
-                ? $"{one.Id} needs the scope's earlier KMS key {one.Key}. Enable that key, and repeat: strongroom kmip move-scope"
-            : null;
+        if ((present ?? one).Deletion is not null)
+        {
+            return $"{one.Id} is destroyed. To undo that, run: strongroom kmip restore --id {one.Id}";
+        }
+
+        if (lost is not [])
+        {
+            return $"{one.Id} has lost these names, because other objects have them now: {string.Join(", ", lost)}";
+        }
+
+        if (present is not null)
+        {
+            return $"{one.Id} was not missing, and is unchanged.";
+        }
+
+        if (set.State.Kmip.KeysOf(one.Scope).Any(other => other != one.Key))
+        {
+            return $"{one.Id} needs the scope's earlier KMS key {one.Key}. Enable that key, and repeat: strongroom kmip move-scope";
+        }
+
+        return null;
     }
 
     private static void Put(ChangeSet set, (string Path, byte[] Sealed)[] given, List<object> records)

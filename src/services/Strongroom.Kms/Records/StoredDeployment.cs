@@ -10,13 +10,23 @@ internal sealed record StoredDeployment(DeploymentHead? Head, RecordSet Records,
     public static StoredDeployment Empty { get; } = new(null, RecordSet.Empty, null);
 
     /// <summary>Returns this object itself if the change is of another kind of record.</summary>
-    public StoredDeployment With(string path, object? record) =>
-        path == DeploymentHead.Path ? this with { Head = (DeploymentHead?)record }
-        : path == IdentitiesRecord.Path ? this with { Identities = (IdentitiesRecord?)record }
-        : path.StartsWith(DeploymentHead.Prefix, StringComparison.Ordinal)
-            ? this with
-            {
-                Records = Records.Apply([new(path[DeploymentHead.Prefix.Length..], (byte[]?)record)]),
-            }
-        : this;
+    public StoredDeployment With(string path, object? record)
+    {
+        if (path == DeploymentHead.Path)
+        {
+            return this with { Head = (DeploymentHead?)record };
+        }
+
+        if (path == IdentitiesRecord.Path)
+        {
+            return this with { Identities = (IdentitiesRecord?)record };
+        }
+
+        if (path.StartsWith(DeploymentHead.Prefix, StringComparison.Ordinal))
+        {
+            return this with { Records = Records.Apply([new(path[DeploymentHead.Prefix.Length..], (byte[]?)record)]) };
+        }
+
+        return this;
+    }
 }

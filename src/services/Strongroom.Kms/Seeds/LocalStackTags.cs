@@ -7,16 +7,29 @@ namespace Strongroom.Kms.Seeds;
 /// <summary>The tags with which LocalStack's users choose the id and the material of a new key. Only the development mode reads them.</summary>
 internal static class LocalStackTags
 {
-    public const string Id = "_custom_id_",
-        Material = "_custom_key_material_";
+    public const string Id = "_custom_id_";
+    public const string Material = "_custom_key_material_";
 
     /// <summary>Returns the chosen id, or null.</summary>
-    public static string? IdOf(KeyRecord key) =>
-        ValueOf(key, Id)?.Trim() is not { } name ? null
-        : !KmsKeyReference.IsName(name) ? throw KmsErrors.Tag($"The tag {Id} {KmsKeyReference.NameRule}.")
-        : KmsKeyReference.IsId(name, isMultiRegion: true) != key.IsMultiRegion
-            ? throw KmsErrors.Tag($"The tag {Id} must be mrk- and 32 hexadecimal digits for a multi-Region key, and only for such a key.")
-        : KmsKeyReference.IdOfName(name);
+    public static string? IdOf(KeyRecord key)
+    {
+        if (ValueOf(key, Id)?.Trim() is not { } name)
+        {
+            return null;
+        }
+
+        if (!KmsKeyReference.IsName(name))
+        {
+            throw KmsErrors.Tag($"The tag {Id} {KmsKeyReference.NameRule}.");
+        }
+
+        if (KmsKeyReference.IsId(name, isMultiRegion: true) != key.IsMultiRegion)
+        {
+            throw KmsErrors.Tag($"The tag {Id} must be mrk- and 32 hexadecimal digits for a multi-Region key, and only for such a key.");
+        }
+
+        return KmsKeyReference.IdOfName(name);
+    }
 
     /// <summary>Returns the chosen material, or null.</summary>
     public static byte[]? MaterialOf(KeyRecord key)

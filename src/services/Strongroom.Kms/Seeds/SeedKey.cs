@@ -116,27 +116,75 @@ public sealed partial record SeedKey(
     internal IEnumerable<byte[]> Read() =>
         HasMaterial ? (OlderMaterials ?? []).Append(Material).Select(material => SeedMaterial.Read(KmsKeySpec.Find(Spec)!, material, PrivateKey)) : [];
 
-    internal string? FindFault() =>
-        !KmsKeyReference.IsName(Id) ? $"\"id\" {KmsKeyReference.NameRule}"
-        : Account is not null && !IdentityChanges.IsAccount(Account) ? "\"account\" must have 12 digits, in quotation marks"
-        : Region is not null && !RegionName.IsValid(Region) ? $"\"region\" must be a name like those of AWS, e.g. eu-west-1, not '{Region}'"
-        : ReplicaRegions is [_, ..] && !KmsKeyReference.IsId(Id, isMultiRegion: true)
-            ? "only a key whose id is mrk- and 32 hexadecimal digits can have replicas"
-        : ReplicaRegions?.Any(region => !RegionName.IsValid(region ?? "")) == true ? "\"replica_regions\" must be names like eu-west-1"
-        : (1L + (ReplicaRegions?.Length ?? 0)) * (1 + (Aliases?.Length ?? 0)) > MaxRecords
-            ? $"it has more than {MaxRecords} replicas and aliases in all regions together"
-        : KmsKeySpec.Find(Spec ?? "") is not { } spec
-            ? $"there is no key with the spec {Spec}. Known specs: {string.Join(", ", KmsKeySpec.All.Select(one => one.Name))}"
-        : Usage is not null && !spec.Usages.Contains(Usage) ? $"the usage of a key of spec {Spec} must be {string.Join(" or ", spec.Usages)}"
-        : Origin is not (null or KeyRecord.FromKms or KeyRecord.Imported) ? "the origin must be AWS_KMS or EXTERNAL"
-        : Description?.Length > MaxDescription ? $"the description has more than {MaxDescription} characters"
-        : OlderMaterials is [_, ..] && (Spec != KmsKeySpec.Symmetric || Material is null || OlderMaterials.Length > MaxOlderMaterials)
-            ? $"only a symmetric key with \"material\" can have older materials, and at most {MaxOlderMaterials}"
-        : RotationDays is not null && (RotationDays is < 90 or > 2560 || Spec != KmsKeySpec.Symmetric || OriginOrDefault() != KeyRecord.FromKms)
-            ? "only a symmetric key with the origin AWS_KMS can rotate, every 90 to 2560 days"
-        : Aliases?.Select(alias => alias ?? "").FirstOrDefault(alias => !AliasName().IsMatch(alias)) is { } wrong
-            ? $"'{wrong}' must begin with alias/, but not with alias/aws/, and have at most 256 characters without spaces"
-        : null;
+    internal string? FindFault()
+    {
+        if (!KmsKeyReference.IsName(Id))
+        {
+            return $"\"id\" {KmsKeyReference.NameRule}";
+        }
+
+        if (Account is not null && !IdentityChanges.IsAccount(Account))
+        {
+            return "\"account\" must have 12 digits, in quotation marks";
+        }
+
+        if (Region is not null && !RegionName.IsValid(Region))
+        {
+            return $"\"region\" must be a name like those of AWS, e.g. eu-west-1, not '{Region}'";
+        }
+
+        if (ReplicaRegions is [_, ..] && !KmsKeyReference.IsId(Id, isMultiRegion: true))
+        {
+            return "only a key whose id is mrk- and 32 hexadecimal digits can have replicas";
+        }
+
+        if (ReplicaRegions?.Any(region => !RegionName.IsValid(region ?? "")) == true)
+        {
+            return "\"replica_regions\" must be names like eu-west-1";
+        }
+
+        if ((1L + (ReplicaRegions?.Length ?? 0)) * (1 + (Aliases?.Length ?? 0)) > MaxRecords)
+        {
+            return $"it has more than {MaxRecords} replicas and aliases in all regions together";
+        }
+
+        if (KmsKeySpec.Find(Spec ?? "") is not { } spec)
+        {
+            return $"there is no key with the spec {Spec}. Known specs: {string.Join(", ", KmsKeySpec.All.Select(one => one.Name))}";
+        }
+
+        if (Usage is not null && !spec.Usages.Contains(Usage))
+        {
+            return $"the usage of a key of spec {Spec} must be {string.Join(" or ", spec.Usages)}";
+        }
+
+        if (Origin is not (null or KeyRecord.FromKms or KeyRecord.Imported))
+        {
+            return "the origin must be AWS_KMS or EXTERNAL";
+        }
+
+        if (Description?.Length > MaxDescription)
+        {
+            return $"the description has more than {MaxDescription} characters";
+        }
+
+        if (OlderMaterials is [_, ..] && (Spec != KmsKeySpec.Symmetric || Material is null || OlderMaterials.Length > MaxOlderMaterials))
+        {
+            return $"only a symmetric key with \"material\" can have older materials, and at most {MaxOlderMaterials}";
+        }
+
+        if (RotationDays is not null && (RotationDays is < 90 or > 2560 || Spec != KmsKeySpec.Symmetric || OriginOrDefault() != KeyRecord.FromKms))
+        {
+            return "only a symmetric key with the origin AWS_KMS can rotate, every 90 to 2560 days";
+        }
+
+        if (Aliases?.Select(alias => alias ?? "").FirstOrDefault(alias => !AliasName().IsMatch(alias)) is { } wrong)
+        {
+            return $"'{wrong}' must begin with alias/, but not with alias/aws/, and have at most 256 characters without spaces";
+        }
+
+        return null;
+    }
 
     private string OriginOrDefault() => Origin ?? (HasMaterial ? KeyRecord.Imported : KeyRecord.FromKms);
 

@@ -49,10 +49,20 @@ public static class SeedMaterial
     }
 
     /// <exception cref="FormatException">The material is not a secret key of this length in bytes.</exception>
-    public static byte[] ReadSecret(int length, string? material, string? privateKey) =>
-        privateKey is not null ? throw new FormatException("a secret key takes \"material\", not \"private_key\"; check \"spec\"")
-        : material?.Length == 2 * length && material.All(char.IsAsciiHexDigit) ? Convert.FromHexString(material)
-        : throw new FormatException($"its material must be {2 * length} hexadecimal digits");
+    public static byte[] ReadSecret(int length, string? material, string? privateKey)
+    {
+        if (privateKey is not null)
+        {
+            throw new FormatException("a secret key takes \"material\", not \"private_key\"; check \"spec\"");
+        }
+
+        if (material?.Length == 2 * length && material.All(char.IsAsciiHexDigit))
+        {
+            return Convert.FromHexString(material);
+        }
+
+        throw new FormatException($"its material must be {2 * length} hexadecimal digits");
+    }
 
     private static bool Fits(KmsKeySpec spec, FileKey key)
     {

@@ -9,10 +9,22 @@ internal static class TagRules
     public static Tag[] Read(JsonObject input)
     {
         Tag[] tags = [.. (input["Tags"]?.AsArray() ?? []).Select(tag => new Tag(tag!.AsObject().Text("TagKey"), tag.AsObject().Text("TagValue")))];
-        return tags.Any(tag => tag.Key.StartsWith("aws:", StringComparison.OrdinalIgnoreCase)) ? throw KmsErrors.Tag("Tags beginning with aws: are reserved")
-            : tags.DistinctBy(tag => tag.Key).Count() < tags.Length ? throw KmsErrors.Tag("Duplicate tag keys")
-            : Count(tags) > MaxTags ? throw KmsErrors.Tag("Too many tags")
-            : tags;
+        if (tags.Any(tag => tag.Key.StartsWith("aws:", StringComparison.OrdinalIgnoreCase)))
+        {
+            throw KmsErrors.Tag("Tags beginning with aws: are reserved");
+        }
+
+        if (tags.DistinctBy(tag => tag.Key).Count() < tags.Length)
+        {
+            throw KmsErrors.Tag("Duplicate tag keys");
+        }
+
+        if (Count(tags) > MaxTags)
+        {
+            throw KmsErrors.Tag("Too many tags");
+        }
+
+        return tags;
     }
 
     /// <summary>Adds new tags to a key's tags. A new tag replaces an old tag with the same name.</summary>

@@ -44,7 +44,8 @@ internal sealed class ApplicationOperations(Layout layout, ControlPlaneClient co
             call.Rights.Require("kms:ListKeys", "*");
         }
 
-        var (name, (cluster, all)) = (call.Input.Text("Name"), await FindAllAsync(cancel));
+        var name = call.Input.Text("Name");
+        var (cluster, all) = await FindAllAsync(cancel);
         var application = ApplicationList.Find(all, name) ?? throw new AwsException("NotFoundException", $"There is no application {name}.");
         var answer = Write(application);
         answer["Cluster"] = cluster;

@@ -95,7 +95,8 @@ internal sealed class ConsoleCalls(
     {
         var iam = new IamOperations(identities, time);
         var applications = new ApplicationOperations(layout, control, identities);
-        var (addresses, passwords) = (new LoginAddresses(layout, time), new PasswordLogins(layout, time));
+        var addresses = new LoginAddresses(layout, time);
+        var passwords = new PasswordLogins(layout, time);
         return
         [
             iam.CreateApi()

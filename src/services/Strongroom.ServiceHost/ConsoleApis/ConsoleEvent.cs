@@ -10,9 +10,9 @@ namespace Strongroom.ServiceHost.ConsoleApis;
 internal sealed class ConsoleEvent(DelegatedCall call, Caller? caller)
 {
     // In characters. An accepted policy is logged whole. A person needs no permission to cause a refusal, so its parameters get much less.
-    private const int MaxAccepted = ConsoleApi.MaxText,
-        MaxMessage = 1024,
-        MaxText = 256;
+    private const int MaxAccepted = ConsoleApi.MaxText;
+    private const int MaxMessage = 1024;
+    private const int MaxText = 256;
 
     public JsonObject Json { get; } =
         new()
@@ -42,17 +42,20 @@ internal sealed class ConsoleEvent(DelegatedCall call, Caller? caller)
     public void Add(ActOutcome? outcome)
     {
         outcome ??= new ActOutcome(call.Operation, [], ActOutcome.Unknown, "The console did not report the outcome.");
-        (Json["eventName"], Json["requestParameters"]) = (outcome.Operation, ParametersOf(call.Input.Concat(outcome.Details), MaxText));
+        Json["eventName"] = outcome.Operation;
+        Json["requestParameters"] = ParametersOf(call.Input.Concat(outcome.Details), MaxText);
         if (outcome.Code is not null)
         {
-            (Json["errorCode"], Json["errorMessage"]) = (outcome.Code, Cut(outcome.Message, MaxText));
+            Json["errorCode"] = outcome.Code;
+            Json["errorMessage"] = Cut(outcome.Message, MaxText);
         }
     }
 
     public void Finish(DelegatedAnswer answer, DateTimeOffset now)
     {
         Json["eventTime"] = now.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
-        (Json["requestID"], Json["eventID"]) = (answer.Request, answer.Request);
+        Json["requestID"] = answer.Request;
+        Json["eventID"] = answer.Request;
         if (answer.Output?["Credentials"] is { } issued)
         {
             // As in STS's events. The id also appears in the events of all calls with these credentials.
@@ -62,7 +65,8 @@ internal sealed class ConsoleEvent(DelegatedCall call, Caller? caller)
 
         if (answer.Output is null)
         {
-            (Json["errorCode"], Json["errorMessage"]) = (answer.Code, Cut(answer.Message, MaxMessage));
+            Json["errorCode"] = answer.Code;
+            Json["errorMessage"] = Cut(answer.Message, MaxMessage);
             Json["requestParameters"] = ParametersOf(call.Input, MaxText);
         }
     }

@@ -66,10 +66,15 @@ internal sealed class LoadHistory(ControlPlaneClient control, CallCounters calls
     }
 
     // An HSM counts from its start. If it is not known what it had counted before this minute, its count is used only if it started in this minute.
-    private static double Added(Sample before, string hsm, (ulong Count, ulong Uptime) now) =>
-        before.Hsms.TryGetValue(hsm, out var earlier) && earlier.Count <= now.Count ? now.Count - earlier.Count
-        : now.Uptime <= 2 * 60 ? now.Count
-        : 0;
+    private static double Added(Sample before, string hsm, (ulong Count, ulong Uptime) now)
+    {
+        if (before.Hsms.TryGetValue(hsm, out var earlier) && earlier.Count <= now.Count)
+        {
+            return now.Count - earlier.Count;
+        }
+
+        return now.Uptime <= 2 * 60 ? now.Count : 0;
+    }
 
     private Sample Take(HsmLoad[] hsms)
     {

@@ -14,9 +14,9 @@ namespace Strongroom.ServiceHost.Control;
 internal sealed class ClusterApi(Layout layout, ILogger log, TimeProvider time) : IDisposable
 {
     // The endpoint's first account changes when the KMS joins other servers.
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2),
-        RetryAfter = TimeSpan.FromSeconds(5),
-        OpensWithin = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan OpensWithin = TimeSpan.FromMinutes(1);
     private readonly EndpointFiles _files = new(layout);
 
     // Released when the deployment's files may have changed.

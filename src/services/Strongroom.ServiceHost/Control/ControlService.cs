@@ -124,7 +124,8 @@ internal sealed class ControlService(Layout layout, ControlAnswers answers, ILog
 
     private void AddAnswers(MachineServer machines, KmsGate? gate)
     {
-        var (console, endpoint) = (new ConsoleFiles(layout), new EndpointFiles(layout));
+        var console = new ConsoleFiles(layout);
+        var endpoint = new EndpointFiles(layout);
         var activity = new ActivityOperations(layout, console, time);
         new ClusterAnswers(layout, time, gate).AddTo(answers);
         _trail.AddTo(answers);

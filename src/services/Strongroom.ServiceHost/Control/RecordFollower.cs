@@ -13,8 +13,8 @@ namespace Strongroom.ServiceHost.Control;
 /// <summary>Updates the files of this machine that depend on the deployment's records, and records this server's version.</summary>
 internal sealed class RecordFollower(Layout layout, TimeProvider time, ILogger log)
 {
-    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500),
-        RetryAfter = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan RetryAfter = TimeSpan.FromSeconds(5);
 
     private readonly DeploymentRecords _records = new EndpointFiles(layout).Records;
     private readonly EarlierReleases _earlier = new(layout);

@@ -21,7 +21,8 @@ internal sealed class ControlPaths(DevelopmentRun run, Func<Task> reset)
 
     public async Task AnswerAsync(HttpContext http)
     {
-        var (request, cancel) = (http.Request, http.RequestAborted);
+        var request = http.Request;
+        var cancel = http.RequestAborted;
         try
         {
             // Any web page can send a form to localhost.
@@ -76,7 +77,9 @@ internal sealed class ControlPaths(DevelopmentRun run, Func<Task> reset)
     private static Task WriteAsync(HttpContext http, JsonObject answer, int status = StatusCodes.Status200OK, bool isSpaced = false)
     {
         var body = isSpaced ? Encoding.UTF8.GetBytes(Spaced(answer)) : JsonText.Bytes(answer);
-        (http.Response.StatusCode, http.Response.ContentType, http.Response.ContentLength) = (status, "application/json", body.Length);
+        http.Response.StatusCode = status;
+        http.Response.ContentType = "application/json";
+        http.Response.ContentLength = body.Length;
         return http.Response.Body.WriteAsync(body, http.RequestAborted).AsTask();
     }
 
@@ -141,7 +144,8 @@ internal sealed class ControlPaths(DevelopmentRun run, Func<Task> reset)
             throw new RefusalException("Unknown access keys use the user admin, so it keeps its policy. Choose another name.");
         }
 
-        var (account, now) = (run.Values.Account, TimeProvider.System.GetUtcNow());
+        var account = run.Values.Account;
+        var now = TimeProvider.System.GetUtcNow();
         var policy = Encoding.UTF8.GetString(await RequestBody.ReadAsync(http.Request) ?? throw new RefusalException("The policy is too long."));
         var identities = new EndpointFiles(run.Layout).Identities;
         var user = identities

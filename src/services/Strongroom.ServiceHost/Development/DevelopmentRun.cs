@@ -27,8 +27,8 @@ internal sealed class DevelopmentRun : IAsyncDisposable
     private static readonly TimeSpan MaxSkipped = TimeSpan.FromDays(365_000);
 
     private readonly ILoggerFactory _loggers;
-    private readonly CancellationTokenSource _stopServers = new(),
-        _stopHsms = new();
+    private readonly CancellationTokenSource _stopServers = new();
+    private readonly CancellationTokenSource _stopHsms = new();
     private readonly ControlAnswers _answers = new();
     private Task _servers = Task.CompletedTask;
     private volatile ApiHandler? _handler;
@@ -42,7 +42,9 @@ internal sealed class DevelopmentRun : IAsyncDisposable
 
     public DevelopmentRun(Layout layout, ILoggerFactory loggers)
     {
-        (Layout, _loggers, Values) = (layout, loggers, DevelopmentRecord.Read(layout));
+        Layout = layout;
+        _loggers = loggers;
+        Values = DevelopmentRecord.Read(layout);
         Clock = new MovableClock { Ahead = Values.ClockAhead, Skipped = Values.ClockAhead + Values.ClockUndone };
         Kms = new KmsServer(ConfigureKmsAsync, loggers.CreateLogger("kms"), Clock) { Records = new EndpointFiles(layout).Records };
         Supervising = new Supervisor(layout, TimeProvider.System, loggers.CreateLogger("supervisor")) { IsEmbedded = true }.RunUntilAsync(_stopHsms.Token);
@@ -124,9 +126,11 @@ internal sealed class DevelopmentRun : IAsyncDisposable
                 throw new RefusalException("A reset is running. Move the clock after it.");
             }
 
-            var (ahead, skipped) = (Clock.Ahead + step, step > TimeSpan.Zero ? Clock.Skipped + step : Clock.Skipped);
+            var ahead = Clock.Ahead + step;
+            var skipped = step > TimeSpan.Zero ? Clock.Skipped + step : Clock.Skipped;
             (Values with { IsComplete = true, ClockAhead = ahead, ClockUndone = skipped - ahead }).Write(Layout);
-            (Clock.Ahead, Clock.Skipped) = (ahead, skipped);
+            Clock.Ahead = ahead;
+            Clock.Skipped = skipped;
         }
 
         return Kms.DoDueAsync(cancel);

@@ -14,17 +14,16 @@ internal static class HsmRelay
     public static JsonObject ConfigurationFor(Layout layout, HostString host, string authorityFile)
     {
         var cluster = SavedJson.ReadNode(ClientConfiguration.PathIn(layout))!["clusters"]![0]!.DeepClone();
-        (cluster["ca_file"], cluster["hsms"]) = (
-            authorityFile,
-            new JsonArray(new JsonObject { ["address"] = host.Host.Trim('[', ']'), ["port"] = host.Port ?? 80 })
-        );
+        cluster["ca_file"] = authorityFile;
+        cluster["hsms"] = new JsonArray(new JsonObject { ["address"] = host.Host.Trim('[', ']'), ["port"] = host.Port ?? 80 });
         return new JsonObject { ["clusters"] = new JsonArray(cluster) };
     }
 
     /// <summary>Returns when one side has closed the connection.</summary>
     public static async Task PassAsync(Layout layout, ConnectionContext connection)
     {
-        var (input, output) = (connection.Transport.Input, connection.Transport.Output);
+        var input = connection.Transport.Input;
+        var output = connection.Transport.Output;
         var cluster = new KmsFiles(layout).Read()?.Cluster;
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(connection.ConnectionClosed);
         var address = DeploymentFile.Read(layout).Hsms.First(one => one.Cluster == cluster).Address;

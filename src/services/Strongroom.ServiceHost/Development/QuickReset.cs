@@ -49,7 +49,8 @@ internal sealed class QuickReset(Layout layout, DeployedCluster cluster, KmsServ
     // The usual change waits 30 ms for the servers of other processes, so it is only the second attempt.
     private async Task ResetIdentitiesAsync(CancellationToken cancel)
     {
-        var (version, present) = (_records.Local.Version, _records.Read());
+        var version = _records.Local.Version;
+        var present = _records.Read();
         if (
             present.WritesTo(present.WithIdentities(_first)) is [_, ..] writes
             && (await _records.Keeper!.CommitAsync(version, writes, cancel)).Outcome != CommitOutcome.Committed

@@ -75,7 +75,8 @@ internal sealed class MetricsServer(
         else if (path == "/metrics")
         {
             var text = Encoding.UTF8.GetBytes(await ReadAsync());
-            (http.Response.ContentType, http.Response.ContentLength) = ("text/plain; version=0.0.4; charset=utf-8", text.Length);
+            http.Response.ContentType = "text/plain; version=0.0.4; charset=utf-8";
+            http.Response.ContentLength = text.Length;
             await http.Response.Body.WriteAsync(text, http.RequestAborted);
         }
         else if (

@@ -47,13 +47,11 @@ internal sealed class ServersHealth(
     public async Task<IEnumerable<ChildReport>> ReportAsync(CancellationToken cancel)
     {
         using var deadline = new AnswerDeadline(Within, cancel);
-        var (ofKms, ofXks, ofVault, ofKmip, ofStores) = (
-            kms.FindTroubleAsync(deadline.Token),
-            xks.FindTroubleAsync(deadline.Token),
-            vault.FindTroubleAsync(deadline.Token),
-            kmip.FindTroubleAsync(deadline.Token),
-            kms.FindStoreTroublesAsync(deadline.Token)
-        );
+        var ofKms = kms.FindTroubleAsync(deadline.Token);
+        var ofXks = xks.FindTroubleAsync(deadline.Token);
+        var ofVault = vault.FindTroubleAsync(deadline.Token);
+        var ofKmip = kmip.FindTroubleAsync(deadline.Token);
+        var ofStores = kms.FindStoreTroublesAsync(deadline.Token);
         var loops = describeLoops();
         return
         [

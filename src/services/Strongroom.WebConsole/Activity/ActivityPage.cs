@@ -11,10 +11,10 @@ internal static class ActivityPage
 
     // The operation of an export's row that describes a gap.
     private const string Missing = "MissingEvents";
-    private const int PageSize = 50,
-        RecentChanges = 6,
-        MaxNewerPages = 100,
-        ExportPageSize = 10_000;
+    private const int PageSize = 50;
+    private const int RecentChanges = 6;
+    private const int MaxNewerPages = 100;
+    private const int ExportPageSize = 10_000;
 
     private static readonly string[] Filters = ["user", "key", "operation", "request", "show", "hours", "from", "until"];
 
@@ -178,7 +178,9 @@ internal static class ActivityPage
     // The log names keys by their ids, and the table shows them by their aliases. So the text is looked up as an alias, in each region.
     private static async Task<Timeline> OpenAsync(Visit visit)
     {
-        var (text, keys, isHidden) = (visit["key"], new List<string>(), false);
+        var text = visit["key"];
+        var keys = new List<string>();
+        var isHidden = false;
         var alias = KeySelection.AsAlias(text);
         var regions =
             alias.Split(':') is ["arn", _, _, var named, _, _] ? [named]
@@ -225,14 +227,26 @@ internal static class ActivityPage
 
     private static Html Verification(JsonNode? last)
     {
-        var (time, count) = (Time(last.Moment("Time")), Count(last.Number("Events")));
-        return last is null ? Notice("quiet", "The trail has not been verified in the console yet.")
-            : last["Break"] is not null ? Notice("bad", $"<p>The verification {When(time is not null, $"on {time} ")}failed. {last.Text("Break")}.</p>")
-            : last.Flag("LacksOldest")
-                ? Notice(
-                    "warn",
-                    $"<p>Verified on {time}: the newest {count} calls are intact. Older calls were deleted, or were on a machine that is gone. To see which, run: strongroom trail verify</p>"
-                )
-            : Notice("good", $"<p>Verified on {time}: all {count} calls are unchanged.</p>");
+        var time = Time(last.Moment("Time"));
+        var count = Count(last.Number("Events"));
+        if (last is null)
+        {
+            return Notice("quiet", "The trail has not been verified in the console yet.");
+        }
+
+        if (last["Break"] is not null)
+        {
+            return Notice("bad", $"<p>The verification {When(time is not null, $"on {time} ")}failed. {last.Text("Break")}.</p>");
+        }
+
+        if (last.Flag("LacksOldest"))
+        {
+            return Notice(
+                "warn",
+                $"<p>Verified on {time}: the newest {count} calls are intact. Older calls were deleted, or were on a machine that is gone. To see which, run: strongroom trail verify</p>"
+            );
+        }
+
+        return Notice("good", $"<p>Verified on {time}: all {count} calls are unchanged.</p>");
     }
 }

@@ -88,8 +88,18 @@ internal static class EventTable
             """;
     }
 
-    private static Html ResultOf(string error) =>
-        error.Length == 0 ? Badge("OK")
-        : error == Aws.Delegation.ActOutcome.Unknown ? Badge("Unknown", "warn")
-        : Badge(error.StartsWith("AccessDenied", StringComparison.Ordinal) ? "Denied" : "Refused", "bad");
+    private static Html ResultOf(string error)
+    {
+        if (error.Length == 0)
+        {
+            return Badge("OK");
+        }
+
+        if (error == Aws.Delegation.ActOutcome.Unknown)
+        {
+            return Badge("Unknown", "warn");
+        }
+
+        return Badge(error.StartsWith("AccessDenied", StringComparison.Ordinal) ? "Denied" : "Refused", "bad");
+    }
 }

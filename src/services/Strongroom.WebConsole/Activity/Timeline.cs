@@ -144,7 +144,8 @@ internal sealed class Timeline(Visit visit, string key, string show)
 
     private async Task<IEnumerable<TimelineEvent>> AuditAsync(HsmClient admin, string cluster, int count)
     {
-        var (handle, action) = (ClusterKeysTab.HandleOf(key), visit["operation"]);
+        var handle = ClusterKeysTab.HandleOf(key);
+        var action = visit["operation"];
         AuditOperation[] operations = [.. Enum.GetValues<AuditOperation>().Where(one => one.ToString().Contains(action, StringComparison.OrdinalIgnoreCase))];
         if (visit.IsSet("request") || operations.Length == 0)
         {

@@ -209,7 +209,8 @@ internal static class ApprovalsTab
         var (cluster, login) = await ClusterLogin.RequireAsync(visit);
         var entry = Array.Find(visit.Site.Waiting.Of(cluster.Id), entry => entry.Id == visit["item"] && entry.Login.Role == login.Role)
             ?? throw NoLongerWaits();
-        (visit.EventDetails["Change"], visit.EventDetails["Requester"]) = (entry.Change.Text, entry.Session.Person.Name);
+        visit.EventDetails["Change"] = entry.Change.Text;
+        visit.EventDetails["Requester"] = entry.Session.Person.Name;
 
         // The change runs with the requester's rights, which may have been withdrawn since the last sweep.
         await Withdrawals.CheckAsync(visit.Site, entry.Session, null, visit.Cancel);

@@ -29,7 +29,8 @@ internal static class BackupsPage
 
     public static async Task<Reply> ChangeAsync(Visit visit)
     {
-        var (operation, destination) = (visit["do"], visit["destination"]);
+        var operation = visit["do"];
+        var destination = visit["destination"];
         var message = operation switch
         {
             "CopyBackupToRegion" => $"The backup is being copied to {destination}.",
@@ -43,7 +44,8 @@ internal static class BackupsPage
 
     private static Html?[] Row(Visit visit, string region, JsonNode backup)
     {
-        var (id, state) = (backup.Text("BackupId"), backup.Text("BackupState"));
+        var id = backup.Text("BackupId");
+        var state = backup.Text("BackupState");
         var restore =
             region == visit.Region
                 ? Form.Dialog(

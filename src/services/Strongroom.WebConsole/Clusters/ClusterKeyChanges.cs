@@ -24,7 +24,10 @@ internal static class ClusterKeyChanges
     public static async Task<Reply> RunAsync(Visit visit)
     {
         var (cluster, login) = await ClusterLogin.RequireAsync(visit);
-        var (client, act, user, next) = (login.Client, visit["do"], visit["user"].ToLowerInvariant(), cluster.Address("keys"));
+        var client = login.Client;
+        var act = visit["do"];
+        var user = visit["user"].ToLowerInvariant();
+        var next = cluster.Address("keys");
         await using var session = await client.OpenSessionAsync(readWrite: true, visit.Cancel);
         if (act == "create")
         {

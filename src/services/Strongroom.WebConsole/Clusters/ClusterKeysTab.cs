@@ -99,9 +99,12 @@ internal static class ClusterKeysTab
     private static Html?[] Row(ShownCluster cluster, ClusterLogin login, WireFoundKey key, GetKeyInfoReply info, Html lastUse)
     {
         var values = key.Attributes.Where(one => one.Value is not null).ToDictionary(one => one.Type, one => one.Value!.Value.ToArray());
-        var (reference, label) = (ReferenceOf(key.Handle), Encoding.UTF8.GetString(values.GetValueOrDefault(Cka.Label, [])));
-        var (name, shared) = (label.Trim().OrNull() ?? reference, info.SharedWith.Select(user => user.Name).ToArray());
-        var (type, bits) = (Number(Cka.KeyType), Number(Cka.ModulusBits) + (8 * Number(Cka.ValueLen)));
+        var reference = ReferenceOf(key.Handle);
+        var label = Encoding.UTF8.GetString(values.GetValueOrDefault(Cka.Label, []));
+        var name = label.Trim().OrNull() ?? reference;
+        var shared = info.SharedWith.Select(user => user.Name).ToArray();
+        var type = Number(Cka.KeyType);
+        var bits = Number(Cka.ModulusBits) + (8 * Number(Cka.ValueLen));
         var isOwner = login.Role == Role.CryptoUser && info.Owner == login.User;
         var quorum = info.ManageQuorum > 1 || info.UseQuorum > 1 ? $"approvals: {info.ManageQuorum} to manage, {info.UseQuorum} to use" : "";
         return

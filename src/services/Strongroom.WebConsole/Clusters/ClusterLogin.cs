@@ -10,8 +10,8 @@ internal sealed class ClusterLogin(HsmClient client, string user, Role role) : I
     /// <summary>A person needs this permission for a cluster to log in to it, and to stay logged in.</summary>
     public const string Permission = "cloudhsm:ClusterLogin";
 
-    private static readonly TimeSpan ReachWithin = TimeSpan.FromSeconds(5),
-        LeaveWithin = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan ReachWithin = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan LeaveWithin = TimeSpan.FromSeconds(2);
 
     public HsmClient Client => client;
 

@@ -62,7 +62,8 @@ internal static class ClusterLoginForm
 
     public static async Task<Reply> LogInAsync(Visit visit)
     {
-        var (cluster, role) = (await ShownCluster.ReadAsync(visit), RoleName.Parse(visit["role"]));
+        var cluster = await ShownCluster.ReadAsync(visit);
+        var role = RoleName.Parse(visit["role"]);
         var login = new ClusterLogin(await ClusterLogin.ConnectAsync(visit, cluster), visit["user"].ToLowerInvariant(), role)
         {
             Region = visit.Region,

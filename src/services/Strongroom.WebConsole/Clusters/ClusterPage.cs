@@ -69,7 +69,8 @@ internal static class ClusterPage
 
     private static async Task<Html> HsmsAsync(Visit visit, ShownCluster cluster)
     {
-        var (details, loads) = (cluster.Details, (await visit.TryAsync("strongroom", "DescribeDeployment", [])).Items("Hsms"));
+        var details = cluster.Details;
+        var loads = (await visit.TryAsync("strongroom", "DescribeDeployment", [])).Items("Hsms");
         var days = details["BackupRetentionPolicy"].Text("Value");
         var versions = await Task.WhenAll(cluster.Hsms.Select(hsm => VersionAsync(visit, cluster, hsm)));
         var hsms = Table(

@@ -42,7 +42,8 @@ internal static class ClusterSetup
 
     public static async Task<Reply> DownloadAsync(Visit visit)
     {
-        var (cluster, name) = (await ShownCluster.ReadAsync(visit), visit["name"]);
+        var cluster = await ShownCluster.ReadAsync(visit);
+        var name = visit["name"];
         return Certificates.Contains(name) && cluster.Details["Certificates"].Text(name) is { Length: > 0 } pem
             ? new Download($"{cluster.Id}_{name}.{(name == "ClusterCsr" ? "csr" : "crt")}", "application/x-pem-file", Encoding.UTF8.GetBytes(pem))
             : throw new RefusedException($"{cluster.Id} has no {name} in its current state.");
@@ -50,7 +51,8 @@ internal static class ClusterSetup
 
     public static async Task<Reply> ActivateAsync(Visit visit)
     {
-        var (cluster, password) = (await ShownCluster.ReadAsync(visit), visit.NewPassword());
+        var cluster = await ShownCluster.ReadAsync(visit);
+        var password = visit.NewPassword();
         await using var client = await ClusterLogin.ConnectAsync(visit, cluster);
         var code = cluster.Details.Text("PreCoPassword").OrNull() ?? visit["code"];
         await client.ActivateAsync(Encoding.UTF8.GetBytes(code), Encoding.UTF8.GetBytes(password), visit.Cancel);

@@ -18,7 +18,8 @@ internal static class ClusterUsersTab
 
     public static async Task<Html> ShowAsync(Visit visit, ShownCluster cluster, ClusterLogin login)
     {
-        var (all, quorum) = (await login.Client.ListUsersAsync(visit.Cancel), await login.Client.GetQuorumSettingsAsync(visit.Cancel));
+        var all = await login.Client.ListUsersAsync(visit.Cancel);
+        var quorum = await login.Client.GetQuorumSettingsAsync(visit.Cancel);
         var users = all.Where(user => user.Name.Contains(visit["text"], StringComparison.OrdinalIgnoreCase)).ToArray();
         var isAdmin = login.Role == Role.Admin;
         return Join(
@@ -89,7 +90,8 @@ internal static class ClusterUsersTab
 
     private static ClusterChange OfQuorum(Visit visit, ClusterLogin login, ulong needed)
     {
-        var (value, service) = ((ulong)visit.Number("value"), Array.Find(Services, one => one.Value == visit["service"]));
+        var value = (ulong)visit.Number("value");
+        var service = Array.Find(Services, one => one.Value == visit["service"]);
         var number = Enum.Parse<QuorumService>(service.Value ?? throw new RefusedException("Choose what the quorum is for."));
         return new ClusterChange(
             $"require {value} approvals for {service.Text.ToLowerInvariant()}",
@@ -104,8 +106,12 @@ internal static class ClusterUsersTab
 
     private static ClusterChange OfUser(Visit visit, ClusterLogin login, ulong needed)
     {
-        var (client, name, role, heir) = (login.Client, visit["user"].ToLowerInvariant(), RoleName.Parse(visit["role"]), visit["heir"].ToLowerInvariant());
-        var (user, password) = ($"the {RoleName.Of(role)} {name}", Encoding.UTF8.GetBytes(visit.NewPassword()));
+        var client = login.Client;
+        var name = visit["user"].ToLowerInvariant();
+        var role = RoleName.Parse(visit["role"]);
+        var heir = visit["heir"].ToLowerInvariant();
+        var user = $"the {RoleName.Of(role)} {name}";
+        var password = Encoding.UTF8.GetBytes(visit.NewPassword());
         var isOwn = name == login.User && role == login.Role;
         return visit["do"] switch
         {
@@ -142,7 +148,8 @@ internal static class ClusterUsersTab
     {
         var role = (Role)user.Role;
         var who = Join(Field.Hidden("user", user.Name), Field.Hidden("role", RoleName.Of(role)));
-        var (isManaged, isOwn) = (login.Role == Role.Admin && role is Role.Admin or Role.CryptoUser, user.Name == login.User && role == login.Role);
+        var isManaged = login.Role == Role.Admin && role is Role.Admin or Role.CryptoUser;
+        var isOwn = user.Name == login.User && role == login.Role;
         return
         [
             user.Name,

@@ -16,7 +16,8 @@ internal static class LastKeyUses
     {
         var hsms = (await cluster.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), visit.Cancel)).Hsms;
         var answers = await Task.WhenAll(hsms.Select(hsm => AskAsync(cluster, hsm, keys, visit.Cancel)));
-        var (now, missing) = (visit.Site.Time.GetUtcNow(), answers.Contains(null) ? "An HSM did not answer" : "");
+        var now = visit.Site.Time.GetUtcNow();
+        var missing = answers.Contains(null) ? "An HSM did not answer" : "";
         return
         [
             .. keys.Select(

@@ -8,8 +8,8 @@ namespace Strongroom.WebConsole.Clusters;
 /// <summary>Finds mistakes in a change before people are asked to approve it. The HSM checks a change only after its approval, and has the last word.</summary>
 internal static class RequestChecks
 {
-    private const int MinPasswordLength = 8,
-        MaxPasswordLength = 32;
+    private const int MinPasswordLength = 8;
+    private const int MaxPasswordLength = 32;
 
     public static async Task OfUserAsync(Visit visit, HsmClient client, string name, Role role, string heir)
     {

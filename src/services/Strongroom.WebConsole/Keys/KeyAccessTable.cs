@@ -3,13 +3,14 @@ namespace Strongroom.WebConsole.Keys;
 /// <summary>Shows the answers of the KMS's DescribeKeyAccess.</summary>
 internal static class KeyAccessTable
 {
-    private const int MaxShown = 5,
-        PageSize = 10;
+    private const int MaxShown = 5;
+    private const int PageSize = 10;
     private static readonly string[] Important = ["Decrypt", "Encrypt", "Sign", "PutKeyPolicy", "ScheduleKeyDeletion"];
 
     public static async Task<Html> OfAsync(Visit visit, ShownKey key)
     {
-        var (page, text) = (ListPage.Of(visit, PageSize), visit["text"]);
+        var page = ListPage.Of(visit, PageSize);
+        var text = visit["text"];
         var report = await visit.KmsAsync(
             "DescribeKeyAccess",
             new()
@@ -36,7 +37,8 @@ internal static class KeyAccessTable
     /// <summary>Shows who gains and who loses by a change.</summary>
     public static Html OfChange(Visit visit, JsonObject report)
     {
-        var (gains, losses) = (report.Items("Gains").ToLookup(one => NameOf(visit, one)), report.Items("Losses").ToLookup(one => NameOf(visit, one)));
+        var gains = report.Items("Gains").ToLookup(one => NameOf(visit, one));
+        var losses = report.Items("Losses").ToLookup(one => NameOf(visit, one));
         var rows =
             from name in gains.Select(one => one.Key).Union(losses.Select(one => one.Key)).Order(StringComparer.Ordinal)
             select new[] { name, Join(gains[name].Select(Permissions)), Join(losses[name].Select(Permissions)) };
@@ -73,7 +75,8 @@ internal static class KeyAccessTable
 
     private static Html Deleted(JsonNode principal)
     {
-        var (id, name) = (principal.Text("UniqueId"), principal.Text("Arn").ShortName());
+        var id = principal.Text("UniqueId");
+        var name = principal.Text("Arn").ShortName();
         var kind = id.StartsWith("AROA", StringComparison.Ordinal) ? "role" : "user";
         return Notice("quiet", $"In the policy, {id} is {(name is "" ? $"a deleted {kind}" : $"the deleted {kind} {name}")}. It matches no caller.");
     }

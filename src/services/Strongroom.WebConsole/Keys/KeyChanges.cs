@@ -5,7 +5,8 @@ internal static class KeyChanges
 {
     public static async Task<Reply> RunAsync(Visit visit)
     {
-        var (operation, item) = (visit["do"], visit.Http.Request.Query["item"].ToString());
+        var operation = visit["do"];
+        var item = visit.Http.Request.Query["item"].ToString();
         (JsonObject Input, string Message, string Tab) change = operation switch
         {
             "EnableKey" => ([], "The key is enabled.", ""),

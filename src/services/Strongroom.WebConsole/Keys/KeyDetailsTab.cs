@@ -86,7 +86,8 @@ internal static class KeyDetailsTab
     private static async Task<Html> RotationAsync(Visit visit, ShownKey key)
     {
         var status = await key.AskAsync(visit, "GetKeyRotationStatus");
-        var (isOn, days) = (status.Flag("KeyRotationEnabled"), (long)status.Number("RotationPeriodInDays"));
+        var isOn = status.Flag("KeyRotationEnabled");
+        var days = (long)status.Number("RotationPeriodInDays");
         var rotations = (await visit.TryAsync("kms", "ListKeyRotations", new() { ["KeyId"] = key.Name, ["Limit"] = 1000 })).Items("Rotations");
         return Join(
             Facts(

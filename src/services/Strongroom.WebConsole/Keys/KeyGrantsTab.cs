@@ -25,7 +25,8 @@ internal static class KeyGrantsTab
 
     private static async Task<Html> ListAsync(Visit visit, ShownKey key)
     {
-        var (page, text) = (ListPage.Of(visit, PageSize), visit["text"]);
+        var page = ListPage.Of(visit, PageSize);
+        var text = visit["text"];
         var found = await visit.KmsAsync(
             "ListGrantDetails",
             new()

@@ -7,8 +7,8 @@ internal static class KeyListPage
 {
     public const string Section = "KMS keys";
 
-    private const int PageSize = 25,
-        ExportPageSize = 1000;
+    private const int PageSize = 25;
+    private const int ExportPageSize = 1000;
 
     private static readonly (string, string)[] States =
     [
@@ -18,16 +18,23 @@ internal static class KeyListPage
 
     public static async Task<Reply> ShowAsync(Visit visit)
     {
-        var (page, sort, text) = (ListPage.Of(visit, PageSize), visit["sort"].OrNull() ?? "Name", visit["text"]);
+        var page = ListPage.Of(visit, PageSize);
+        var sort = visit["sort"].OrNull() ?? "Name";
+        var text = visit["text"];
         var filter = Form.Filter(
             "keys",
             Field.Optional("Alias, id, ARN, description, or a whole tag such as team=shop", "text", text),
             Field.Choice("State", "state", States, visit["state"]),
             Field.Hidden("sort", sort)
         );
-        var (input, mayList) = (FilterOf(visit, PageSize), await visit.MayAsync("kms:ListKeys"));
-        (input["SortBy"], input["Descending"], input["Offset"], input["OnlyUsable"]) = (sort.TrimStart('-'), sort[0] == '-', page.Offset, !mayList);
-        var (count, list) = (0, (Html?)null);
+        var input = FilterOf(visit, PageSize);
+        var mayList = await visit.MayAsync("kms:ListKeys");
+        input["SortBy"] = sort.TrimStart('-');
+        input["Descending"] = sort[0] == '-';
+        input["Offset"] = page.Offset;
+        input["OnlyUsable"] = !mayList;
+        var count = 0;
+        var list = (Html?)null;
         try
         {
             var found = await visit.KmsAsync("ListKeyDetails", input);

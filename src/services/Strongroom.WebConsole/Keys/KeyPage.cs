@@ -9,7 +9,8 @@ internal static class KeyPage
     {
         var key = await ShownKey.ReadAsync(visit);
         var aliases = await key.AliasesAsync(visit);
-        var (title, lastUse) = (key.TitleOf(aliases), await key.LastUseAsync(visit));
+        var title = key.TitleOf(aliases);
+        var lastUse = await key.LastUseAsync(visit);
         var encrypts = key.Details.Text("KeyUsage") == KmsKeyKind.Encryption;
         var (tab, body, command) = visit["tab"] switch
         {

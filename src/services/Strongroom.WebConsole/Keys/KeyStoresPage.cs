@@ -84,12 +84,10 @@ internal static class KeyStoresPage
 
     private static Html Show(JsonNode store)
     {
-        var (id, name, state, proxy) = (
-            store.Text("CustomKeyStoreId"),
-            store.Text("CustomKeyStoreName"),
-            store.Text("ConnectionState"),
-            store["XksProxyConfiguration"]
-        );
+        var id = store.Text("CustomKeyStoreId");
+        var name = store.Text("CustomKeyStoreName");
+        var state = store.Text("ConnectionState");
+        var proxy = store["XksProxyConfiguration"];
         var isOff = state == "DISCONNECTED";
         return Card(
             name,

@@ -54,7 +54,8 @@ internal static class KeyTable
 
     private static Html Name(JsonNode key)
     {
-        var (id, description) = (key.Text("KeyId"), key["KeyMetadata"].Text("Description"));
+        var id = key.Text("KeyId");
+        var description = key["KeyMetadata"].Text("Description");
         var name = string.Join(", ", key.Texts("Aliases").Select(alias => alias.ShortName()).DefaultIfEmpty(key["Aliases"] is null ? id : "No alias"));
         var address = key["KeyMetadata"] is null ? To("use", ("text", id)) : To("key", id);
         return $"""<div title="{name}">{Link(address, name)}</div><div class="muted" title="{description}">{description}</div>""";

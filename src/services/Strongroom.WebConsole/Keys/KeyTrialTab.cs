@@ -18,10 +18,20 @@ internal static class KeyTrialTab
         );
     }
 
-    public static JsonObject? ContextOf(Visit visit) =>
-        visit.Pairs("context") is not [_, ..] pairs ? null
-        : pairs.DistinctBy(pair => pair.Name).Count() < pairs.Length ? throw new RefusedException("Each name may occur only once in the encryption context.")
-        : new JsonObject(pairs.Select(pair => KeyValuePair.Create<string, JsonNode?>(pair.Name, pair.Value)));
+    public static JsonObject? ContextOf(Visit visit)
+    {
+        if (visit.Pairs("context") is not [_, ..] pairs)
+        {
+            return null;
+        }
+
+        if (pairs.DistinctBy(pair => pair.Name).Count() < pairs.Length)
+        {
+            throw new RefusedException("Each name may occur only once in the encryption context.");
+        }
+
+        return new JsonObject(pairs.Select(pair => KeyValuePair.Create<string, JsonNode?>(pair.Name, pair.Value)));
+    }
 
     public static async Task<Reply> EncryptAsync(Visit visit)
     {

@@ -80,7 +80,9 @@ internal static class KmipPage
 
     private static Html?[] ClientRow(JsonNode client, JsonNode certificate, DateTimeOffset now)
     {
-        var (name, fingerprint, end) = (client.Text("ClientName"), certificate.Text("Fingerprint"), certificate.Moment("NotAfter"));
+        var name = client.Text("ClientName");
+        var fingerprint = certificate.Text("Fingerprint");
+        var end = certificate.Moment("NotAfter");
         var effect =
             client.Items("Certificates").Length == 1
                 ? "This is the client's only certificate, so the client is deleted and can't fetch its keys. Its objects are kept."
@@ -104,7 +106,8 @@ internal static class KmipPage
 
     private static Html?[] ObjectRow(JsonNode one)
     {
-        var (id, deletion) = (one.Text("ObjectId"), one.Moment("DeletionDate"));
+        var id = one.Text("ObjectId");
+        var deletion = one.Moment("DeletionDate");
         var restore = Form.Dialog(
             "Restore",
             "Restore this object?",

@@ -5,8 +5,8 @@ namespace Strongroom.WebConsole.Keys;
 /// <summary>The combinations of key spec and key usage that the KMS accepts.</summary>
 internal static class KmsKeyKind
 {
-    public const string Symmetric = KmsKeySpec.Symmetric,
-        Encryption = KmsKeySpec.EncryptDecrypt;
+    public const string Symmetric = KmsKeySpec.Symmetric;
+    public const string Encryption = KmsKeySpec.EncryptDecrypt;
 
     private static readonly (string Usage, string Purpose)[] Usages =
     [

@@ -122,7 +122,8 @@ internal static class NewKeyPage
 
     private static string PolicyOf(Visit visit)
     {
-        var (person, (spec, usage)) = (visit.Session.Person, KindOf(visit));
+        var person = visit.Session.Person;
+        var (spec, usage) = KindOf(visit);
         (string Sid, string[] Principals, string[] Actions)[] statements =
         [
             ("Enable IAM User Permissions", visit.IsSet("account") ? [$"arn:{person.Arn.Split(':')[1]}:iam::{person.Account}:root"] : [], ["kms:*"]),

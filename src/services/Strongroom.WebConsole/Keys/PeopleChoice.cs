@@ -12,7 +12,8 @@ internal sealed class PeopleChoice((string Arn, string Name)[] all)
 
     public static async Task<PeopleChoice> ReadAsync(Visit visit)
     {
-        var (users, roles) = (await visit.TryAsync("iam", "ListUsers", []), await visit.TryAsync("iam", "ListRoles", []));
+        var users = await visit.TryAsync("iam", "ListUsers", []);
+        var roles = await visit.TryAsync("iam", "ListRoles", []);
         return new([
             .. users.Items("Items").Select(user => (user.Text("Arn"), user.Text("Name"))),
             .. roles.Items("Items").Select(role => (role.Text("Arn"), role.Text("Name") + " (role)")),

@@ -15,9 +15,9 @@ internal static class RulesPage
     private const string Section = "Key rules";
 
     // A page ends after this many findings or KMS keys, whichever comes first.
-    private const int MaxFindings = 200,
-        KmsKeysPerCall = 200,
-        MaxKmsKeys = 2000;
+    private const int MaxFindings = 200;
+    private const int KmsKeysPerCall = 200;
+    private const int MaxKmsKeys = 2000;
 
     // The overview has much else to read.
     private const int MaxKmsKeysOfOverview = 1000;
@@ -66,9 +66,17 @@ internal static class RulesPage
 
             var (findings, next, seen, hidden) = await CheckKmsKeysAsync(visit, rules, MaxKmsKeysOfOverview);
             var count = findings.Count(one => one.IsViolation);
-            return count > 0 ? $"The KMS keys have {(next.Length > 0 ? "at least " : "")}{Count(count, "violation")} of the key rules."
-                : hidden > 0 || next.Length > 0 ? $"The key rules were checked for only {Count(seen - hidden, "key")}."
-                : null;
+            if (count > 0)
+            {
+                return $"The KMS keys have {(next.Length > 0 ? "at least " : "")}{Count(count, "violation")} of the key rules.";
+            }
+
+            if (hidden > 0 || next.Length > 0)
+            {
+                return $"The key rules were checked for only {Count(seen - hidden, "key")}.";
+            }
+
+            return null;
         }
         catch (RefusedException)
         {
@@ -90,7 +98,10 @@ internal static class RulesPage
 
     private static async Task<(List<RuleFinding> Findings, string Next, int Seen, int Hidden)> CheckKmsKeysAsync(Visit visit, KeyRuleFile rules, int maxKeys)
     {
-        var (findings, marker, seen, hidden) = (new List<RuleFinding>(), visit["after"], 0, 0);
+        var findings = new List<RuleFinding>();
+        var marker = visit["after"];
+        var seen = 0;
+        var hidden = 0;
         do
         {
             var page = await visit.KmsAsync("ListKeyDetails", new() { ["NextToken"] = marker.OrNull(), ["Limit"] = KmsKeysPerCall });
@@ -105,7 +116,9 @@ internal static class RulesPage
                 },
             ];
             findings.AddRange(RuleCheck.OfAccounts(rules, facts, visit.Site.Time.GetUtcNow()));
-            (marker, seen, hidden) = (page.Text("NextToken"), seen + keys.Length, hidden + keys.Length - facts.Length);
+            marker = page.Text("NextToken");
+            seen = seen + keys.Length;
+            hidden = hidden + keys.Length - facts.Length;
         } while (marker.Length > 0 && findings.Count < MaxFindings && seen < maxKeys);
         return (findings, marker, seen, hidden);
     }

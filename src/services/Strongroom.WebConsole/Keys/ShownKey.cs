@@ -32,10 +32,22 @@ internal sealed record ShownKey(string Name, JsonNode Details)
         ];
 
     /// <summary>Returns null if the person may not know it.</summary>
-    public async Task<Html?> LastUseAsync(Visit visit) =>
-        await visit.TryAsync("kms", "GetKeyLastUsage", new() { ["KeyId"] = Name }) is not { } usage ? null
-        : usage["KeyLastUsage"].Moment("Timestamp") is not { } time ? "Never"
-        : H($"""<strong>{Ago(time, visit.Site.Time.GetUtcNow())}</strong><div class="muted">{usage["KeyLastUsage"].Text("Operation")}, {Time(time)}</div>""");
+    public async Task<Html?> LastUseAsync(Visit visit)
+    {
+        if (await visit.TryAsync("kms", "GetKeyLastUsage", new() { ["KeyId"] = Name }) is not { } usage)
+        {
+            return null;
+        }
+
+        if (usage["KeyLastUsage"].Moment("Timestamp") is not { } time)
+        {
+            return "Never";
+        }
+
+        return H(
+            $"""<strong>{Ago(time, visit.Site.Time.GetUtcNow())}</strong><div class="muted">{usage["KeyLastUsage"].Text("Operation")}, {Time(time)}</div>"""
+        );
+    }
 
     public static async Task<ShownKey> ReadAsync(Visit visit)
     {

@@ -24,7 +24,9 @@ internal static class UseKeyPage
 
     public static async Task<Html> CardsAsync(Visit visit)
     {
-        var (url, page, chosen) = (new EndpointFiles(visit.Site.Layout).Read()?.Url ?? "", ListPage.Of(visit, PageSize), (JsonNode?)null);
+        var url = new EndpointFiles(visit.Site.Layout).Read()?.Url ?? "";
+        var page = ListPage.Of(visit, PageSize);
+        var chosen = (JsonNode?)null;
         var list = await CardAsync("Keys that you can use", async () =>
         {
             var found = await visit.KmsAsync(
@@ -38,7 +40,8 @@ internal static class UseKeyPage
                     ["Limit"] = PageSize,
                 }
             );
-            var (keys, count) = (found.Items("Keys"), (int)found.Number("Count"));
+            var keys = found.Items("Keys");
+            var count = (int)found.Number("Count");
             chosen = Array.Find(keys, key => key.Text("KeyId") == visit.Id) ?? keys.FirstOrDefault();
             return Join(
                 When(count > PageSize || visit.IsSet("text"), Form.Filter("use", Field.Optional("Alias or id", "text", visit["text"]))),

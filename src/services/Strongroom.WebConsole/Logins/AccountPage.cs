@@ -7,7 +7,8 @@ internal static class AccountPage
 {
     public static Task<Reply> ShowAsync(Visit visit)
     {
-        var (session, person) = (visit.Session, visit.Session.Person);
+        var session = visit.Session;
+        var person = visit.Session.Person;
         var facts = Facts(
             ("Principal", Id(person.Arn)),
             ("Account", Id(person.Account)),
@@ -24,7 +25,8 @@ internal static class AccountPage
 
     public static async Task<Reply> SetLoginAsync(Visit visit)
     {
-        var (session, password) = (visit.Session, visit.NewPassword());
+        var session = visit.Session;
+        var password = visit.NewPassword();
         if (session.Person.SessionName is not null)
         {
             throw new RefusedException("Your company's identity provider has your password. Change it there.");
@@ -65,11 +67,10 @@ internal static class AccountPage
 
     private static Html LoginForm(Visit visit)
     {
-        var (person, key) = (visit.Session.Person, Totp.TextOf(visit.Session.NewTotpKey));
-        var (hasLogin, address) = (
-            visit.Site.Passwords.Has(person.Id),
-            $"otpauth://totp/Strongroom:{Uri.EscapeDataString(person.Name)}?secret={key}&issuer=Strongroom"
-        );
+        var person = visit.Session.Person;
+        var key = Totp.TextOf(visit.Session.NewTotpKey);
+        var hasLogin = visit.Site.Passwords.Has(person.Id);
+        var address = $"otpauth://totp/Strongroom:{Uri.EscapeDataString(person.Name)}?secret={key}&issuer=Strongroom";
         var app = Join(
             Facts(
                 ("Scan this code with your authenticator app", QrImage(address)),

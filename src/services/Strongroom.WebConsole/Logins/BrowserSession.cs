@@ -10,9 +10,9 @@ namespace Strongroom.WebConsole.Logins;
 /// <param name="life">The session ends after this time, even if it is used.</param>
 internal sealed class BrowserSession(Person person, string method, DateTimeOffset began, TimeSpan life)
 {
-    public const string ByAddress = "one-time address",
-        ByPassword = "password and TOTP",
-        ByProvider = "OpenID Connect";
+    public const string ByAddress = "one-time address";
+    public const string ByPassword = "password and TOTP";
+    public const string ByProvider = "OpenID Connect";
 
     private Html? _message;
     private volatile string? _chosenRegion;

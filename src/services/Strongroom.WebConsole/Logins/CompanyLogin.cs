@@ -15,7 +15,8 @@ internal static class CompanyLogin
     {
         var settings = SettingsOf(visit);
         using var provider = new Provider(settings);
-        var (secret, next) = (Secrets.New(), visit["next"].Length <= MaxNext ? visit["next"] : "");
+        var secret = Secrets.New();
+        var next = visit["next"].Length <= MaxNext ? visit["next"] : "";
         var request = new OpenIdConnectMessage
         {
             IssuerAddress = Provider.Protected((await provider.DiscoverAsync(visit.Cancel)).AuthorizationEndpoint).AbsoluteUri,
@@ -49,7 +50,8 @@ internal static class CompanyLogin
         }
 
         var claims = await ReadClaimsAsync(visit, settings, secret);
-        var (groups, roles) = (Claims.Values(claims, settings.GroupsClaim), visit.Site.Identities.Read().Record.AllRoles());
+        var groups = Claims.Values(claims, settings.GroupsClaim);
+        var roles = visit.Site.Identities.Read().Record.AllRoles();
         var mapped = settings.Roles.Where(one => groups.Contains(one.Group)).SelectMany(one => roles.Where(role => role.Id == one.RoleId)).Distinct().ToArray();
         var role = mapped.FirstOrDefault()
             ?? throw await RefuseAsync(
@@ -69,7 +71,8 @@ internal static class CompanyLogin
     /// <summary>Replaces the session by one with another of the person's roles. Its time counts from the login at the provider.</summary>
     public static async Task<Reply> SwitchRoleAsync(Visit visit)
     {
-        var (roles, now) = (visit.Session.Roles, visit.Site.Time.GetUtcNow());
+        var roles = visit.Session.Roles;
+        var now = visit.Site.Time.GetUtcNow();
         if (Array.Find(roles, role => role.Person.Id == visit.Id && role.End > now) is not ({ } person, var end))
         {
             throw new RefusedException("Your login does not give you this role, or no longer does. Log in again.");

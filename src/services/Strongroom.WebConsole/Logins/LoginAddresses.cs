@@ -18,7 +18,8 @@ public sealed class LoginAddresses(Layout layout, TimeProvider time)
 
     public Uri Create(ConsoleSettings settings, string userId)
     {
-        var (code, now) = (Secrets.New(), time.GetUtcNow());
+        var code = Secrets.New();
+        var now = time.GetUtcNow();
         _records.Change(all =>
             all.Without(Addresses, old => (now - old.Created).Duration().TotalDays > 1).With(Addresses, new(Secrets.Hash(code), userId, now))
         );

@@ -10,8 +10,8 @@ internal static class LoginPages
     private static readonly TimeSpan DefaultLifetime = TimeSpan.FromHours(12);
 
     // Strangers can make the console hash passwords. So it hashes one at a time, and only a few requests may wait.
-    private static readonly SemaphoreSlim Hashing = new(1),
-        Queue = new(MaxWaiting);
+    private static readonly SemaphoreSlim Hashing = new(1);
+    private static readonly SemaphoreSlim Queue = new(MaxWaiting);
 
     public static string WrongLogin =>
         $"The user, the password or the code is wrong. Each code works once. After {PasswordLogins.MaxFailures} failures, wait {PasswordLogins.PauseMinutes} minutes.";

@@ -12,9 +12,9 @@ namespace Strongroom.WebConsole.Logins;
 /// <summary>The console passwords and TOTP keys of IAM users. They are records of the deployment, so codes and failures count at all machines.</summary>
 public sealed class PasswordLogins(Layout layout, TimeProvider time)
 {
-    internal const int MinPasswordLength = 12,
-        MaxFailures = 5,
-        PauseMinutes = 5;
+    internal const int MinPasswordLength = 12;
+    internal const int MaxFailures = 5;
+    internal const int PauseMinutes = 5;
 
     // The longest password still fits into the login form, which has a few kilobytes.
     private const int MaxPassword = 512;
@@ -51,7 +51,8 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
     internal void Set(string userId, string password, byte[]? totpKey, string code)
     {
         RequireStrong(password);
-        var (step, salt) = (totpKey is null ? (long?)null : Totp.Check(totpKey, code, time.GetUtcNow()), RandomNumberGenerator.GetBytes(16));
+        var step = totpKey is null ? (long?)null : Totp.Check(totpKey, code, time.GetUtcNow());
+        var salt = RandomNumberGenerator.GetBytes(16);
         var hash = Hash(TypedText.Normalize(System.Text.Encoding.UTF8.GetBytes(password)), salt, Iterations);
         _records.Change(all =>
         {
@@ -118,7 +119,8 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
 
     private bool Count(Login known, byte[] hash, string code)
     {
-        var (now, isRight) = (time.GetUtcNow(), false);
+        var now = time.GetUtcNow();
+        var isRight = false;
         _records.Change(all =>
         {
             isRight = false;

@@ -68,7 +68,8 @@ internal sealed class Provider(ProviderSettings settings) : IDocumentRetriever, 
         }
         else
         {
-            (grant.ClientId, grant.ClientSecret) = (settings.ClientId, settings.ClientSecret);
+            grant.ClientId = settings.ClientId;
+            grant.ClientSecret = settings.ClientSecret;
         }
 
         request.Content = new FormUrlEncodedContent(grant.Parameters);

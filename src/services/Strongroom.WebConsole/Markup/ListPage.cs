@@ -16,7 +16,8 @@ internal readonly record struct ListPage(int Number, int Size)
     /// <param name="addressOf">Returns the address of the page with a number.</param>
     public Html Links(int count, string thing, Func<string, string> addressOf)
     {
-        var (current, last) = (Number, Math.Max(1, (count + Size - 1) / Size));
+        var current = Number;
+        var last = Math.Max(1, (count + Size - 1) / Size);
         var range = last > 1 && current <= last ? $"{Count(Offset + 1)} to {Count(Math.Min(count, Offset + Size))} of " : "";
         int[] numbers = [.. Enumerable.Range(current - 2, 5).Concat([1, last]).Where(one => one >= 1 && one <= last).Distinct().Order()];
         var links = Join(

@@ -7,8 +7,8 @@ namespace Strongroom.WebConsole.Markup;
 internal static class TextDiff
 {
     // The time grows with the square of the number of lines.
-    private const int MaxLines = 5000,
-        Context = 3;
+    private const int MaxLines = 5000;
+    private const int Context = 3;
 
     public static Html Of(string before, string after)
     {

@@ -3,9 +3,9 @@ namespace Strongroom.WebConsole.Overview;
 /// <summary>Bar charts of the last hour in SVG, with one bar for each minute.</summary>
 internal static class LoadCharts
 {
-    private const int Bars = 60,
-        Height = 100,
-        Step = 10;
+    private const int Bars = 60;
+    private const int Height = 100;
+    private const int Step = 10;
 
     private static readonly (string Title, string Member)[] Charts =
     [
@@ -29,7 +29,8 @@ internal static class LoadCharts
     private static Html Draw(string title, string member, JsonNode[] minutes, DateTimeOffset now)
     {
         var values = Array.ConvertAll(minutes, minute => Math.Round(minute.Number(member), 1));
-        var (top, end) = (TopOf(values.DefaultIfEmpty().Max()), minutes.LastOrDefault().Moment("Time") ?? now);
+        var top = TopOf(values.DefaultIfEmpty().Max());
+        var end = minutes.LastOrDefault().Moment("Time") ?? now;
         var summary = values is [.., var last] ? $"last {Count(last)}, highest {Count(values.Max())}" : "no whole minute yet";
         var times = ((int[])[60, 40, 20, 0]).Select(ago => Time(minutes.ElementAtOrDefault(^(ago + 1)).Moment("Time") ?? end.AddMinutes(-ago), "clock"));
         return $"""
@@ -42,7 +43,8 @@ internal static class LoadCharts
 
         Html? Bar(double value, int index)
         {
-            var (left, height) = (((Bars - values.Length + index) * Step) + 1, Math.Max(1, (int)Math.Round(Height * value / top)));
+            var left = ((Bars - values.Length + index) * Step) + 1;
+            var height = Math.Max(1, (int)Math.Round(Height * value / top));
             return When(value > 0, $"""<rect x="{left}" y="{Height - height}" width="{Step - 2}" height="{height}"><title>{Count(value)}</title></rect>""");
         }
     }

@@ -11,7 +11,8 @@ internal sealed record OverviewData(JsonNode? Report, ShownCluster[]? Clusters, 
     public static async Task<OverviewData> ReadAsync(Visit visit)
     {
         RefusedException? outage = null;
-        var (report, clusters) = (OrNullAsync(visit.CallAsync("strongroom", "DescribeDeployment", [])), OrNullAsync(ShownCluster.ListAsync(visit)));
+        var report = OrNullAsync(visit.CallAsync("strongroom", "DescribeDeployment", []));
+        var clusters = OrNullAsync(ShownCluster.ListAsync(visit));
         var stores = (await visit.TryAsync("kms", "DescribeCustomKeyStores", []))?.Items("CustomKeyStores");
         return new(
             await report,

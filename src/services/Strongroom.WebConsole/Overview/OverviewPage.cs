@@ -11,7 +11,8 @@ internal static class OverviewPage
     public static async Task<Reply> ShowAsync(Visit visit)
     {
         var seen = await OverviewData.ReadAsync(visit);
-        var (tasks, hasPicture) = (seen.Outage is null ? await Tasks.OfAsync(visit) : null, seen.Report is not null || seen.Clusters is not null);
+        var tasks = seen.Outage is null ? await Tasks.OfAsync(visit) : null;
+        var hasPicture = seen.Report is not null || seen.Clusters is not null;
         var body = Join(
             await Attention.OfAsync(visit, seen),
             tasks,
@@ -28,14 +29,21 @@ internal static class OverviewPage
         return new Page(Section, Section, body) { Commands = seen.Report is null ? [] : ["strongroom status", "strongroom doctor", "strongroom usage"] };
     }
 
-    private static async Task<Html?> WorkAsync(Visit visit, bool hasTasks) =>
-        !hasTasks ? await UseKeyPage.CardsAsync(visit)
-        : await visit.MayAsync("cloudtrail:LookupEvents") ? await ActivityPage.RecentChangesAsync(visit)
-        : null;
+    private static async Task<Html?> WorkAsync(Visit visit, bool hasTasks)
+    {
+        if (!hasTasks)
+        {
+            return await UseKeyPage.CardsAsync(visit);
+        }
+
+        return await visit.MayAsync("cloudtrail:LookupEvents") ? await ActivityPage.RecentChangesAsync(visit) : null;
+    }
 
     private static Html Tiles(OverviewData seen)
     {
-        var (clusters, stores, hsms) = (seen.Clusters, seen.Stores, seen.Clusters?.SelectMany(cluster => cluster.Hsms).ToArray());
+        var clusters = seen.Clusters;
+        var stores = seen.Stores;
+        var hsms = seen.Clusters?.SelectMany(cluster => cluster.Hsms).ToArray();
         Html?[] tiles =
         [
             Tile("Clusters", "clusters", clusters?.Length, $"{clusters?.Count(cluster => cluster.State == "ACTIVE")} active"),

@@ -71,7 +71,8 @@ internal static class ApplicationPage
     private static async Task<Html> KmsKeysAsync(Visit visit, JsonObject application)
     {
         var described = await DescribeAsync(visit, withKeys: true);
-        var (keys, hidden) = (described.Items("Keys"), (int?)described["HiddenKeys"] ?? 0);
+        var keys = described.Items("Keys");
+        var hidden = (int?)described["HiddenKeys"] ?? 0;
         return Join(
             Paged(
                 visit,
@@ -86,7 +87,8 @@ internal static class ApplicationPage
 
         static Html?[] Row(JsonNode key)
         {
-            var (arn, region) = (key.Text("Arn"), key.Text("Arn").Split(':')[3]);
+            var arn = key.Text("Arn");
+            var region = key.Text("Arn").Split(':')[3];
             var link = Link(To("key", ("id", arn), ("region", region)), (key.Text("Alias").OrNull() ?? arn).ShortName());
             return [Below(link, region), Badge(key.Text("State")), key.Text("Through"), KeyAccessTable.Permissions(key)];
         }

@@ -9,7 +9,8 @@ internal static class ApplicationsPage
     {
         var list = await CardAsync("Applications", async () =>
         {
-            var (page, text) = (ListPage.Of(visit, PageSize), visit["text"]);
+            var page = ListPage.Of(visit, PageSize);
+            var text = visit["text"];
             var all = (await visit.CallAsync("strongroom", "ListApplications", [])).Items("Applications");
             var found = Array.FindAll(all, one => one.Text("Name").Contains(text, StringComparison.OrdinalIgnoreCase));
             var rows = found.Skip(page.Offset).Take(PageSize).Select(Row);

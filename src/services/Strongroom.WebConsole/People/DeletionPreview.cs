@@ -88,7 +88,8 @@ internal static class DeletionPreview
 
     private static Html?[] Row(Visit visit, JsonNode key)
     {
-        var (arn, region) = (key.Text("KeyArn"), key.Text("KeyArn").Split(':')[3]);
+        var arn = key.Text("KeyArn");
+        var region = key.Text("KeyArn").Split(':')[3];
         return
         [
             Below((key.Text("Alias").OrNull() ?? arn).ShortName(), region),

@@ -14,7 +14,8 @@ internal static class IdentityPage
 
     public static async Task<Reply> ShowAsync(Visit visit)
     {
-        var (kind, name) = (PeoplePage.KindOf(visit), visit.Id);
+        var kind = PeoplePage.KindOf(visit);
+        var name = visit.Id;
         var word = kind.ToLowerInvariant();
         var shown = await visit.IamAsync("Get" + kind, new() { [kind + "Name"] = name });
         var facts = Facts(

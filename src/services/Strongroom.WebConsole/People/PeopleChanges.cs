@@ -7,7 +7,9 @@ internal static class PeopleChanges
 {
     public static async Task<Reply> RunAsync(Visit visit)
     {
-        var (kind, operation, item) = (PeoplePage.KindOf(visit), visit["do"], visit["item"]);
+        var kind = PeoplePage.KindOf(visit);
+        var operation = visit["do"];
+        var item = visit["item"];
         (JsonObject Input, string Message) change = operation switch
         {
             "CreateUser" or "CreateGroup" => ([], $"{visit.Id} was created. Add a policy to give it permissions."),

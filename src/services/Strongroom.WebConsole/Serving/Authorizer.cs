@@ -46,7 +46,8 @@ internal static class Authorizer
 
     private static async Task<Reply> ActAsync(Visit visit, ConsoleRoute route, string logged, string? permission, JsonObject input)
     {
-        (Reply? reply, RefusedException? refusal) = (null, null);
+        Reply? reply = null;
+        RefusedException? refusal = null;
         visit.EventName = logged.Split(':')[1];
         try
         {

@@ -18,7 +18,8 @@ internal static partial class ForbiddenActions
         var form = "";
         foreach (Match found in FormOrButton().Matches(page))
         {
-            var (needs, text) = (found.Groups["needs"], found.Groups["text"].Value);
+            var needs = found.Groups["needs"];
+            var text = found.Groups["text"].Value;
             form = needs.Success ? form : found.Groups["form"].Value;
             replacements.Enqueue(
                 needs.Success && visit.IsInRegion && await ReasonAsync(visit, WebUtility.HtmlDecode(needs.Value.OrNull() ?? form), known) is { } reason

@@ -21,7 +21,9 @@ internal sealed class Gate(Site site)
     public async Task AnswerAsync(HttpContext http)
     {
         var headers = http.Response.Headers;
-        (headers.ContentSecurityPolicy, headers.XContentTypeOptions, headers.CacheControl) = (ContentPolicy, "nosniff", "no-store");
+        headers.ContentSecurityPolicy = ContentPolicy;
+        headers.XContentTypeOptions = "nosniff";
+        headers.CacheControl = "no-store";
         headers["Referrer-Policy"] = "same-origin";
         headers["Cross-Origin-Opener-Policy"] = headers["Cross-Origin-Resource-Policy"] = "same-origin";
 
@@ -81,7 +83,8 @@ internal sealed class Gate(Site site)
 
     private static Task WriteAsync(HttpContext http, string type, byte[] content)
     {
-        (http.Response.ContentType, http.Response.ContentLength) = (type, content.Length);
+        http.Response.ContentType = type;
+        http.Response.ContentLength = content.Length;
         return http.Response.Body.WriteAsync(content, http.RequestAborted).AsTask();
     }
 
@@ -134,7 +137,8 @@ internal sealed class Gate(Site site)
 
     private async Task<Reply> ReplyAsync(Visit visit, ConsoleRoute? route)
     {
-        var (request, own) = (visit.Http.Request, _public.GetLeftPart(UriPartial.Authority));
+        var request = visit.Http.Request;
+        var own = _public.GetLeftPart(UriPartial.Authority);
         var isGet = HttpMethods.IsGet(request.Method);
         if (!isGet && request.Headers.Origin != own)
         {
@@ -172,7 +176,8 @@ internal sealed class Gate(Site site)
 
     private Task WriteAsync(Visit visit, Reply reply)
     {
-        var (http, headers) = (visit.Http, visit.Http.Response.Headers);
+        var http = visit.Http;
+        var headers = visit.Http.Response.Headers;
         switch (reply)
         {
             case Page page:

@@ -16,7 +16,11 @@ internal sealed class RouteAccess
             ArgumentException.ThrowIfNullOrWhiteSpace(reason);
         }
 
-        (Kind, Permissions, Quorum, Reason, Logged) = (kind, permissions, quorum, reason, logged);
+        Kind = kind;
+        Permissions = permissions;
+        Quorum = quorum;
+        Reason = reason;
+        Logged = logged;
     }
 
     public enum Guard

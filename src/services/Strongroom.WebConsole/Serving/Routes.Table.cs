@@ -13,13 +13,13 @@ namespace Strongroom.WebConsole.Serving;
 /// <summary>All pages and actions of the console, each with its permission and quorum service.</summary>
 internal static class Routes
 {
-    private const string Login = "It is a step of a login, which checks its own proof.",
-        Parts = "It changes nothing, and the APIs check each part that it shows.",
-        Own = "It concerns only the person's own session or login.",
-        Proof = "The HSMs check the cluster user's password and second factor.",
-        Approval = "It is a step of a quorum's approval.",
-        Owner = "The HSMs let a crypto user create and delete its own keys without approvals.",
-        InCluster = ClusterLogin.Permission;
+    private const string Login = "It is a step of a login, which checks its own proof.";
+    private const string Parts = "It changes nothing, and the APIs check each part that it shows.";
+    private const string Own = "It concerns only the person's own session or login.";
+    private const string Proof = "The HSMs check the cluster user's password and second factor.";
+    private const string Approval = "It is a step of a quorum's approval.";
+    private const string Owner = "The HSMs let a crypto user create and delete its own keys without approvals.";
+    private const string InCluster = ClusterLogin.Permission;
 
     public static IReadOnlyList<ConsoleRoute> All { get; } =
     [

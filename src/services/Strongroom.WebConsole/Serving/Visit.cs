@@ -58,11 +58,26 @@ internal sealed class Visit(Site site, HttpContext http, string path, RouteAcces
     public string this[string name] => (http.Request.Query[name].FirstOrDefault() ?? Exact(name)).Trim();
 
     /// <summary>The browser's IP address. X-Forwarded-For counts only if a configured proxy sent it, and only the entry that this proxy added.</summary>
-    public string Client =>
-        http.Connection.RemoteIpAddress?.ToString() is not { } peer ? ""
-        : site.Settings.Proxies.Contains(peer) && IPAddress.TryParse(http.Request.Headers["X-Forwarded-For"].ToString().Split(',')[^1].Trim(), out var browser)
-            ? browser.ToString()
-        : peer;
+    public string Client
+    {
+        get
+        {
+            if (http.Connection.RemoteIpAddress?.ToString() is not { } peer)
+            {
+                return "";
+            }
+
+            if (
+                site.Settings.Proxies.Contains(peer)
+                && IPAddress.TryParse(http.Request.Headers["X-Forwarded-For"].ToString().Split(',')[^1].Trim(), out var browser)
+            )
+            {
+                return browser.ToString();
+            }
+
+            return peer;
+        }
+    }
 
     public PersonCalls CallsOf(BrowserSession person) => new(site, person, Client, http.Request.Headers.UserAgent);
 

@@ -34,7 +34,9 @@ public static class JsonLines
 
     private static void Write(Utf8JsonWriter json, AuditEntry entry)
     {
-        var (e, subject, log) = (entry.Event, entry.Subject, entry.Log);
+        var e = entry.Event;
+        var subject = entry.Subject;
+        var log = entry.Log;
         json.WriteStartObject();
         json.WriteString("time", e.Time.UtcDateTime.ToString("yyyy-MM-ddTHH:mm:ss.ffffffZ", CultureInfo.InvariantCulture));
         json.WriteString("cluster", log.Cluster);

@@ -30,7 +30,8 @@ public sealed class AuditFollower(IAuditFeed feed, uint segment, ulong after) : 
     {
         if (_isDamageReported && await feed.ReadAsync(Segment, _offset, cancel) is null or { IsFinished: true } && await GoOnAsync(cancel))
         {
-            (_damage, _isDamageReported) = (null, false);
+            _damage = null;
+            _isDamageReported = false;
         }
 
         var items = new List<FollowedItem>();
@@ -152,7 +153,11 @@ public sealed class AuditFollower(IAuditFeed feed, uint segment, ulong after) : 
 
         _whole?.Dispose();
         _isNewSegment = true;
-        (Segment, _whole, _tail, _entries, _offset) = (next, null, new SegmentTail(), new SegmentEntries(), 0);
+        Segment = next;
+        _whole = null;
+        _tail = new SegmentTail();
+        _entries = new SegmentEntries();
+        _offset = 0;
         return true;
     }
 }

@@ -36,7 +36,8 @@ internal sealed class SegmentTail
                 throw new AuditFormatException("a segment does not start with the correct bytes");
             }
 
-            (_start, _magicRead) = (_start + RecordLayout.Magic.Length, true);
+            _start = _start + RecordLayout.Magic.Length;
+            _magicRead = true;
         }
 
         if (Rest.Length < RecordLayout.LengthSize)

@@ -76,7 +76,8 @@ public sealed class LogOutline
                     yield return Unlogged(alarm, entry.Event.Time);
                 }
 
-                (alarm, earlierRunEnded) = (null, previous?.Event.Time);
+                alarm = null;
+                earlierRunEnded = previous?.Event.Time;
             }
 
             var isCount = entry.Event.Operation == AuditOperation.AuditRefusals;

@@ -70,7 +70,9 @@ public sealed class SegmentScan
             }
 
             entry = _entries.Take(record);
-            (Chain, IsClosed, IsBroken) = (chain, record is ClosingRecord, false);
+            Chain = chain;
+            IsClosed = record is ClosingRecord;
+            IsBroken = false;
             Records++;
             return true;
         }

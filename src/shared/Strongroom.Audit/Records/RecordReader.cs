@@ -49,7 +49,12 @@ public static class RecordReader
 
     private static EventRecord Event(ref Cursor at)
     {
-        var (sequence, time, operation, subject, result, session) = (at.U64(), at.Time(), (AuditOperation)at.U16(), at.U32(), at.U32(), at.U64());
+        var sequence = at.U64();
+        var time = at.Time();
+        var operation = (AuditOperation)at.U16();
+        var subject = at.U32();
+        var result = at.U32();
+        var session = at.U64();
         var flags = (EventFlags)at.U8();
         if ((flags & ~EventFlags.All) != 0)
         {

@@ -67,10 +67,20 @@ internal sealed class AnchorCheck(IReadOnlyList<X509Certificate2> certificates, 
             : Invariant($"the anchor was signed for another log: the events up to {anchor.Sequence} are different");
     }
 
-    private static string Note(AuditHead anchor, VerifierState state) =>
-        WasRemoved(anchor, state) ? Invariant($"the anchor (event {anchor.Sequence}) is older than the first event in the log")
-        : WasLost(anchor, state) ? Invariant($"the anchor (event {anchor.Sequence}) is for one of the events that the HSM has lost")
-        : Invariant($"the anchor (event {anchor.Sequence}, signed at {anchor.Time:yyyy-MM-ddTHH:mm:ss.ffffffZ}) matches this log");
+    private static string Note(AuditHead anchor, VerifierState state)
+    {
+        if (WasRemoved(anchor, state))
+        {
+            return Invariant($"the anchor (event {anchor.Sequence}) is older than the first event in the log");
+        }
+
+        if (WasLost(anchor, state))
+        {
+            return Invariant($"the anchor (event {anchor.Sequence}) is for one of the events that the HSM has lost");
+        }
+
+        return Invariant($"the anchor (event {anchor.Sequence}, signed at {anchor.Time:yyyy-MM-ddTHH:mm:ss.ffffffZ}) matches this log");
+    }
 
     // The anchor is for an event before the first one of the log. A cut record must explain this, which is checked elsewhere.
     private static bool WasRemoved(AuditHead anchor, VerifierState state) => state.Missing is not null && anchor.Sequence < state.Missing.Through;

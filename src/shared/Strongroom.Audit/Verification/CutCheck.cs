@@ -3,9 +3,9 @@ namespace Strongroom.Audit.Verification;
 /// <summary>Tracks the newest segments whose deletion the HSM has signed. Anyone can append a record, so a cut counts only after its head.</summary>
 internal sealed class CutCheck
 {
-    private (uint Deleted, uint Moved) _read,
-        _marked,
-        _signed;
+    private (uint Deleted, uint Moved) _read;
+    private (uint Deleted, uint Moved) _marked;
+    private (uint Deleted, uint Moved) _signed;
 
     /// <summary>Whether there is any cut record, signed or not.</summary>
     public bool HasAny { get; private set; }

@@ -31,7 +31,8 @@ internal sealed class GapCheck(VerifierState state)
             state.Findings.RemoveRange(state.Break.Findings, state.Findings.Count - state.Break.Findings);
         }
 
-        (state.GapFrom, state.Break) = (null, null);
+        state.GapFrom = null;
+        state.Break = null;
         if (lost)
         {
             state.Lost.Add((r.Recovered + 1, r.Known));

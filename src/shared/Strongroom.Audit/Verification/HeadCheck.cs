@@ -14,7 +14,9 @@ internal sealed class HeadCheck(VerifierState state, IReadOnlyList<X509Certifica
     {
         if (!state.ChainKnown && RecordChain.Follows(mark.Chain, record, out var after))
         {
-            (state.Chain, state.ChainKnown, state.Expected) = (after, true, mark.Sequence + 1);
+            state.Chain = after;
+            state.ChainKnown = true;
+            state.Expected = mark.Sequence + 1;
         }
         else if (state.ChainKnown && (mark.Chain != before || mark.Sequence != state.Expected - 1))
         {

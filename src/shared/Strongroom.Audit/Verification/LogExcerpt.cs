@@ -12,7 +12,8 @@ public sealed record LogExcerpt(AuditDigest Before, IReadOnlyList<byte[]> Record
     /// <returns>Null if no record matches, if no head follows it, or if the hash chain is broken.</returns>
     public static LogExcerpt? Find(IEnumerable<SegmentFile> segments, Predicate<AuditRecord> matches)
     {
-        var (chain, before) = (default(AuditDigest), default(AuditDigest));
+        var chain = default(AuditDigest);
+        var before = default(AuditDigest);
         var records = new List<byte[]>();
         var marks = new Dictionary<AuditDigest, int>(); // number of records before each mark
         OpeningRecord? log = null;
@@ -24,7 +25,8 @@ public sealed record LogExcerpt(AuditDigest Before, IReadOnlyList<byte[]> Record
                 var record = RecordReader.Read(reader.Record);
                 if (record is OpeningRecord opening)
                 {
-                    (log, chain) = (opening, records.Count == 0 ? opening.Before : chain);
+                    log = opening;
+                    chain = records.Count == 0 ? opening.Before : chain;
                 }
 
                 if (log is null || !RecordChain.Follows(chain, reader.Record, out var after))

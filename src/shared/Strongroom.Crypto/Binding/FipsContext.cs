@@ -93,8 +93,8 @@ internal static unsafe partial class FipsContext
 
     private static FipsModule Describe(nint provider)
     {
-        nint name = 0,
-            version = 0;
+        nint name = 0;
+        nint version = 0;
         var parameters = stackalloc OsslParam[] { OsslParam.TextPointer("name"u8, &name), OsslParam.TextPointer("version"u8, &version), OsslParam.End };
         return provider != 0 && OSSL_PROVIDER_get_params(provider, parameters) == 1 && name != 0 && version != 0
             ? new FipsModule(Marshal.PtrToStringUTF8(name)!, Marshal.PtrToStringUTF8(version)!)

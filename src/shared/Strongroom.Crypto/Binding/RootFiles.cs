@@ -8,10 +8,10 @@ internal static partial class RootFiles
     /// <exception cref="CryptoException">The file is missing, or users other than root can change it.</exception>
     public static void Require(string path)
     {
-        const int WorkingDirectory = -100,
-            OwnerAt = 20,
-            ModeAt = 28,
-            TypeModeAndOwner = 0xB; // statx(2)
+        const int WorkingDirectory = -100;
+        const int OwnerAt = 20;
+        const int ModeAt = 28;
+        const int TypeModeAndOwner = 0xB; // statx(2)
         Span<byte> status = stackalloc byte[256];
         if (statx(WorkingDirectory, path, 0, TypeModeAndOwner, status) != 0)
         {

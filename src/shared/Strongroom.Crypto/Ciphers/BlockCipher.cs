@@ -105,8 +105,8 @@ public static unsafe class BlockCipher
                     to = output
             )
             {
-                int first,
-                    last = 0;
+                int first;
+                int last = 0;
                 written = 0;
                 if (LibCrypto.EVP_CipherUpdate(context, to, &first, from, input.Length) != 1 || LibCrypto.EVP_CipherFinal_ex(context, to + first, &last) != 1)
                 {

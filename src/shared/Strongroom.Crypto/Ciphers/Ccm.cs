@@ -7,8 +7,8 @@ namespace Strongroom.Crypto;
 public static unsafe class Ccm
 {
     /// <summary>The shortest and longest nonce, in bytes.</summary>
-    public const int MinNonceSize = 7,
-        MaxNonceSize = 13;
+    public const int MinNonceSize = 7;
+    public const int MaxNonceSize = 13;
 
     /// <summary>Encrypts. The tag's length is the output's length minus the plaintext's.</summary>
     /// <param name="key">16, 24 or 32 bytes.</param>

@@ -94,9 +94,9 @@ public sealed unsafe class EcCurve
     {
         ArgumentOutOfRangeException.ThrowIfNotEqual(scalar.Length, Size);
         ArgumentOutOfRangeException.ThrowIfNotEqual(point.Length, PointSize);
-        nint numbers = 0,
-            number = 0,
-            product = 0;
+        nint numbers = 0;
+        nint number = 0;
+        nint product = 0;
         try
         {
             if (_group == 0)

@@ -67,8 +67,8 @@ public static unsafe class Ed25519
             return false;
         }
 
-        nint key = 0,
-            context = 0;
+        nint key = 0;
+        nint context = 0;
         try
         {
             fixed (

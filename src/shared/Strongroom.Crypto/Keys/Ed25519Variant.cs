@@ -25,7 +25,8 @@ public static class Ed25519Variant
         try
         {
             seed.CopyTo(secret);
-            var (input, made) = (Input(form, data), new byte[Ed25519.SignatureSize]);
+            var input = Input(form, data);
+            var made = new byte[Ed25519.SignatureSize];
             if (form != Ed25519Form.Context)
             {
                 BouncyCastle25519.SignPrehash(secret, 0, context.ToArray(), input, 0, made, 0);

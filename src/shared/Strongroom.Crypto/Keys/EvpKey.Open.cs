@@ -156,8 +156,8 @@ public sealed unsafe partial class EvpKey
     /// not checked; see <see cref="IsConsistent"/>.</returns>
     public static EvpKey? FromPkcs8(ReadOnlySpan<byte> der)
     {
-        nint info = 0,
-            key = 0;
+        nint info = 0;
+        nint key = 0;
         try
         {
             fixed (byte* start = der)
@@ -217,10 +217,15 @@ public sealed unsafe partial class EvpKey
         }
     }
 
-    private static RawCurve? RawCurveOf(nint key) =>
-        LibCrypto.EVP_PKEY_is_a(key, RawCurve.Ed25519.Name) == 1 ? RawCurve.Ed25519
-        : LibCrypto.EVP_PKEY_is_a(key, RawCurve.X25519.Name) == 1 ? RawCurve.X25519
-        : null;
+    private static RawCurve? RawCurveOf(nint key)
+    {
+        if (LibCrypto.EVP_PKEY_is_a(key, RawCurve.Ed25519.Name) == 1)
+        {
+            return RawCurve.Ed25519;
+        }
+
+        return LibCrypto.EVP_PKEY_is_a(key, RawCurve.X25519.Name) == 1 ? RawCurve.X25519 : null;
+    }
 
     private static EcCurve? CurveOf(nint key)
     {

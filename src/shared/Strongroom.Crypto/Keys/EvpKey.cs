@@ -61,8 +61,8 @@ public sealed unsafe partial class EvpKey : SafeHandle
             return point;
         }
 
-        using SecretBuffer x = ReadNumber("qx", curve.Size),
-            y = ReadNumber("qy", curve.Size);
+        using SecretBuffer x = ReadNumber("qx", curve.Size);
+        using SecretBuffer y = ReadNumber("qy", curve.Size);
         x.Span.Reverse();
         y.Span.Reverse();
         return [4, .. x.Span, .. y.Span];

@@ -10,15 +10,19 @@ public sealed partial class KmsKeySpec
     public const string Symmetric = "SYMMETRIC_DEFAULT";
 
     /// <summary>The usages. Each key has one of them.</summary>
-    public const string EncryptDecrypt = "ENCRYPT_DECRYPT",
-        SignVerify = "SIGN_VERIFY",
-        GenerateVerifyMac = "GENERATE_VERIFY_MAC",
-        KeyAgreement = "KEY_AGREEMENT",
-        EncapsulateDecapsulate = "ENCAPSULATE_DECAPSULATE";
+    public const string EncryptDecrypt = "ENCRYPT_DECRYPT";
+    public const string SignVerify = "SIGN_VERIFY";
+    public const string GenerateVerifyMac = "GENERATE_VERIFY_MAC";
+    public const string KeyAgreement = "KEY_AGREEMENT";
+    public const string EncapsulateDecapsulate = "ENCAPSULATE_DECAPSULATE";
 
     private readonly Dictionary<string, string[]> _algorithms;
 
-    private KmsKeySpec(string name, params (string Usage, string[] Algorithms)[] abilities) => (Name, _algorithms) = (name, abilities.ToDictionary());
+    private KmsKeySpec(string name, params (string Usage, string[] Algorithms)[] abilities)
+    {
+        Name = name;
+        _algorithms = abilities.ToDictionary();
+    }
 
     /// <summary>For example RSA_2048.</summary>
     public string Name { get; }

@@ -43,11 +43,13 @@ public sealed unsafe class RsaFactors : IDisposable
         }
 
         // a is a small multiple of (p − 1)(q − 1), and b becomes p + q.
-        var (k, divisor) = (Subtract(Multiply(d, e), one), New());
+        var k = Subtract(Multiply(d, e), one);
+        var divisor = New();
         Must(BN_gcd(divisor, Subtract(n, one), k, _numbers), "BN_gcd");
         var (m, r) = Divide(Multiply(k, divisor), n);
         var (quotient, rest) = Divide(Subtract(n, r), Add(m, one));
-        var (b, fourN) = (Add(quotient, one), New());
+        var b = Add(quotient, one);
+        var fourN = New();
         Must(BN_lshift(fourN, n, 2), "BN_lshift");
         var square = Multiply(b, b);
         if (BN_is_zero(rest) != 1 || BN_cmp(square, fourN) <= 0)
@@ -56,7 +58,8 @@ public sealed unsafe class RsaFactors : IDisposable
         }
 
         var difference = SquareRoot(Subtract(square, fourN));
-        var (p, q) = (Half(Add(b, difference)), Half(Subtract(b, difference)));
+        var p = Half(Add(b, difference));
+        var q = Half(Subtract(b, difference));
         return BN_cmp(q, one) > 0 && BN_cmp(Multiply(p, q), n) == 0 ? (p, q) : null;
     }
 

@@ -43,10 +43,22 @@ public sealed class MlDsaParameterSet : PostQuantumParameterSet
     internal MLDsaPrivateKeyParameters? Open(ReadOnlySpan<byte> secret)
     {
         using var copy = new PinnedCopy(secret);
-        return !NativePostQuantumKey.MayFallBack ? null
-            : secret.Length == SeedSize ? MLDsaPrivateKeyParameters.FromSeed(_parameters, copy.Bytes)
-            : secret.Length == PrivateKeySize ? Try(copy.Bytes, bytes => MLDsaPrivateKeyParameters.FromEncoding(_parameters, bytes))
-            : null;
+        if (!NativePostQuantumKey.MayFallBack)
+        {
+            return null;
+        }
+
+        if (secret.Length == SeedSize)
+        {
+            return MLDsaPrivateKeyParameters.FromSeed(_parameters, copy.Bytes);
+        }
+
+        if (secret.Length == PrivateKeySize)
+        {
+            return Try(copy.Bytes, bytes => MLDsaPrivateKeyParameters.FromEncoding(_parameters, bytes));
+        }
+
+        return null;
     }
 
     internal MLDsaPublicKeyParameters? OpenPublic(ReadOnlySpan<byte> key) =>

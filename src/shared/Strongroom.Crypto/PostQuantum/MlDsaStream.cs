@@ -21,7 +21,9 @@ public sealed class MlDsaStream : IDisposable
     private MlDsaStream(MlDsaParameterSet set, NativePostQuantumKey key, ReadOnlySpan<byte> context, bool deterministic)
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(context.Length, MlDsaParameterSet.LongestContext);
-        (_set, _native, _isDeterministic) = (set, key, deterministic);
+        _set = set;
+        _native = key;
+        _isDeterministic = deterministic;
         _message = key.StartRepresentative();
         _message.Update([0, (byte)context.Length, .. context]); // The beginning of M' in FIPS 204, algorithm 2.
     }

@@ -40,10 +40,22 @@ public sealed class MlKemParameterSet : PostQuantumParameterSet
     internal MLKemPrivateKeyParameters? Open(ReadOnlySpan<byte> secret)
     {
         using var copy = new PinnedCopy(secret);
-        return !NativePostQuantumKey.MayFallBack ? null
-            : secret.Length == SeedSize ? MLKemPrivateKeyParameters.FromSeed(_parameters, copy.Bytes)
-            : secret.Length == PrivateKeySize ? Try(copy.Bytes, bytes => MLKemPrivateKeyParameters.FromEncoding(_parameters, bytes))
-            : null;
+        if (!NativePostQuantumKey.MayFallBack)
+        {
+            return null;
+        }
+
+        if (secret.Length == SeedSize)
+        {
+            return MLKemPrivateKeyParameters.FromSeed(_parameters, copy.Bytes);
+        }
+
+        if (secret.Length == PrivateKeySize)
+        {
+            return Try(copy.Bytes, bytes => MLKemPrivateKeyParameters.FromEncoding(_parameters, bytes));
+        }
+
+        return null;
     }
 
     internal MLKemPublicKeyParameters? OpenPublic(ReadOnlySpan<byte> key) =>

@@ -26,10 +26,15 @@ internal sealed unsafe class NativePostQuantumKey : SafeHandle
     public override bool IsInvalid => handle == 0;
 
     /// <summary>Opens a seed or an expanded private key.</summary>
-    public static NativePostQuantumKey? TryOpen(PostQuantumParameterSet set, ReadOnlySpan<byte> secret) =>
-        secret.Length == set.SeedSize ? TryOpen(set, "seed"u8, secret, SelectKeyPair)
-        : secret.Length == set.PrivateKeySize ? TryOpen(set, "priv"u8, secret, SelectKeyPair)
-        : null;
+    public static NativePostQuantumKey? TryOpen(PostQuantumParameterSet set, ReadOnlySpan<byte> secret)
+    {
+        if (secret.Length == set.SeedSize)
+        {
+            return TryOpen(set, "seed"u8, secret, SelectKeyPair);
+        }
+
+        return secret.Length == set.PrivateKeySize ? TryOpen(set, "priv"u8, secret, SelectKeyPair) : null;
+    }
 
     public static NativePostQuantumKey? TryOpenPublic(PostQuantumParameterSet set, ReadOnlySpan<byte> key) =>
         key.Length == set.PublicKeySize ? TryOpen(set, "pub"u8, key, SelectPublicKey) : null;
@@ -62,7 +67,8 @@ internal sealed unsafe class NativePostQuantumKey : SafeHandle
     /// <summary>Signs a message representative μ with ML-DSA.</summary>
     public byte[] Sign(ReadOnlySpan<byte> representative, bool deterministic)
     {
-        var (yes, isDeterministic) = (1, deterministic ? 1 : 0);
+        var yes = 1;
+        var isDeterministic = deterministic ? 1 : 0;
         var parameters = stackalloc OsslParam[] { OsslParam.Int32("mu"u8, &yes), OsslParam.Int32("deterministic"u8, &isDeterministic), OsslParam.End };
         var signature = new byte[((MlDsaParameterSet)_set).SignatureSize];
         var length = (nuint)signature.Length;
@@ -101,7 +107,8 @@ internal sealed unsafe class NativePostQuantumKey : SafeHandle
     /// <summary>Generates an ML-KEM secret and its ciphertext.</summary>
     public void Encapsulate(Span<byte> ciphertext, Span<byte> secret)
     {
-        var (ciphertextLength, secretLength) = ((nuint)ciphertext.Length, (nuint)secret.Length);
+        var ciphertextLength = (nuint)ciphertext.Length;
+        var secretLength = (nuint)secret.Length;
         RandomSource.Stir();
         using var operation = new Operation(this);
         Must(EVP_PKEY_encapsulate_init(operation.Context, null), "EVP_PKEY_encapsulate_init");

@@ -162,11 +162,11 @@ public static unsafe partial class SecretArena
 
     private static byte* Map()
     {
-        const int ProtectNone = 0,
-            ProtectReadWrite = 3,
-            PrivateAnonymous = 0x22,
-            DontFork = 10,
-            DontDump = 16;
+        const int ProtectNone = 0;
+        const int ProtectReadWrite = 3;
+        const int PrivateAnonymous = 0x22;
+        const int DontFork = 10;
+        const int DontDump = 16;
         var guardPage = Environment.SystemPageSize; // 4, 16 or 64 KiB on ARM
         var whole = mmap(null, (nuint)(Size + 2 * guardPage), ProtectNone, PrivateAnonymous, -1, 0);
         if ((nint)whole == -1)

@@ -34,7 +34,8 @@ public static partial class SelfTests
 
     private static byte[] MlDsaSigned()
     {
-        var (seed, hash) = (new byte[32], new byte[32]);
+        var seed = new byte[32];
+        var hash = new byte[32];
         Array.Fill(seed, (byte)0x2A);
         Digest.Compute(DigestAlgorithm.Sha256, MlDsa.Sign(MlDsaParameterSet.MlDsa44, seed, default, deterministic: true, "Hello world"u8), hash);
         return hash;

@@ -55,7 +55,8 @@ public static partial class SelfTests
 
     private static byte[] ExpandedKey()
     {
-        var (key, output) = (new byte[22], new byte[42]);
+        var key = new byte[22];
+        var output = new byte[42];
         Array.Fill(key, (byte)0x0B);
         Hkdf.Derive(key, Sequence.AsSpan(0, 13), Convert.FromHexString("F0F1F2F3F4F5F6F7F8F9"), output);
         return output;
@@ -192,7 +193,8 @@ public static partial class SelfTests
 
     private static byte[] RsaSigned()
     {
-        var (hash, signature) = (new byte[32], new byte[256]);
+        var hash = new byte[32];
+        var signature = new byte[256];
         Digest.Compute(DigestAlgorithm.Sha256, TwentyZeros, hash);
         using var key = EvpKey.FromPkcs8(Convert.FromHexString(RsaPrivateKey));
         key?.Sign(SignatureScheme.Pkcs1(DigestAlgorithm.Sha256), hash, signature);
@@ -201,7 +203,8 @@ public static partial class SelfTests
 
     private static byte[] PssVerified()
     {
-        var (hash, modulus) = (new byte[32], Convert.FromHexString(PssPublicModulus));
+        var hash = new byte[32];
+        var modulus = Convert.FromHexString(PssPublicModulus);
         Digest.Compute(DigestAlgorithm.Sha256, TwentyZeros, hash);
         Array.Reverse(modulus);
         using var key = EvpKey.OpenRsaPublic(modulus, [1, 0, 1]);

@@ -42,11 +42,12 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
         wanted = wanted.Or(new WireAttribute(Cka.Id, await IdOfCertificateAsync()));
 
         // The public key comes first, so that an interrupted import leaves no secret.
-        ulong? created = null,
-            publicKey = null;
+        ulong? created = null;
+        ulong? publicKey = null;
         if (ofPublicKey is not null)
         {
-            var (label, id) = (await NameAsync(Cka.Label), await NameAsync(Cka.Id));
+            var label = await NameAsync(Cka.Label);
+            var id = await NameAsync(Cka.Id);
             var named = ofPublicKey.Or(id) with { Required = [.. ofPublicKey.Required.Append(label).DistinctBy(attribute => attribute.Type)] };
             publicKey = await FindAsync(Cko.PublicKey, named);
             publicKey ??= created = await target.CreateAsync(named.Or([Number(Cka.Class, Cko.PublicKey), .. _values]).All);

@@ -38,7 +38,8 @@ internal static partial class FileRights
         var descriptor = (int)draft.DangerousGetHandle();
         Span<byte> status = stackalloc byte[StatusBytes];
         Require(statx(WorkingDirectory, path, 0, UserAndGroup, status) == 0, path);
-        var (user, group) = (BitConverter.ToUInt32(status[UserOffset..]), BitConverter.ToUInt32(status[GroupOffset..]));
+        var user = BitConverter.ToUInt32(status[UserOffset..]);
+        var group = BitConverter.ToUInt32(status[GroupOffset..]);
 
         // Only members can give a file to a group. Nobody loses access if the group of a private file changes.
         var isPrivate = (mode & ~OfOwner) == UnixFileMode.None;

@@ -9,16 +9,16 @@ namespace Strongroom.Files;
 /// </summary>
 public static partial class SharedFolder
 {
-    private const string OfAccess = "system.posix_acl_access",
-        OfNewFiles = "system.posix_acl_default";
-    private const int NotPermitted = 1,
-        Missing = 2,
-        Denied = 13,
-        NotSupported = 95; // errno(3)
+    private const string OfAccess = "system.posix_acl_access";
+    private const string OfNewFiles = "system.posix_acl_default";
+    private const int NotPermitted = 1;
+    private const int Missing = 2;
+    private const int Denied = 13;
+    private const int NotSupported = 95; // errno(3)
     private const int Length = 4 + (7 * 8);
-    private const ushort Read = 4,
-        Write = 2,
-        Enter = 1;
+    private const ushort Read = 4;
+    private const ushort Write = 2;
+    private const ushort Enter = 1;
     private const UnixFileMode OfOwner = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
 
     /// <summary>Returns the mode for a new file or folder. In a shared folder, both users get the owner's rights.</summary>

@@ -13,7 +13,8 @@ public static class CertificateFault
     public static string Describe(X509Certificate2 certificate, X509Chain chain)
     {
         var faults = chain.ChainStatus.Aggregate(X509ChainStatusFlags.NoError, (all, one) => all | one.Status);
-        var (now, ends) = (chain.ChainPolicy.VerificationTime.ToUniversalTime(), certificate.NotAfter.ToUniversalTime());
+        var now = chain.ChainPolicy.VerificationTime.ToUniversalTime();
+        var ends = certificate.NotAfter.ToUniversalTime();
         return Describe(
             certificate,
             faults switch

@@ -10,7 +10,8 @@ public sealed class LogThrottle
     /// <summary>Returns true if the caller may write a line now.</summary>
     public bool TryPass()
     {
-        var (now, next) = (Environment.TickCount64, Interlocked.Read(ref _next));
+        var now = Environment.TickCount64;
+        var next = Interlocked.Read(ref _next);
         return now >= next && Interlocked.CompareExchange(ref _next, now + MillisecondsBetweenLines, next) == next;
     }
 }

@@ -10,8 +10,8 @@ namespace Strongroom.Files;
 /// </summary>
 public static partial class MachineCas
 {
-    private const string FileVariable = "SSL_CERT_FILE",
-        FolderVariable = "SSL_CERT_DIR";
+    private const string FileVariable = "SSL_CERT_FILE";
+    private const string FolderVariable = "SSL_CERT_DIR";
 
     private static bool _isDeferred;
 

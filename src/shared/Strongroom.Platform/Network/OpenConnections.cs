@@ -95,7 +95,13 @@ public sealed class OpenConnections(int max, int maxFromOneAddress = int.MaxValu
         private readonly LinkedListNode<Connection> _place;
         private bool _isRemoved;
 
-        internal Connection(OpenConnections all, string address, Action close) => (_all, _place, Address, Close) = (all, new(this), address, close);
+        internal Connection(OpenConnections all, string address, Action close)
+        {
+            _all = all;
+            _place = new(this);
+            Address = address;
+            Close = close;
+        }
 
         internal string Address { get; }
 

@@ -108,7 +108,8 @@ public sealed class Outgoing
 
     private async Task ShakeHandsAsync(SslStream stream, SslClientAuthenticationOptions options, CancellationToken cancel)
     {
-        var (limit, began) = (HandshakeLimit(ConnectWithin, new(Volatile.Read(ref _lastHandshake))), Stopwatch.GetTimestamp());
+        var limit = HandshakeLimit(ConnectWithin, new(Volatile.Read(ref _lastHandshake)));
+        var began = Stopwatch.GetTimestamp();
         using var deadline = new AnswerDeadline(limit, cancel);
         try
         {

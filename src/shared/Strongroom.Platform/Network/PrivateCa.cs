@@ -11,7 +11,8 @@ public static class PrivateCa
     {
         var policy = caFile is null ? MachineCas.Policy() : Policy(File.ReadAllText(caFile));
         var handler = new Outgoing().CreateHandler();
-        (handler.AllowAutoRedirect, handler.SslOptions.CertificateChainPolicy) = (true, policy);
+        handler.AllowAutoRedirect = true;
+        handler.SslOptions.CertificateChainPolicy = policy;
         return handler;
     }
 

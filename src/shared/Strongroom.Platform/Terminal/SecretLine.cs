@@ -13,7 +13,8 @@ public sealed class SecretLine : IDisposable
 
     private SecretLine(byte[] text, byte[] saved)
     {
-        (_text, _saved) = (text, saved);
+        _text = text;
+        _saved = saved;
         var length =
             _text.AsSpan().EndsWith("\r\n"u8) ? text.Length - 2
             : _text.AsSpan().EndsWith("\n"u8) || _text.AsSpan().EndsWith("\r"u8) ? text.Length - 1
@@ -83,8 +84,16 @@ public sealed class SecretLine : IDisposable
     private static bool IsWhole(ReadOnlySpan<byte> read)
     {
         var (encoding, _) = SavedText.EncodingOf(read);
-        return encoding == Encoding.Unicode ? read.Length % 2 == 0 && read.EndsWith("\n\0"u8)
-            : encoding == Encoding.BigEndianUnicode ? read.Length % 2 == 0 && read.EndsWith("\0\n"u8)
-            : read.EndsWith("\n"u8);
+        if (encoding == Encoding.Unicode)
+        {
+            return read.Length % 2 == 0 && read.EndsWith("\n\0"u8);
+        }
+
+        if (encoding == Encoding.BigEndianUnicode)
+        {
+            return read.Length % 2 == 0 && read.EndsWith("\0\n"u8);
+        }
+
+        return read.EndsWith("\n"u8);
     }
 }

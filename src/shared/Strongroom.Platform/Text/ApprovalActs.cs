@@ -16,8 +16,8 @@ public static class ApprovalActs
     public const string JobBeginning = "on every machine, ";
 
     // Released clients can't read a longer request.
-    private const int MaxRequestLength = 4096,
-        PartLength = 3900;
+    private const int MaxRequestLength = 4096;
+    private const int PartLength = 3900;
 
     private const string CutMark = "... (TOO LONG TO SHOW;";
 

@@ -34,10 +34,17 @@ public static class PublicText
             }
         }
 
-        return line.IsEmpty ? "only white space"
-            : line is [(byte)'{'] ? "the first line of a JSON file"
-            : IsShare(line) ? "a key share, which its holder knows"
-            : null;
+        if (line.IsEmpty)
+        {
+            return "only white space";
+        }
+
+        if (line is [(byte)'{'])
+        {
+            return "the first line of a JSON file";
+        }
+
+        return IsShare(line) ? "a key share, which its holder knows" : null;
     }
 
     private static bool IsShare(ReadOnlySpan<byte> line) =>

@@ -70,7 +70,8 @@ internal static class Unicode17
 
     private static Span<int> Join(Span<int> letters)
     {
-        var (count, starter) = (0, -1);
+        var count = 0;
+        var starter = -1;
         foreach (var letter in letters)
         {
             var isBlocked = starter < 0 || (count > starter + 1 && ClassOf(letters[count - 1]) >= ClassOf(letter));

@@ -28,7 +28,9 @@ public sealed class PassedTime
     {
         ArgumentNullException.ThrowIfNull(wall);
         ArgumentNullException.ThrowIfNull(boot);
-        (_path, _wall, _boot) = (path, wall, boot);
+        _path = path;
+        _wall = wall;
+        _boot = boot;
         _written = path is null ? null : Read(path);
         _record = _written
             ?? TimeRecord.Begin(boot.BootId, boot.Now, wall.GetUtcNow(), path is null ? wall.GetUtcNow() : NewestBeside(path) ?? wall.GetUtcNow());
@@ -84,7 +86,8 @@ public sealed class PassedTime
     {
         while (true)
         {
-            var (uptime, wall) = (_boot.Now, _wall.GetUtcNow());
+            var uptime = _boot.Now;
+            var wall = _wall.GetUtcNow();
             if (_boot.Now - uptime < TimeSpan.FromSeconds(1))
             {
                 return (uptime, wall);

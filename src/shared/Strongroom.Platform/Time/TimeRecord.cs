@@ -67,7 +67,8 @@ public sealed record TimeRecord(
 
         // After a restart, or in a copy on another machine, only the wall clock shows how much time has passed.
         var ran = isSame ? Max(uptime - Uptime, TimeSpan.Zero) : TimeSpan.Zero;
-        var (reached, owed) = (Reached + ran, Owed);
+        var reached = Reached + ran;
+        var owed = Owed;
         var booted = isSame ? Booted : Reached;
 
         // Compare with the difference between the clocks before this boot, because the wall clock may have been wrong since.
@@ -76,7 +77,8 @@ public sealed record TimeRecord(
         if (more > TimeSpan.Zero ? !isSame || uptime < ClockIsSetWithin : owed > TimeSpan.Zero)
         {
             more = Max(more, -owed);
-            (reached, owed) = (reached + more, owed + more);
+            reached = reached + more;
+            owed = owed + more;
         }
 
         var madeUp = isSame ? Min(owed, Min(ran, MaxPause) * CatchUp) : TimeSpan.Zero;
@@ -115,7 +117,8 @@ public sealed record TimeRecord(
 
         for (var i = Jumps.Length - 1; i > 0; i--)
         {
-            var (before, after) = (Jumps[i].At + Jumps[i - 1].Ahead, Jumps[i].At + Jumps[i].Ahead);
+            var before = Jumps[i].At + Jumps[i - 1].Ahead;
+            var after = Jumps[i].At + Jumps[i].Ahead;
             if (date >= Min(before, after) && date <= (before > after ? before : after))
             {
                 return Counted - Jumps[i].At;

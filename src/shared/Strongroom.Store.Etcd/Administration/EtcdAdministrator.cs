@@ -12,14 +12,14 @@ namespace Strongroom.Store.Etcd.Administration;
 /// <param name="ca">A PEM file with the certificates that members may present.</param>
 public sealed class EtcdAdministrator(string ca, string certificate, string key) : IDisposable
 {
-    private const int Deactivate = 2,
-        NoSpace = 1,
-        Corrupt = 2;
+    private const int Deactivate = 2;
+    private const int NoSpace = 1;
+    private const int Corrupt = 2;
 
     // Each limit includes the handshake.
-    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(1.5),
-        ChangeWithin = TimeSpan.FromSeconds(10),
-        DefragmentWithin = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(1.5);
+    private static readonly TimeSpan ChangeWithin = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan DefragmentWithin = TimeSpan.FromMinutes(10);
 
     private readonly EtcdLocation _location = new([], "", ca, certificate, key);
     private readonly ConcurrentDictionary<string, MemberConnection> _connections = new(StringComparer.Ordinal);

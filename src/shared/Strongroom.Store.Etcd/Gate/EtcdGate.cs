@@ -88,7 +88,8 @@ public sealed class EtcdGate(string location, long? maxUsedBytes = null) : IDisp
             throw new RpcException(new(StatusCode.PermissionDenied, $"this process can use only the store {_location.Name}"));
         }
 
-        var (member, options) = (Connect(call.Member), new CallOptions(EtcdMembers.RequireLeader, cancellationToken: cancel));
+        var member = Connect(call.Member);
+        var options = new CallOptions(EtcdMembers.RequireLeader, cancellationToken: cancel);
         if (_quota is not null && call.Txn is { } txn)
         {
             await _quota.RequireRoomAsync(txn, member, options);

@@ -10,8 +10,8 @@ namespace Strongroom.Store.Anchors;
 /// </summary>
 public sealed record Acceptance(HeadPosition Anchor, HeadHash AnchorHash, HeadPosition Head, HeadHash HeadHash)
 {
-    private const ulong Format = 1,
-        FormatWithDamage = 2;
+    private const ulong Format = 1;
+    private const ulong FormatWithDamage = 2;
 
     /// <summary>Whether the store was restored from a backup into a state directory that had no store before.</summary>
     public bool IsOfBackup => Anchor.Sequence == ulong.MaxValue;
@@ -54,7 +54,8 @@ public sealed record Acceptance(HeadPosition Anchor, HeadHash AnchorHash, HeadPo
         try
         {
             var reader = new CborReader(content, CborConformanceMode.Canonical);
-            var (length, format) = (reader.ReadStartArray(), reader.ReadUInt64());
+            var length = reader.ReadStartArray();
+            var format = reader.ReadUInt64();
             return (length, format) is (7, Format) or (8, FormatWithDamage)
                 ? new(
                     new(reader.ReadUInt64(), reader.ReadUInt64()),

@@ -31,7 +31,9 @@ public sealed class Anchor : IDisposable
 
     private Anchor(string path, SafeFileHandle file, SecretBuffer key, StoreClusterId cluster, StoreHsmId hsm)
     {
-        (_path, _file, _hsm) = (path, file, hsm);
+        _path = path;
+        _file = file;
+        _hsm = hsm;
         _identity = LinuxFile.Stat(file).Identity;
         _keys = new(cluster);
         _keys.Add(OnlyEpoch, SecretBuffer.CopyOf(key.Span));
@@ -172,7 +174,8 @@ public sealed class Anchor : IDisposable
             using var other = Create(draft, key, _keys.Cluster, _hsm);
             other.Advance(_newest.Head);
             install();
-            (_identity, _newest) = (other._identity, other._newest);
+            _identity = other._identity;
+            _newest = other._newest;
             (_file, other._file) = (other._file, _file);
             (_keys, other._keys) = (other._keys, _keys);
             (_sealer, other._sealer) = (other._sealer, _sealer);

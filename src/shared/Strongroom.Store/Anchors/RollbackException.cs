@@ -4,12 +4,20 @@ namespace Strongroom.Store.Anchors;
 public sealed class RollbackException : UnacceptedStoreException
 {
     public RollbackException(HeadPosition anchor, HeadPosition store, string found)
-        : base($"The store was rolled back: this HSM's anchor is at {anchor}, the store is at {store}; {found}.", null) => (Anchor, Store) = (anchor, store);
+        : base($"The store was rolled back: this HSM's anchor is at {anchor}, the store is at {store}; {found}.", null)
+    {
+        Anchor = anchor;
+        Store = store;
+    }
 
     /// <summary>For a store that is consistent, so that admins may accept it.</summary>
     public RollbackException(IReadOnlyList<WitnessedHead> missing, HeadId store)
-        : base(Describe(missing[0], store), Acceptance.Of(missing[0].Head, store)) =>
-        (Anchor, Store, Missing) = (missing[0].Head.Position, store.Position, missing);
+        : base(Describe(missing[0], store), Acceptance.Of(missing[0].Head, store))
+    {
+        Anchor = missing[0].Head.Position;
+        Store = store.Position;
+        Missing = missing;
+    }
 
     /// <summary>The heads that the store lacks. If the anchor's head is among them, it is the first.</summary>
     public IReadOnlyList<WitnessedHead> Missing { get; } = [];

@@ -35,7 +35,11 @@ public sealed class Committer : IAsyncDisposable
 
     internal Committer(IStore store, RecordVault vault, Anchor anchor, IRecordConsumer consumer, VerifiedStore state)
     {
-        (_store, _vault, _anchor, _consumer, _state) = (store, vault, anchor, consumer, state);
+        _store = store;
+        _vault = vault;
+        _anchor = anchor;
+        _consumer = consumer;
+        _state = state;
         _queue = new CommitQueue(_stopped.Task);
         state.Seen = head => AnswerLate(head.Head.Commit, head.Position);
         state.Skipped = () => _unanswered.Skip(state.Current.Position);

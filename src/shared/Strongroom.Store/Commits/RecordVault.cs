@@ -12,7 +12,10 @@ internal sealed class RecordVault : IDisposable
 
     public RecordVault(ClusterKeys keys)
     {
-        (_keys, _records, _heads, _tags) = (keys, new(keys, "record"), new(keys, "head"), new(keys));
+        _keys = keys;
+        _records = new(keys, "record");
+        _heads = new(keys, "head");
+        _tags = new(keys);
         keys.Dropped += _tags.WipeDropped;
     }
 

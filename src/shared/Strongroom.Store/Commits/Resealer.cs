@@ -22,8 +22,14 @@ public sealed class Resealer
     private Queue<StoredRecord> _page = [];
     private string? _next;
 
-    internal Resealer(IStore store, RecordVault vault, IRecordConsumer consumer, VerifiedStore state, Committer committer) =>
-        (_store, _vault, _consumer, _state, _committer) = (store, vault, consumer, state, committer);
+    internal Resealer(IStore store, RecordVault vault, IRecordConsumer consumer, VerifiedStore state, Committer committer)
+    {
+        _store = store;
+        _vault = vault;
+        _consumer = consumer;
+        _state = state;
+        _committer = committer;
+    }
 
     /// <summary>How many records need the key of an earlier epoch than the current one.</summary>
     public int Left => CountBefore(_vault.CurrentEpoch);
@@ -54,13 +60,15 @@ public sealed class Resealer
     {
         if (Left == 0)
         {
-            (_page, _next) = ([], null);
+            _page = [];
+            _next = null;
             return false;
         }
         if (_page.Count == 0)
         {
             var page = await _store.ReadAsync(new("", After: _next, Limit: PageRecords), cancel);
-            (_page, _next) = (new(page.Records ?? []), page.Next);
+            _page = new(page.Records ?? []);
+            _next = page.Next;
         }
         if (TakeBatch(rewrite ?? (record => record.Content!.Value)) is { Count: > 0 } batch)
         {

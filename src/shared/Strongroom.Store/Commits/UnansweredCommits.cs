@@ -14,7 +14,12 @@ internal sealed class UnansweredCommits
 
     public bool IsEmpty => _commits.Count == 0;
 
-    public void Send(CommitId id) => (_sent, _isSentSeen, _maySentBeSkipped) = (id, false, false);
+    public void Send(CommitId id)
+    {
+        _sent = id;
+        _isSentSeen = false;
+        _maySentBeSkipped = false;
+    }
 
     /// <summary>Takes the store's answer to the commit that was sent last. Returns whether that commit has succeeded.</summary>
     public bool Settle(CommitStatus status, List<PendingChange> members, HeadPosition position)

@@ -251,7 +251,8 @@ internal sealed class VerifiedStore(IStore store, RecordVault vault, Anchor anch
         }
         await Watch.DisposeAsync();
         _index = scan.Index;
-        (_watch, _ownRevision) = (store.Watch("", scan.At), Revision.None);
+        _watch = store.Watch("", scan.At);
+        _ownRevision = Revision.None;
         Show(_differences, scan.Head.Position);
         _differences = [];
         Reach(scan.Head);

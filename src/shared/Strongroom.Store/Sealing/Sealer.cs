@@ -31,7 +31,8 @@ public sealed class Sealer : IDisposable
 
     public Sealer(ClusterKeys keys, string purpose)
     {
-        (_keys, _purpose) = (keys, purpose);
+        _keys = keys;
+        _purpose = purpose;
         keys.Dropped += WipeDropped;
     }
 

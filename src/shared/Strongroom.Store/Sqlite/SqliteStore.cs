@@ -19,8 +19,14 @@ public sealed class SqliteStore : IStore
     private readonly SqlitePoller _poller;
     private int _disposed;
 
-    private SqliteStore(SqliteFiles files, TurnLock turns, SqliteWriter writer, SqliteReader reader, SqlitePoller poller) =>
-        (_files, _turns, _writer, _reader, _poller) = (files, turns, writer, reader, poller);
+    private SqliteStore(SqliteFiles files, TurnLock turns, SqliteWriter writer, SqliteReader reader, SqlitePoller poller)
+    {
+        _files = files;
+        _turns = turns;
+        _writer = writer;
+        _reader = reader;
+        _poller = poller;
+    }
 
     /// <summary>Creates an empty store.</summary>
     /// <exception cref="IOException">Something exists at this path already.</exception>

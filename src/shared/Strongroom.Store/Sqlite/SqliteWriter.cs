@@ -26,7 +26,8 @@ internal sealed class SqliteWriter : IDisposable
 
     public SqliteWriter(SqliteConnection connection, SqliteFiles files, SqliteStoreOptions options)
     {
-        (_files, _options) = (files, options);
+        _files = files;
+        _options = options;
         _connection = SqliteDatabase.PrepareWriter(connection, files.Database, options);
         Index = new(_connection);
         _room = new(_connection, files);
@@ -220,8 +221,8 @@ internal sealed class SqliteWriter : IDisposable
 
     private void Forget(ref State state, Revision upTo)
     {
-        long first = Place(new(state.Compacted.Value + 1)),
-            last = Place(new(upTo.Value + 1)) - 1;
+        long first = Place(new(state.Compacted.Value + 1));
+        long last = Place(new(upTo.Value + 1)) - 1;
         Bind(_measure, first, last);
         state.HistoryBytes -= (long)_measure.ExecuteScalar()!;
         Run(_forget, first, last);

@@ -42,7 +42,8 @@ internal sealed class TurnLock : IDisposable
 
     public TurnLock(SqliteFiles files, SqliteStoreOptions options)
     {
-        (_files, _options) = (files, options);
+        _files = files;
+        _options = options;
         _file = File.OpenHandle(files.Lock, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite);
         _turn = _file;
         _identity = LinuxFile.Stat(_file).Identity;

@@ -33,10 +33,17 @@ public sealed class AesCcm : CipherMechanism
         }
 
         var nonce = call.Iv.GetValueOrDefault().Length;
-        return nonce is < Ccm.MinNonceSize or > Ccm.MaxNonceSize ? MechanismRefusals.IvLength
-            : use == Use.Encrypt && MessageIv.IsNamed(call) && MessageIv.Check(call) is { IsOk: false } refused ? refused
-            : call.Length is { } length && IsWithinMode(length, nonce) ? Outcome.Ok
-            : MechanismRefusals.CcmLength;
+        if (nonce is < Ccm.MinNonceSize or > Ccm.MaxNonceSize)
+        {
+            return MechanismRefusals.IvLength;
+        }
+
+        if (use == Use.Encrypt && MessageIv.IsNamed(call) && MessageIv.Check(call) is { IsOk: false } refused)
+        {
+            return refused;
+        }
+
+        return call.Length is { } length && IsWithinMode(length, nonce) ? Outcome.Ok : MechanismRefusals.CcmLength;
     }
 
     protected override OutputLength LengthOf(Use use, in MechanismCall call, KeyMaterial? key) => new(0, use == Use.Encrypt ? TagSize(call) : 0, 1, 0);

@@ -25,10 +25,15 @@ public sealed class AesCtr : CipherMechanism
 
     public override bool Multipart => true;
 
-    protected override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode) =>
-        call.Bits is not (>= 1 and <= 128) ? MechanismRefusals.CounterBits
-        : call.Iv is { Length: Block } ? Outcome.Ok
-        : MechanismRefusals.IvLength;
+    protected override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode)
+    {
+        if (call.Bits is not (>= 1 and <= 128))
+        {
+            return MechanismRefusals.CounterBits;
+        }
+
+        return call.Iv is { Length: Block } ? Outcome.Ok : MechanismRefusals.IvLength;
+    }
 
     protected override OutputLength LengthOf(Use use, in MechanismCall call, KeyMaterial? key) => new(0, 0, 1, 0);
 

@@ -28,11 +28,20 @@ public abstract class AesEncryptDataMechanism : Mechanism
 
     protected sealed override bool AcceptsKey(Use use, ObjectClass objectClass, KeyType type) => objectClass == ObjectClass.SecretKey && type == KeyType.Aes;
 
-    protected sealed override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode) =>
-        call.Iv.GetValueOrDefault().Length != Cipher.IvSize ? MechanismRefusals.IvLength
-        : call.Aad is not { IsEmpty: false } data ? MechanismRefusals.ParameterShape
-        : data.Length % Block == 0 ? Outcome.Ok
-        : MechanismRefusals.DataLength;
+    protected sealed override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode)
+    {
+        if (call.Iv.GetValueOrDefault().Length != Cipher.IvSize)
+        {
+            return MechanismRefusals.IvLength;
+        }
+
+        if (call.Aad is not { IsEmpty: false } data)
+        {
+            return MechanismRefusals.ParameterShape;
+        }
+
+        return data.Length % Block == 0 ? Outcome.Ok : MechanismRefusals.DataLength;
+    }
 
     protected sealed override int? NaturalLength(in MechanismCall call, KeyMaterial baseKey) => call.Aad!.Value.Length;
 

@@ -90,10 +90,17 @@ public sealed class AesGcm : CipherMechanism
     private static Outcome CheckMessage(in MechanismCall call, ClusterMode mode, int ivLength)
     {
         bool fips = mode == ClusterMode.Fips;
-        return fips && !MessageIv.IsDrawn(call) ? MechanismRefusals.IvNotGenerated
-            : ivLength is < 1 or > Aead.MaxNonceSize ? MechanismRefusals.IvLength
-            : fips ? MessageIv.Check(call, GeneratedIvSize * 8)
-            : MessageIv.Check(call);
+        if (fips && !MessageIv.IsDrawn(call))
+        {
+            return MechanismRefusals.IvNotGenerated;
+        }
+
+        if (ivLength is < 1 or > Aead.MaxNonceSize)
+        {
+            return MechanismRefusals.IvLength;
+        }
+
+        return fips ? MessageIv.Check(call, GeneratedIvSize * 8) : MessageIv.Check(call);
     }
 
     private static bool AsksForIv(ReadOnlySpan<byte> iv) => iv.Length == GeneratedIvSize && !iv.ContainsAnyExcept((byte)0);

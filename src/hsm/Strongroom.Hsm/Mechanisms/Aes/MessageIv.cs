@@ -33,9 +33,17 @@ internal static class MessageIv
 
         int size = call.Iv.GetValueOrDefault().Length;
         ulong fixedBits = call.Mgf ?? 0;
-        return size > MaxGeneratedLength ? MechanismRefusals.IvLength
-            : fixedBits <= (ulong)size * 8 && ((ulong)size * 8) - fixedBits >= (ulong)fewestBits ? Outcome.Ok
-            : MechanismRefusals.IvTooFixed;
+        if (size > MaxGeneratedLength)
+        {
+            return MechanismRefusals.IvLength;
+        }
+
+        if (fixedBits <= (ulong)size * 8 && ((ulong)size * 8) - fixedBits >= (ulong)fewestBits)
+        {
+            return Outcome.Ok;
+        }
+
+        return MechanismRefusals.IvTooFixed;
     }
 
     /// <summary>Returns the caller's IV, with new random bits after the fixed ones.</summary>

@@ -25,10 +25,15 @@ public sealed class CloudHsmAesGcm : CipherMechanism
 
     public override bool Resends(Use use) => use == Use.Decrypt;
 
-    protected override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode) =>
-        GcmTag.Check(use, call.Bits, mode) is { IsOk: false } refused ? refused
-        : call.Iv.GetValueOrDefault().IsEmpty ? Outcome.Ok
-        : MechanismRefusals.IvUnwanted;
+    protected override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode)
+    {
+        if (GcmTag.Check(use, call.Bits, mode) is { IsOk: false } refused)
+        {
+            return refused;
+        }
+
+        return call.Iv.GetValueOrDefault().IsEmpty ? Outcome.Ok : MechanismRefusals.IvUnwanted;
+    }
 
     protected override OutputLength LengthOf(Use use, in MechanismCall call, KeyMaterial? key) =>
         new(0, use is Use.Encrypt or Use.Wrap ? IvSize + TagSize(call) : 0, 1, 0);

@@ -10,14 +10,14 @@ namespace Strongroom.Hsm.Mechanisms.CloudHsm;
 // samples describe this.
 public sealed class CloudHsmSp800108CounterKdf : Sp800108Mechanism
 {
-    private const ulong VendorIterationVariable = 1,
-        VendorDerivedLength = 2,
-        VendorByteArray = 3;
-    private const ulong CounterFormat = 4,
-        Label = 5,
-        Context = 6,
-        KeyLengthFormat = 7,
-        Bytes = 8;
+    private const ulong VendorIterationVariable = 1;
+    private const ulong VendorDerivedLength = 2;
+    private const ulong VendorByteArray = 3;
+    private const ulong CounterFormat = 4;
+    private const ulong Label = 5;
+    private const ulong Context = 6;
+    private const ulong KeyLengthFormat = 7;
+    private const ulong Bytes = 8;
     private static readonly ulong[] Order = [CounterFormat, Label, Context, Bytes, KeyLengthFormat];
 
     public override ulong Number => Ckm.CloudhsmSp800_108CounterKdf;

@@ -22,12 +22,25 @@ public class Ecdh1Derive : Mechanism
     protected sealed override bool AcceptsKey(Use use, ObjectClass objectClass, KeyType type) =>
         objectClass == ObjectClass.PrivateKey && type is KeyType.Ec or KeyType.EcMontgomery;
 
-    protected sealed override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode) =>
-        call.Hash != Ckd.Null && HashOf(call.Hash) is null ? MechanismRefusals.KdfUnknown
-        : call.Hash == Ckd.Null && !call.Aad.GetValueOrDefault().IsEmpty ? MechanismRefusals.SharedDataUnused
-        : mode == ClusterMode.Fips && key is RawKey ? MechanismRefusals.NotApproved
-        : PointOf(key, call).IsEmpty ? MechanismRefusals.PeerInvalid
-        : Outcome.Ok;
+    protected sealed override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode)
+    {
+        if (call.Hash != Ckd.Null && HashOf(call.Hash) is null)
+        {
+            return MechanismRefusals.KdfUnknown;
+        }
+
+        if (call.Hash == Ckd.Null && !call.Aad.GetValueOrDefault().IsEmpty)
+        {
+            return MechanismRefusals.SharedDataUnused;
+        }
+
+        if (mode == ClusterMode.Fips && key is RawKey)
+        {
+            return MechanismRefusals.NotApproved;
+        }
+
+        return PointOf(key, call).IsEmpty ? MechanismRefusals.PeerInvalid : Outcome.Ok;
+    }
 
     protected sealed override int? NaturalLength(in MechanismCall call, KeyMaterial baseKey) =>
         call.Hash == Ckd.Null ? (baseKey as EcKey)?.Curve.Size ?? RawCurve.KeySize : null;
@@ -67,9 +80,12 @@ public class Ecdh1Derive : Mechanism
     private static EvpKey? PeerOf(AsymmetricKey key, in MechanismCall call)
     {
         var point = PointOf(key, call);
-        return key is RawKey raw ? EvpKey.OpenRawPublic(raw.Curve, point)
-            : EvpKey.TryOpenEcPublic(((EcKey)key).Curve, point, out var peer) ? peer
-            : null;
+        if (key is RawKey raw)
+        {
+            return EvpKey.OpenRawPublic(raw.Curve, point);
+        }
+
+        return EvpKey.TryOpenEcPublic(((EcKey)key).Curve, point, out var peer) ? peer : null;
     }
 
     // CKD_…_KDF.

@@ -28,10 +28,15 @@ public sealed class Eddsa : Mechanism
     protected override bool AcceptsKey(Use use, ObjectClass objectClass, KeyType type) =>
         type == KeyType.EcEdwards && objectClass == (use == Use.Sign ? ObjectClass.PrivateKey : ObjectClass.PublicKey);
 
-    protected override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode) =>
-        call.Bits is > OfDigest || call.Iv.GetValueOrDefault().Length > Ed25519Variant.LongestContext ? MechanismRefusals.ParameterShape
-        : mode == ClusterMode.Fips && IsVariant(call) ? MechanismRefusals.NotApproved
-        : Outcome.Ok;
+    protected override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode)
+    {
+        if (call.Bits is > OfDigest || call.Iv.GetValueOrDefault().Length > Ed25519Variant.LongestContext)
+        {
+            return MechanismRefusals.ParameterShape;
+        }
+
+        return mode == ClusterMode.Fips && IsVariant(call) ? MechanismRefusals.NotApproved : Outcome.Ok;
+    }
 
     protected override OutputLength LengthOf(Use use, in MechanismCall call, KeyMaterial? key) => new(Ed25519.SignatureSize, 0, 1, 0);
 

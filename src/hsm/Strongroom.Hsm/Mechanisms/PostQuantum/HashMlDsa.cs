@@ -12,10 +12,20 @@ public sealed class HashMlDsa : MlDsaMechanism
 
     public override string Name => "CKM_HASH_ML_DSA";
 
-    protected override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode) =>
-        HashOf(call) is not { } hash ? MechanismRefusals.HashUnknown
-        : base.CheckCall(use, call with { Hash = null }, key, mode) is { IsOk: false } refused ? refused
-        : CheckHash(use, hash, key, mode);
+    protected override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode)
+    {
+        if (HashOf(call) is not { } hash)
+        {
+            return MechanismRefusals.HashUnknown;
+        }
+
+        if (base.CheckCall(use, call with { Hash = null }, key, mode) is { IsOk: false } refused)
+        {
+            return refused;
+        }
+
+        return CheckHash(use, hash, key, mode);
+    }
 
     protected override int LongestInput(in MechanismCall call) => HashOf(call)!.Size;
 

@@ -28,7 +28,8 @@ public sealed class MlDsaExternalMu : MlDsaMechanism
         IBufferWriter<byte> output
     )
     {
-        var (held, set) = ((PostQuantumKey)key!, SetOf((PostQuantumKey)key!));
+        var held = (PostQuantumKey)key!;
+        var set = SetOf((PostQuantumKey)key!);
         if (data.Length != MlDsa.RepresentativeSize)
         {
             return MechanismRefusals.DataLength;
@@ -40,8 +41,16 @@ public sealed class MlDsaExternalMu : MlDsaMechanism
             return DrawnIv.None;
         }
 
-        return signature.Length != set.SignatureSize ? MechanismRefusals.SignatureLength
-            : MlDsa.VerifyRepresentative(set, held.PublicKey, data, signature) ? DrawnIv.None
-            : MechanismRefusals.SignatureInvalid;
+        if (signature.Length != set.SignatureSize)
+        {
+            return MechanismRefusals.SignatureLength;
+        }
+
+        if (MlDsa.VerifyRepresentative(set, held.PublicKey, data, signature))
+        {
+            return DrawnIv.None;
+        }
+
+        return MechanismRefusals.SignatureInvalid;
     }
 }

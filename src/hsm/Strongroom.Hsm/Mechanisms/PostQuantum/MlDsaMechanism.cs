@@ -60,8 +60,16 @@ public abstract class MlDsaMechanism : Mechanism
             return DrawnIv.None;
         }
 
-        return signature.Length != set.SignatureSize ? MechanismRefusals.SignatureLength
-            : MlDsa.VerifyHash(set, key.PublicKey, ContextOf(call), hash, digest, signature) ? DrawnIv.None
-            : MechanismRefusals.SignatureInvalid;
+        if (signature.Length != set.SignatureSize)
+        {
+            return MechanismRefusals.SignatureLength;
+        }
+
+        if (MlDsa.VerifyHash(set, key.PublicKey, ContextOf(call), hash, digest, signature))
+        {
+            return DrawnIv.None;
+        }
+
+        return MechanismRefusals.SignatureInvalid;
     }
 }

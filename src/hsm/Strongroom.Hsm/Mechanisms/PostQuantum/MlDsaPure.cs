@@ -51,9 +51,12 @@ public sealed class MlDsaPure : MlDsaMechanism
         {
             if (use == Use.Verify)
             {
-                return signature.Length != _signatureSize ? MechanismRefusals.SignatureLength
-                    : _message.Verify(signature) ? Outcome.Ok
-                    : MechanismRefusals.SignatureInvalid;
+                if (signature.Length != _signatureSize)
+                {
+                    return MechanismRefusals.SignatureLength;
+                }
+
+                return _message.Verify(signature) ? Outcome.Ok : MechanismRefusals.SignatureInvalid;
             }
 
             output.Write(_message.Sign());

@@ -24,10 +24,20 @@ public sealed class RsaAesKeyWrap : Mechanism
 
     protected override bool AcceptsKey(Use use, ObjectClass objectClass, KeyType type) => RsaCipher.Accepts(use, objectClass, type);
 
-    protected override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode) =>
-        OaepParameter.Read(call) is not { } scheme ? MechanismRefusals.HashUnknown
-        : call.Bits is not (128 or 192 or 256) || scheme.LongestInput(((RsaKey)key).Size) < (int)call.Bits.Value / 8 ? MechanismRefusals.AesKeyBits
-        : Outcome.Ok;
+    protected override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode)
+    {
+        if (OaepParameter.Read(call) is not { } scheme)
+        {
+            return MechanismRefusals.HashUnknown;
+        }
+
+        if (call.Bits is not (128 or 192 or 256) || scheme.LongestInput(((RsaKey)key).Size) < (int)call.Bits.Value / 8)
+        {
+            return MechanismRefusals.AesKeyBits;
+        }
+
+        return Outcome.Ok;
+    }
 
     protected override Outcome<DrawnIv> WrapChecked(
         in MechanismCall call,

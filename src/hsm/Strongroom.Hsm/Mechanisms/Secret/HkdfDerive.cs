@@ -24,13 +24,28 @@ public class HkdfDerive : Mechanism
     protected sealed override bool AcceptsKey(Use use, ObjectClass objectClass, KeyType type) =>
         objectClass == ObjectClass.SecretKey && type is KeyType.GenericSecret or KeyType.Hkdf;
 
-    protected sealed override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode) =>
-        HashMechanisms.FromMechanism(call.Hash) is null ? MechanismRefusals.HashUnknown
-        : call.Bits is not (1 or 2 or 3) ? MechanismRefusals.HkdfSteps
-        : call.Mgf is Ckf.HkdfSaltNull or Ckf.HkdfSaltData
-        || (call.Mgf is Ckf.HkdfSaltKey && call.OtherKey is SecretKey { Type: KeyType.GenericSecret or KeyType.Hkdf })
-            ? Outcome.Ok
-        : MechanismRefusals.HkdfSalt;
+    protected sealed override Outcome CheckCall(Use use, in MechanismCall call, KeyMaterial key, ClusterMode mode)
+    {
+        if (HashMechanisms.FromMechanism(call.Hash) is null)
+        {
+            return MechanismRefusals.HashUnknown;
+        }
+
+        if (call.Bits is not (1 or 2 or 3))
+        {
+            return MechanismRefusals.HkdfSteps;
+        }
+
+        if (
+            call.Mgf is Ckf.HkdfSaltNull or Ckf.HkdfSaltData
+            || (call.Mgf is Ckf.HkdfSaltKey && call.OtherKey is SecretKey { Type: KeyType.GenericSecret or KeyType.Hkdf })
+        )
+        {
+            return Outcome.Ok;
+        }
+
+        return MechanismRefusals.HkdfSalt;
+    }
 
     public sealed override ObjectHandle? OtherKeyOf(in MechanismCall call) =>
         call.Mgf is Ckf.HkdfSaltKey ? new ObjectHandle(call.Length.GetValueOrDefault()) : null;

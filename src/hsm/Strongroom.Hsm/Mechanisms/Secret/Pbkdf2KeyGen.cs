@@ -10,9 +10,9 @@ public sealed class Pbkdf2KeyGen : Mechanism
 {
     private const ulong MaxIterations = 1 << 24; // the longest test of RFC 6070
     private const ulong MinApprovedIterations = 1000;
-    private const int MinApprovedSalt = 16,
-        MinApprovedLength = 14,
-        Des3Length = 24;
+    private const int MinApprovedSalt = 16;
+    private const int MinApprovedLength = 14;
+    private const int Des3Length = 24;
 
     public override ulong Number => Ckm.Pkcs5Pbkd2;
 

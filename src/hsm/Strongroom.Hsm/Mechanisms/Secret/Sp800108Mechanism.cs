@@ -13,13 +13,13 @@ namespace Strongroom.Hsm.Mechanisms.Secret;
 public abstract class Sp800108Mechanism : Mechanism
 {
     /// <summary>The types of CK_PRF_DATA_PARAM.</summary>
-    protected const ulong IterationVariable = 1,
-        Counter = 2,
-        DerivedLength = 3,
-        ByteArray = 4;
+    protected const ulong IterationVariable = 1;
+    protected const ulong Counter = 2;
+    protected const ulong DerivedLength = 3;
+    protected const ulong ByteArray = 4;
 
-    private const ulong SumOfKeys = 1,
-        SumOfSegments = 2;
+    private const ulong SumOfKeys = 1;
+    private const ulong SumOfSegments = 2;
     private const int MaxCodeLength = 64;
 
     public sealed override MechanismFlags Flags => MechanismFlags.Derive;

@@ -15,13 +15,25 @@ internal sealed record ExternalKey(string Name, string? VariablesFile)
     public string ShortName => string.Concat(Name.Split('?')[0].Take(MaxPathLength));
 
     /// <summary>Returns why the key must not be stored or logged, or null. The process that uses the key checks the rest.</summary>
-    public string? Check() =>
-        Name.Contains("pin-value", StringComparison.OrdinalIgnoreCase)
-            ? "pin-value is not supported, because the URI is not secret. Write the PIN into a file, and name it with pin-source"
-        : !IsPlain(Name, MaxNameLength) ? $"--external-key must have 1 to {MaxNameLength} printable ASCII characters. Write others as %XX"
-        : VariablesFile is { } file && !(IsPlain(file, MaxPathLength) && file[0] == '/')
-            ? $"--external-key-env must be a path of 1 to {MaxPathLength} printable ASCII characters"
-        : null;
+    public string? Check()
+    {
+        if (Name.Contains("pin-value", StringComparison.OrdinalIgnoreCase))
+        {
+            return "pin-value is not supported, because the URI is not secret. Write the PIN into a file, and name it with pin-source";
+        }
+
+        if (!IsPlain(Name, MaxNameLength))
+        {
+            return $"--external-key must have 1 to {MaxNameLength} printable ASCII characters. Write others as %XX";
+        }
+
+        if (VariablesFile is { } file && !(IsPlain(file, MaxPathLength) && file[0] == '/'))
+        {
+            return $"--external-key-env must be a path of 1 to {MaxPathLength} printable ASCII characters";
+        }
+
+        return null;
+    }
 
     /// <summary>Whether another deployment may have the key. ARNs look the same there and at AWS, so this reads the endpoint.</summary>
     public bool MayBeInDeployment() =>

@@ -14,7 +14,11 @@ internal sealed class CardKey
 
     private readonly RSAParameters _numbers;
 
-    private CardKey(RSA key) => (_numbers, Sha256) = (key.ExportParameters(false), Convert.ToHexStringLower(SHA256.HashData(key.ExportSubjectPublicKeyInfo())));
+    private CardKey(RSA key)
+    {
+        _numbers = key.ExportParameters(false);
+        Sha256 = Convert.ToHexStringLower(SHA256.HashData(key.ExportSubjectPublicKeyInfo()));
+    }
 
     /// <summary>The SHA-256 of the SubjectPublicKeyInfo, in hexadecimal.</summary>
     public string Sha256 { get; }
@@ -53,9 +57,17 @@ internal sealed class CardKey
     private static byte[] ReadDer(string path)
     {
         var text = SavedText.ReadPemFile(path);
-        return !PemEncoding.TryFind(text, out var block) ? File.ReadAllBytes(path)
-            : PemEncoding.TryFind(text.AsSpan(block.Location.End.Value), out _) ? []
-            : Convert.FromBase64String(text[block.Base64Data]);
+        if (!PemEncoding.TryFind(text, out var block))
+        {
+            return File.ReadAllBytes(path);
+        }
+
+        if (PemEncoding.TryFind(text.AsSpan(block.Location.End.Value), out _))
+        {
+            return [];
+        }
+
+        return Convert.FromBase64String(text[block.Base64Data]);
     }
 
     private static RSA? Parse(byte[] der, string failed) =>

@@ -85,12 +85,14 @@ internal sealed class Share(string set, int number, SecretBuffer value) : IDispo
         var groups = Groups;
         using var text = SecretBuffer.Allocate(Prefix.Length + groups.Length + (2 * bytes.Length) + 1);
         Prefix.CopyTo(text.Span);
-        var (from, to) = (0, Prefix.Length);
+        var from = 0;
+        var to = Prefix.Length;
         foreach (var length in groups)
         {
             text.Span[to++] = (byte)'-';
             _ = Convert.TryToHexStringLower(bytes.Span.Slice(from, length), text.Span[to..], out var written);
-            (from, to) = (from + length, to + written);
+            from = from + length;
+            to = to + written;
         }
 
         text.Span[to] = (byte)'\n';

@@ -34,7 +34,8 @@ internal sealed record ShareSet(int Format, string Id, int Threshold, byte[] Pub
     {
         using var key = EvpKey.GenerateEc(EcCurve.P384);
         using var secret = key.ReadNumber("priv", Share.Size);
-        var (point, id) = (key.ReadPoint(), IdOf(key.ReadPoint()));
+        var point = key.ReadPoint();
+        var id = IdOf(key.ReadPoint());
         Share[] shares = [.. Shamir.Split(secret, threshold, holders.Count).Select((value, index) => new Share(id, index + 1, value))];
         return (new ShareSet(1, id, threshold, point, [.. holders.Zip(shares, (name, share) => new ShareHolder(name, share.Fingerprint()))]), shares);
     }
@@ -85,11 +86,20 @@ internal sealed record ShareSet(int Format, string Id, int Threshold, byte[] Pub
 
     /// <summary>Returns the holder of a share.</summary>
     /// <exception cref="ShareException">The share does not belong to this set.</exception>
-    public ShareHolder HolderOf(Share share) =>
-        share.Set != Id ? throw new ShareException($"this share belongs to set {share.Set}, but shares of {Summary} are needed")
-        : Holders.ElementAtOrDefault(share.Number - 1) is { } holder && CryptographicOperations.FixedTimeEquals(holder.Fingerprint, share.Fingerprint())
-            ? holder
-        : throw new ShareException($"this is not share {share.Number} of set {Id}: it was changed. Use the original, or another holder's share");
+    public ShareHolder HolderOf(Share share)
+    {
+        if (share.Set != Id)
+        {
+            throw new ShareException($"this share belongs to set {share.Set}, but shares of {Summary} are needed");
+        }
+
+        if (Holders.ElementAtOrDefault(share.Number - 1) is { } holder && CryptographicOperations.FixedTimeEquals(holder.Fingerprint, share.Fingerprint()))
+        {
+            return holder;
+        }
+
+        throw new ShareException($"this is not share {share.Number} of set {Id}: it was changed. Use the original, or another holder's share");
+    }
 
     private static string IdOf(byte[] point) => Convert.ToHexStringLower(SHA256.HashData(point).AsSpan(0, Share.SetSize));
 

@@ -63,7 +63,8 @@ internal sealed class RollbackCounter(string directory, TpmSlot slot, RootKey ro
                     return ("the disk names a counter that was removed from the TPM", 0);
                 }
 
-                var (stored, value) = (Read()?.Value, TpmCounter.Open(tpm, slot.Counter, root).Read());
+                var stored = Read()?.Value;
+                var value = TpmCounter.Open(tpm, slot.Counter, root).Read();
                 return stored >= value ? null : ($"the TPM's counter is {value}, and the disk has {(stored is null ? "no valid value" : $"{stored}")}", value);
             });
         }

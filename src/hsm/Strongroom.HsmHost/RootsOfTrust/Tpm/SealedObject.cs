@@ -21,7 +21,9 @@ internal static unsafe class SealedObject
         tpm.Unload(policy);
 
         using var sensitive = TpmStructures.Sensitive(secret);
-        var (template, empty, session) = (TpmStructures.SealedData(TpmStructures.Take(digest)), TpmStructures.Empty, tpm.StartSession(false, Encrypts.Command));
+        var template = TpmStructures.SealedData(TpmStructures.Take(digest));
+        var empty = TpmStructures.Empty;
+        var session = tpm.StartSession(false, Encrypts.Command);
         tpm.Must(Esys_Create(tpm.Context, tpm.StorageKey, session, None, None, sensitive.Span, template, empty, empty, out var inner, out var outer, 0, 0, 0));
         tpm.Unload(session);
         var code = Esys_Load(tpm.Context, tpm.StorageKey, Password, None, None, inner, outer, out var loaded);

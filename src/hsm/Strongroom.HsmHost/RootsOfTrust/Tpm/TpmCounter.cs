@@ -19,7 +19,8 @@ internal sealed unsafe class TpmCounter
 
     private TpmCounter(TpmConnection tpm, uint handle, RootKey root)
     {
-        (_tpm, _handle) = (tpm, handle);
+        _tpm = tpm;
+        _handle = handle;
         using var password = PasswordOf(root);
         tpm.Must(Esys_TR_SetAuth(tpm.Context, handle, password.Span));
     }
@@ -28,7 +29,8 @@ internal sealed unsafe class TpmCounter
     public static (TpmEntry Entry, ulong Value) Create(TpmConnection tpm, RootKey root)
     {
         using var password = PasswordOf(root);
-        var (session, handle) = (tpm.StartSession(isPolicy: false, Encrypts.Command), 0u);
+        var session = tpm.StartSession(isPolicy: false, Encrypts.Command);
+        var handle = 0u;
         var index = TpmEntry.StoreAnywhere(tpm, FirstIndex, Indexes, at =>
             Esys_NV_DefineSpace(tpm.Context, Owner, session, None, None, password.Span, TpmStructures.Counter(at), out handle)
         );

@@ -50,7 +50,8 @@ internal static unsafe class TpmEndorsement
     // A hardware TPM can need many seconds for this.
     private static uint Derive(TpmConnection tpm)
     {
-        var (empty, template) = (TpmStructures.Empty, TpmStructures.EndorsementKey());
+        var empty = TpmStructures.Empty;
+        var template = TpmStructures.EndorsementKey();
         tpm.Must(Esys_CreatePrimary(tpm.Context, Endorsement, Password, None, None, empty, template, empty, empty, out var key, null, 0, 0, 0));
         return tpm.Loaded(key);
     }

@@ -48,7 +48,8 @@ internal static unsafe class TpmIdentity
 
     private static (uint Handle, byte[] PublicKey) Derive(TpmConnection tpm, string hsm)
     {
-        var (empty, template) = (TpmStructures.Empty, TpmStructures.AttestationKey(SHA256.HashData(Encoding.UTF8.GetBytes(hsm))));
+        var empty = TpmStructures.Empty;
+        var template = TpmStructures.AttestationKey(SHA256.HashData(Encoding.UTF8.GetBytes(hsm)));
         byte* publicPart;
         tpm.Must(Esys_CreatePrimary(tpm.Context, Owner, Password, None, None, empty, template, empty, empty, out var handle, &publicPart, 0, 0, 0));
         var (x, y) = TpmStructures.TakePoint(publicPart);

@@ -62,7 +62,8 @@ internal static unsafe class TpmStructures
     /// <summary>A counter of 8 bytes that needs its password: authWrite, authRead, noDA.</summary>
     public static byte[] Counter(uint index)
     {
-        var (wire, structure) = (Convert.FromHexString($"000E{index:X8}000B0204001400000008"), Empty);
+        var wire = Convert.FromHexString($"000E{index:X8}000B0204001400000008");
+        var structure = Empty;
         Must(Tss.Tss2_MU_TPM2B_NV_PUBLIC_Unmarshal(wire, (nuint)wire.Length, 0, structure));
         return structure;
     }
@@ -132,7 +133,8 @@ internal static unsafe class TpmStructures
 
     private static byte[] Public(string hex)
     {
-        var (wire, structure) = (Convert.FromHexString($"{hex.Length / 2:X4}{hex}"), Empty);
+        var wire = Convert.FromHexString($"{hex.Length / 2:X4}{hex}");
+        var structure = Empty;
         Must(Tss.Tss2_MU_TPM2B_PUBLIC_Unmarshal(wire, (nuint)wire.Length, 0, structure));
         return structure;
     }

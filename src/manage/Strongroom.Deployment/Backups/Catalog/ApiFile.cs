@@ -19,7 +19,12 @@ public sealed class ApiFile : IDisposable
     private readonly Lock _changing = new();
     private volatile ApiRecord _current;
 
-    private ApiFile(Layout layout, IDisposable held, ApiRecord current) => (_layout, _held, _current) = (layout, held, current);
+    private ApiFile(Layout layout, IDisposable held, ApiRecord current)
+    {
+        _layout = layout;
+        _held = held;
+        _current = current;
+    }
 
     public ApiRecord Current => _current;
 

@@ -61,7 +61,8 @@ internal abstract class SharedChoices
             {
                 var json = own.Decide(stored) == MergeStep.Conflict ? own.Combine(stored!.Json!) : own.Json;
                 var next = SharedValue.After(stored, own.Mark?.Revision ?? 0, own.Mark is not { IsChanged: false }, own.Name, json);
-                (record, shared) = (own.Take(record, json, new(next.Revision)), shared.With(SharedValue.Kind, next));
+                record = own.Take(record, json, new(next.Revision));
+                shared = shared.With(SharedValue.Kind, next);
             }
         }
 

@@ -36,7 +36,11 @@ public sealed class BackupCheck
     private BackupCheck(Layout layout, DeployedCluster cluster, DateTimeOffset now, ulong epoch)
     {
         _epoch = epoch;
-        (_layout, _cluster, _now, _record, _regions) = (layout, cluster, now, ApiFile.ReadFrom(layout), new RegionFiles(layout));
+        _layout = layout;
+        _cluster = cluster;
+        _now = now;
+        _record = ApiFile.ReadFrom(layout);
+        _regions = new RegionFiles(layout);
         _region = _regions.RegionOf(cluster);
         _target = _regions.TargetOf(_region);
         _store = _regions.ReadTarget(_region)?.Store;
@@ -225,7 +229,8 @@ public sealed class BackupCheck
             yield break;
         }
 
-        var (earlier, newest) = (BackupOrder.Newest(stored[..last])!, BackupOrder.Newest(stored[last..].Where(backup => !backup.IsForeign))!);
+        var earlier = BackupOrder.Newest(stored[..last])!;
+        var newest = BackupOrder.Newest(stored[last..].Where(backup => !backup.IsForeign))!;
         if (earlier.Position != newest.Position && BackupOrder.IsNewer(earlier, newest))
         {
             yield return new(

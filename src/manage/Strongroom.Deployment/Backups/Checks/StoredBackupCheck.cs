@@ -11,7 +11,8 @@ internal static class StoredBackupCheck
 {
     public static async Task<Finding[]> RunAsync(Layout layout, CancellationToken cancel)
     {
-        var (regions, findings) = (new RegionFiles(layout), new List<Finding>());
+        var regions = new RegionFiles(layout);
+        var findings = new List<Finding>();
         try
         {
             // The status already names the damage that the servers have found.
@@ -31,7 +32,8 @@ internal static class StoredBackupCheck
     private static async Task<Finding> CheckAsync(Layout layout, RegionFiles regions, BackupEntry backup, CancellationToken cancel)
     {
         var name = regions.StoreOf(backup)!;
-        var (settings, again) = (regions.Read(name)!, OwnCommand.In(layout, "backup", "--cluster", backup.Content, "--region", backup.Region));
+        var settings = regions.Read(name)!;
+        var again = OwnCommand.In(layout, "backup", "--cluster", backup.Content, "--region", backup.Region);
         try
         {
             using var store = RegionStores.Open(settings);

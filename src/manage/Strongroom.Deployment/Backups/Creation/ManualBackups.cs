@@ -14,8 +14,8 @@ namespace Strongroom.Deployment.Backups.Creation;
 public sealed class ManualBackups(Layout layout)
 {
     // The servers look for new files every 5 s. A large file needs minutes to reach S3.
-    private static readonly TimeSpan FoundWithin = TimeSpan.FromMinutes(1),
-        StoredWithin = TimeSpan.FromMinutes(15);
+    private static readonly TimeSpan FoundWithin = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan StoredWithin = TimeSpan.FromMinutes(15);
 
     private readonly ClusterControl _clusters = new(layout) { Liveness = new(TimeProvider.System) };
 
@@ -190,7 +190,8 @@ public sealed class ManualBackups(Layout layout)
     // The servers delete the file when it has arrived. Returns why it has not; null if it has.
     private async Task<string?> AwaitArrivalAsync(string region, string id, TimeProvider time, CancellationToken cancel)
     {
-        var (found, stored) = (new PollTimer(FoundWithin, time), new PollTimer(StoredWithin, time));
+        var found = new PollTimer(FoundWithin, time);
+        var stored = new PollTimer(StoredWithin, time);
         while (new RegionFiles(layout).HasFileOf(region, id))
         {
             var record = ApiFile.ReadFrom(layout);

@@ -42,8 +42,8 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
     private JournalEntry? _earlier;
     private string? _originalCa = input.Options.IdentityCa;
     private HsmRunState _stateAtStart;
-    private bool _isUnsealedFromPipe,
-        _wasAccepted;
+    private bool _isUnsealedFromPipe;
+    private bool _wasAccepted;
 
     /// <summary>Whether this run includes the acceptance. Otherwise <c>store accept</c> follows.</summary>
     public bool Accepts => _options.IsAcceptedNext || _wasAccepted;

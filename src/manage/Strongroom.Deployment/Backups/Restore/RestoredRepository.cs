@@ -125,7 +125,8 @@ internal sealed class RestoredRepository(Layout layout, DeployedCluster cluster,
 
     private async Task<KeyUse> FindUseAsync(RegionRecord store, ListedBackup[] listed, string key, CancellationToken cancel)
     {
-        var (id, newest) = (IdOf(key), NewestIn(listed));
+        var id = IdOf(key);
+        var newest = NewestIn(listed);
         var withKey = Array.FindAll(listed, backup => backup.Card?.RegionKeyId == id);
         if (withKey is [])
         {

@@ -40,7 +40,8 @@ public sealed class StoreExpiry(RegionRecord settings, int keptDays, IProgress<P
     private async Task<int> RunAsync(IRegionStore store, bool isDryRun, CancellationToken cancel)
     {
         var files = await store.ListAsync(withVersions: true, cancel);
-        var (listed, versions) = (await ListedBackup.ListAsync(store, files, cancel), Notices.Resolve(files).ToLookup(file => file.Name));
+        var listed = await ListedBackup.ListAsync(store, files, cancel);
+        var versions = Notices.Resolve(files).ToLookup(file => file.Name);
 
         if (IncludingLastOf is { } cluster && listed is not [] && !listed.Any(backup => backup.IsUnread || backup.Entry?.Content == cluster))
         {
@@ -60,7 +61,8 @@ public sealed class StoreExpiry(RegionRecord settings, int keptDays, IProgress<P
         }
 
         var last = await FindLastAsync(store, listed.Where(backup => due.Any(one => one.Entry?.Content == backup.Entry?.Content)), cancel);
-        var (deleted, refused) = (0, 0);
+        var deleted = 0;
+        var refused = 0;
         foreach (var backup in due)
         {
             if (last.Contains(backup) && backup.Entry!.Content != IncludingLastOf)

@@ -30,7 +30,8 @@ public static class UnexpiringBackups
 
     private static IEnumerable<Finding> OfOthers(Layout layout, ApiRecord record, string region, DateTimeOffset now)
     {
-        var (requests, lost) = (ExpiryRequest.ReadAll(layout, region), new LostBackups(layout, region));
+        var requests = ExpiryRequest.ReadAll(layout, region);
+        var lost = new LostBackups(layout, region);
         foreach (var made in ForeignBackups.In(record, region).Where(made => made.IsSilent(now)))
         {
             var subject = $"backups of {made.Newest.Content} by a deployment that has stored none for {(now - made.Newest.Created).Days} days";

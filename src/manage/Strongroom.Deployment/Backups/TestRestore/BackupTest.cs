@@ -94,7 +94,8 @@ public sealed class BackupTest(
     {
         RequireOwnRoots();
         await using var hsm = new TrialHsm(layout, time);
-        (_hsm, _secrets) = (hsm, secrets);
+        _hsm = hsm;
+        _secrets = secrets;
         return await FailedBackupTest.RecordAsync(layout, cluster.Cluster, time, TestAsync);
 
         async Task<string> TestAsync()

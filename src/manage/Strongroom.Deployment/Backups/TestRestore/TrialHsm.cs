@@ -28,7 +28,8 @@ internal sealed class TrialHsm : IAsyncDisposable
     /// <exception cref="RefusalException">Another test is running.</exception>
     public TrialHsm(Layout layout, TimeProvider time)
     {
-        (_folder, _time) = (new(layout), time);
+        _folder = new(layout);
+        _time = time;
         _address = HsmAddress.Choose(DeploymentFile.Read(layout).Hsms.Select(hsm => hsm.Address).ToHashSet());
         _turn = _folder.TryLock() ?? throw new RefusalException($"Another backup test is running in {layout.Root}.", "Wait until it has ended.");
     }

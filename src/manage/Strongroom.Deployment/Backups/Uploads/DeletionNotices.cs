@@ -25,7 +25,8 @@ public static class DeletionNotices
         CancellationToken cancel
     )
     {
-        var (name, isPending) = (seen.Backup + Notices.Deleting, seen.State == BackupState.PendingDeletion);
+        var name = seen.Backup + Notices.Deleting;
+        var isPending = seen.State == BackupState.PendingDeletion;
         var isAnnounced = files.HasNotice(name);
         if (seen.IsDeleted || seen.State == BackupState.Creating)
         {

@@ -53,7 +53,8 @@ internal sealed class FormerStores(Layout layout, string region)
     {
         foreach (var (file, left) in _files.WithOriginals.Where(one => !((now - one.Left.Failed)?.Duration() < RetryAfter) && !one.Left.Backups.All(exists)))
         {
-            var (kept, cause) = (left.Backups.ToList(), (string?)null);
+            var kept = left.Backups.ToList();
+            var cause = (string?)null;
             try
             {
                 using var store = Open(left.Store);

@@ -7,7 +7,13 @@ namespace Strongroom.Deployment.Backups.Uploads;
 /// <summary>A backup in a store, as one of its cards describes it. Nothing in it is verified.</summary>
 public sealed class ListedBackup
 {
-    internal ListedBackup(string id, StoredBackupCard? card, StoredFile[] files, string? fault) => (Id, Card, Files, Fault) = (id, card, files, fault);
+    internal ListedBackup(string id, StoredBackupCard? card, StoredFile[] files, string? fault)
+    {
+        Id = id;
+        Card = card;
+        Files = files;
+        Fault = fault;
+    }
 
     public string Id { get; }
 
@@ -116,7 +122,8 @@ public sealed class ListedBackup
     // In a bucket with versions, a thief can add versions but not remove them. So the oldest card and the oldest file are tried first.
     private static async Task<ListedBackup> ReadAsync(IRegionStore store, string id, ILookup<string, StoredFile> versions, CancellationToken cancel)
     {
-        var (files, fault) = (versions[id + RegionUpload.Ending].ToArray(), "it has no card");
+        var files = versions[id + RegionUpload.Ending].ToArray();
+        var fault = "it has no card";
         foreach (var version in versions[id + StoredBackupCard.Ending].Take(4))
         {
             try

@@ -38,7 +38,9 @@ public sealed class LostBackups(Layout layout, string named)
             throw new RefusalException($"Backups can be kept for 0 to {MaxKeptDays} days, not for {keptDays}.");
         }
 
-        var (stored, record, now) = (RequireStore(), ApiFile.ReadFrom(layout), time.GetUtcNow());
+        var stored = RequireStore();
+        var record = ApiFile.ReadFrom(layout);
+        var now = time.GetUtcNow();
         var makers = Find(record, cluster).ToLookup(made => made.IsSilent(now));
         foreach (var running in makers[false])
         {

@@ -43,7 +43,8 @@ internal static class StoreProbe
     // The key matters only for backups whose root of trust is a file. It may fit only some of them, because earlier releases let people change it.
     private static async Task<string?> FindMisfitAsync(IRegionStore store, byte[] key, CancellationToken cancel)
     {
-        (string? misfit, IOException? unread) = (null, null);
+        string? misfit = null;
+        IOException? unread = null;
         var files = await store.ListAsync(withVersions: false, cancel);
         foreach (var id in RegionUpload.IdsIn(files.OrderByDescending(file => file.Written), StoredBackupCard.Ending))
         {
@@ -76,7 +77,8 @@ internal static class StoreProbe
 
     private static async Task TryAsync(IRegionStore store, byte[] key, CancellationToken cancel)
     {
-        var (id, secret) = ($"backup-{ResourceName.Draw()}", RandomNumberGenerator.GetBytes(ProbeBytes));
+        var id = $"backup-{ResourceName.Draw()}";
+        var secret = RandomNumberGenerator.GetBytes(ProbeBytes);
         var entry = new BackupEntry(id, "", EndpointRecord.DefaultRegion, ClusterId.New().Value, "", "FIPS", BackupState.Creating, default)
         {
             Hsm = HsmId.New().Value,

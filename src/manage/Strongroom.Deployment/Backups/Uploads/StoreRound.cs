@@ -12,11 +12,11 @@ internal sealed class StoreRound(Layout layout, ApiFile records, string name, IR
     private const string WrongSize = "its size has changed";
 
     // Anybody who can write to the store can add cards. With these limits, they can't make cloudhsm-api.json too large to read.
-    private const int MaxForeign = 5000,
-        MaxEntryBytes = 8 << 10;
+    private const int MaxForeign = 5000;
+    private const int MaxEntryBytes = 8 << 10;
 
-    private static readonly TimeSpan ReadDamagedEvery = TimeSpan.FromHours(1),
-        DeleteAgainAfter = TimeSpan.FromDays(1);
+    private static readonly TimeSpan ReadDamagedEvery = TimeSpan.FromHours(1);
+    private static readonly TimeSpan DeleteAgainAfter = TimeSpan.FromDays(1);
 
     private readonly RegionFiles _regions = new(layout);
     private readonly byte[] _key = new RegionFiles(layout).ReadKey(name);
@@ -144,7 +144,8 @@ internal sealed class StoreRound(Layout layout, ApiFile records, string name, IR
         CancellationToken cancel
     )
     {
-        var (found, unreadable) = (new List<BackupEntry>(), "");
+        var found = new List<BackupEntry>();
+        var unreadable = "";
         var room = MaxForeign - records.Current.Backups.Count(backup => backup.IsForeign);
         foreach (
             var id in RegionUpload

@@ -18,8 +18,8 @@ internal sealed record StoredBackupCard(int Format, BackupEntry Backup, byte[]? 
 {
     public const int CurrentFormat = 1;
     public const string Ending = ".json";
-    private const int Nonce = 12,
-        Tag = 16;
+    private const int Nonce = 12;
+    private const int Tag = 16;
 
     /// <summary>Identifies the region key of the deployment that wrote the card. Null in cards of earlier releases.</summary>
     public string? RegionKeyId { get; init; }

@@ -37,7 +37,8 @@ public static class NewAdmins
             throw new RefusalException($"There is no admin {Printable.Text(name)}.", "`strongroom user list` shows the admins.");
         }
 
-        var (needed, left) = ((await client.GetQuorumSettingsAsync(cancel)).Quorum, admins.Count(admin => admin.Approves && admin.Name != name));
+        var needed = (await client.GetQuorumSettingsAsync(cancel)).Quorum;
+        var left = admins.Count(admin => admin.Approves && admin.Name != name);
         if (needed > 1 && (ulong)left < needed)
         {
             throw new RefusalException(

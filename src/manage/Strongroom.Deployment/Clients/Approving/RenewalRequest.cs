@@ -16,8 +16,8 @@ namespace Strongroom.Deployment.Clients.Approving;
 /// </summary>
 public sealed record RenewalRequest(string[] Hsms, bool WithCluster)
 {
-    private const int MaxQuestionLength = 4096,
-        MaxAnswerLength = 8192;
+    private const int MaxQuestionLength = 4096;
+    private const int MaxAnswerLength = 8192;
 
     internal string Act => ApprovalActs.RenewCertificates(Hsms, WithCluster);
 

@@ -70,8 +70,10 @@ public sealed record Bundle(int Format, string Cluster, string ClusterKey, strin
     /// <summary>Describes a deployment.</summary>
     public static async Task<Bundle> OfAsync(Layout layout, DeployedCluster cluster, CancellationToken cancel)
     {
-        var (clusters, files) = (new ClusterControl(layout), new EndpointFiles(layout));
-        var (certificates, endpoint) = (await clusters.FindCertificatesAsync(cluster, cancel), files.Read());
+        var clusters = new ClusterControl(layout);
+        var files = new EndpointFiles(layout);
+        var certificates = await clusters.FindCertificatesAsync(cluster, cancel);
+        var endpoint = files.Read();
         using var certificate = X509Certificate2.CreateFromPem(certificates.ClusterCertificate);
         var hsms = clusters
             .Hsms(cluster)

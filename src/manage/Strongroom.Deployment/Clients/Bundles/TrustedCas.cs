@@ -10,7 +10,9 @@ internal static class TrustedCas
     /// <param name="isRepair">Whether to also add the CAs that the operator has removed.</param>
     public static string Merge(string? file, string? before, string now, bool isRepair)
     {
-        var (local, former, present) = (Parse(file), Parse(before), Parse(now));
+        var local = Parse(file);
+        var former = Parse(before);
+        var present = Parse(now);
         if (local is [] || former is [])
         {
             return now;

@@ -181,7 +181,8 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
 
     private Task SetPasswordAsync(string name, Bundle bundle, TimeSpan? overlap, string file, CancellationToken cancel)
     {
-        var ((client, approve), password) = (admin!, Encoding.UTF8.GetBytes(bundle.Pin![(name.Length + 1)..]));
+        var (client, approve) = admin!;
+        var password = Encoding.UTF8.GetBytes(bundle.Pin![(name.Length + 1)..]);
         if (overlap is not { TotalSeconds: var seconds })
         {
             return approve(new(ApprovedOperation.CreateUser, name, Role.CryptoUser), () =>

@@ -84,7 +84,8 @@ public sealed class ReplacedKeys(Layout layout, TimeProvider time)
             new() { ["userName"] = owner.Name, ["accessKeyId"] = id },
             time.GetUtcNow()
         );
-        (logged["eventSource"], logged["recipientAccountId"]) = ("iam.amazonaws.com", owner.Account);
+        logged["eventSource"] = "iam.amazonaws.com";
+        logged["recipientAccountId"] = owner.Account;
         new CommandEvents(layout).Begin(logged).Dispose();
     }
 

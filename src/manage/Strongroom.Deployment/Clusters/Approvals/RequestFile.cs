@@ -25,7 +25,9 @@ public sealed record RequestFile(string Cluster, string Id, long Expires, string
         }
 
         var request = file[Member] as JsonObject ?? [];
-        var (cluster, id, acts) = (Read<string>(request, "cluster"), Read<string>(request, "id"), Read<string>(request, "acts"));
+        var cluster = Read<string>(request, "cluster");
+        var id = Read<string>(request, "id");
+        var acts = Read<string>(request, "acts");
         var expires = Read<long>(request, "expires");
         if (cluster is null || id is null || acts is null || expires <= 0 || $"{cluster}{id}".Any(char.IsWhiteSpace))
         {

@@ -108,7 +108,8 @@ public sealed class ClusterKeyRotation(
             if (remaining != shown)
             {
                 progress.Working(remaining);
-                (poll, shown) = (new PollTimer(MaxStandstill, time), remaining);
+                poll = new PollTimer(MaxStandstill, time);
+                shown = remaining;
             }
             else if (poll.IsOver)
             {

@@ -4,9 +4,9 @@ namespace Strongroom.Deployment.Clusters.KeyRules;
 public sealed record KeyRule
 {
     /// <summary>The names of the demands, in the file and in findings.</summary>
-    public const string RotationName = "rotate_within_days",
-        NonExtractableName = "non_extractable",
-        SecondApproverName = "second_approver";
+    public const string RotationName = "rotate_within_days";
+    public const string NonExtractableName = "non_extractable";
+    public const string SecondApproverName = "second_approver";
 
     /// <summary>The highest permitted age of a key's material in days. Null for no limit.</summary>
     public int? RotateWithinDays { get; init; }

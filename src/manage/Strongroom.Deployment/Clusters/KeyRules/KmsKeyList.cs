@@ -18,7 +18,8 @@ public static class KmsKeyList
             try
             {
                 var metadata = (await kms.CallJsonAsync("DescribeKey", new() { ["KeyId"] = arn }, cancel))["KeyMetadata"]!;
-                var (spec, origin) = ((string?)metadata["KeySpec"], (string?)metadata["Origin"]);
+                var spec = (string?)metadata["KeySpec"];
+                var origin = (string?)metadata["Origin"];
                 var rotations =
                     spec == "SYMMETRIC_DEFAULT" && origin is "AWS_KMS" or "EXTERNAL"
                         ? await kms.ListAsync("ListKeyRotations", "Rotations", new() { ["KeyId"] = arn }, cancel)

@@ -101,7 +101,8 @@ public sealed class SharedSettings(Layout layout, params SharedSetting[] more)
 
     private (SharedSetting[] Written, string[] Failures) Update(bool withKms, bool onlyCommits)
     {
-        var (written, failures) = (new List<SharedSetting>(), new List<string>());
+        var written = new List<SharedSetting>();
+        var failures = new List<string>();
         foreach (var merge in OfClusters(_ => true).Concat(withKms ? [OfKms] : []))
         {
             try

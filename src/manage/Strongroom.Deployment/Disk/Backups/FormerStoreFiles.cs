@@ -10,9 +10,9 @@ namespace Strongroom.Deployment.Disk.Backups;
 /// <summary>Lists a region's former stores. Each has a file former-….json until its backups are copied, and then copied-….json until it has no originals.</summary>
 internal sealed class FormerStoreFiles(Layout layout, string region)
 {
-    private const string Uncopied = "former-",
-        Copied = "copied-",
-        Download = ".copying";
+    private const string Uncopied = "former-";
+    private const string Copied = "copied-";
+    private const string Download = ".copying";
 
     private readonly string _folder = Path.Combine(layout.Regions, region);
 

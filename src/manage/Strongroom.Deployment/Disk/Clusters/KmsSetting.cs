@@ -11,8 +11,8 @@ namespace Strongroom.Deployment.Disk.Clusters;
 /// <summary>A member of kms.json that is the same for all servers. Client certificates are not shared, because they identify a machine.</summary>
 public sealed class KmsSetting : SharedSetting
 {
-    internal const string TrailDays = "trail_days",
-        TrailGigabytes = "trail_gigabytes";
+    internal const string TrailDays = "trail_days";
+    internal const string TrailGigabytes = "trail_gigabytes";
 
     private static readonly string[] Members = ["quotas", "proxy_addresses", "proxy_timeout_ms", "proxy_authorities", "attestation_authorities"];
 
@@ -20,7 +20,11 @@ public sealed class KmsSetting : SharedSetting
     private readonly string _member;
 
     private KmsSetting(KmsFiles files, string member)
-        : base($"kms/{member}", files.RecordFile) => (_files, _member) = (files, member);
+        : base($"kms/{member}", files.RecordFile)
+    {
+        _files = files;
+        _member = member;
+    }
 
     public override string Title => $"\"{_member}\" in {FileName}";
 

@@ -7,8 +7,8 @@ namespace Strongroom.Deployment.Disk.Clusters;
 public sealed class NewAdminFiles
 {
     private const string Label = "STRONGROOM NEW ADMIN";
-    private const int MaxNameLength = 31,
-        MaxEncryptedLength = 2048;
+    private const int MaxNameLength = 31;
+    private const int MaxEncryptedLength = 2048;
 
     /// <exception cref="RefusalException">No user can have this name.</exception>
     public NewAdminFiles(string name)

@@ -10,8 +10,8 @@ namespace Strongroom.Deployment.Disk.Clusters;
 /// <param name="BackupGibMonth">The price of one GiB of backups for 730 hours.</param>
 public sealed record PriceList(string Currency, decimal HsmHour, decimal MillionOperations, decimal BackupGibMonth)
 {
-    private const decimal HoursOfMonth = 730,
-        Million = 1_000_000;
+    private const decimal HoursOfMonth = 730;
+    private const decimal Million = 1_000_000;
 
     /// <summary>The deployment's own price list, which <c>strongroom apply</c> writes.</summary>
     public static string FileOf(Layout layout) => Path.Combine(layout.Root, "prices.json");

@@ -7,8 +7,8 @@ namespace Strongroom.Deployment.Disk.Clusters;
 /// <summary>DIR/usage.json, and how its numbers are added up. Only <c>strongroom serve</c> writes it.</summary>
 public static class UsageFile
 {
-    private const double SecondsOfHour = 3600,
-        BytesOfGib = 1 << 30;
+    private const double SecondsOfHour = 3600;
+    private const double BytesOfGib = 1 << 30;
 
     // While the machine is off, only its clock measures the time, and somebody may have set the clock. So at most this time is counted.
     private static readonly TimeSpan MaxDowntime = TimeSpan.FromDays(31);
@@ -53,7 +53,8 @@ public static class UsageFile
         ArgumentNullException.ThrowIfNull(now);
         var month = now.Time.UtcDateTime.ToString("yyyy-MM", CultureInfo.InvariantCulture);
         var hours = before.Last is { } last ? Seconds(last, now) / SecondsOfHour : 0;
-        var (months, operations) = (before.Months.ToList(), new Dictionary<string, ulong>());
+        var months = before.Months.ToList();
+        var operations = new Dictionary<string, ulong>();
         foreach (var cluster in clusters)
         {
             var done = 0UL;

@@ -10,7 +10,8 @@ internal static class KeptAuditLogs
     /// <summary>Moves the log out of an HSM's folder before that is deleted. The HSM's process must have ended.</summary>
     public static void Keep(Layout layout, HsmId hsm)
     {
-        var (log, kept) = (Path.Combine(layout.Hsm(hsm), "audit"), layout.LostAudit(hsm));
+        var log = Path.Combine(layout.Hsm(hsm), "audit");
+        var kept = layout.LostAudit(hsm);
         if (!Directory.Exists(log))
         {
             return;

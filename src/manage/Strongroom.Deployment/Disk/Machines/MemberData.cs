@@ -66,7 +66,8 @@ internal sealed class MemberData(MemberFiles files, string store)
     /// <summary>Refuses if the disk has no room for another etcd with these records. etcd itself would only crash.</summary>
     public void RequireRoomForCopy(string database)
     {
-        var (needed, free) = ((4 * new FileInfo(database).Length) + NewLogBytes, new DriveInfo(files.Folder).AvailableFreeSpace);
+        var needed = (4 * new FileInfo(database).Length) + NewLogBytes;
+        var free = new DriveInfo(files.Folder).AvailableFreeSpace;
         if (free < needed)
         {
             throw new RefusalException(

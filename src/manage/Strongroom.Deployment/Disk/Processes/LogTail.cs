@@ -65,7 +65,8 @@ public static class LogTail
 
             if (read == 0 && next != path)
             {
-                (path, position) = (next, 0);
+                path = next;
+                position = 0;
             }
             else if (read == 0)
             {

@@ -15,7 +15,11 @@ internal sealed class PidFile : IDisposable
     private readonly FileStream _held;
     private readonly Layout _layout;
 
-    private PidFile(FileStream held, Layout layout) => (_held, _layout) = (held, layout);
+    private PidFile(FileStream held, Layout layout)
+    {
+        _held = held;
+        _layout = layout;
+    }
 
     /// <summary>Takes the lock and writes the id of this process. Null if another supervisor has the lock.</summary>
     /// <param name="isServed">Whether another supervisor listens on its socket. If not, it may be ending, so this method waits longer.</param>

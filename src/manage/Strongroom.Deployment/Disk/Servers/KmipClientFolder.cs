@@ -10,9 +10,9 @@ internal sealed class KmipClientFolder(string path)
     private const string ClientAuthentication = "1.3.6.1.5.5.7.3.2";
 
     // What this object has created. Discard deletes nothing else.
-    private bool _isFolderNew,
-        _isAuthorityNew,
-        _isKeyNew;
+    private bool _isFolderNew;
+    private bool _isAuthorityNew;
+    private bool _isKeyNew;
 
     public string Root { get; } = Path.GetFullPath(path, Environment.CurrentDirectory);
 

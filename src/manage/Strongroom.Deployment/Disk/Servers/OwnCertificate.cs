@@ -14,7 +14,9 @@ internal sealed class OwnCertificate
         try
         {
             ServedCertificate.Check(certificate, key);
-            (Chain, Key, Authority) = (CertificatesIn(certificate), File.ReadAllText(key), CertificatesIn(authority));
+            Chain = CertificatesIn(certificate);
+            Key = File.ReadAllText(key);
+            Authority = CertificatesIn(authority);
             using var own = X509Certificate2.CreateFromPem(Chain, Key);
             using var chain = new X509Chain { ChainPolicy = PrivateCa.Policy(Authority, offline: true) };
             chain.ChainPolicy.ExtraStore.ImportFromPem(Chain);

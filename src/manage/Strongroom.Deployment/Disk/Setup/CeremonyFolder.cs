@@ -12,17 +12,17 @@ namespace Strongroom.Deployment.Disk.Setup;
 /// </summary>
 public sealed class CeremonyFolder(string root)
 {
-    public const string Roots = "vault/roots",
-        BackupKey = "vault/backups.key",
-        Plan = ".run/plan";
+    public const string Roots = "vault/roots";
+    public const string BackupKey = "vault/backups.key";
+    public const string Plan = ".run/plan";
 
-    internal const string Authority = "vault/ca",
-        Shares = "vault/shares",
-        Passphrase = "passphrase",
-        Cluster = "cluster-id",
-        Clients = "clients",
-        EtcdAuthority = "etcd-ca.crt",
-        EtcdAuthorityKey = "etcd-ca.key";
+    internal const string Authority = "vault/ca";
+    internal const string Shares = "vault/shares";
+    internal const string Passphrase = "passphrase";
+    internal const string Cluster = "cluster-id";
+    internal const string Clients = "clients";
+    internal const string EtcdAuthority = "etcd-ca.crt";
+    internal const string EtcdAuthorityKey = "etcd-ca.key";
 
     /// <summary>Marks a folder whose CAs are unused as long as it has no <see cref="Cluster"/>. Older charts don't guarantee that.</summary>
     internal const string Prepared = "vault/prepared";
@@ -30,8 +30,8 @@ public sealed class CeremonyFolder(string root)
     /// <summary>Lists lost KMS servers until the keys that they knew are replaced. The cluster forgets them earlier, when they are withdrawn.</summary>
     internal const string LostServers = "vault/lost-kms-servers";
 
-    internal const string Notes = ".run/notes/",
-        Secrets = ".run/secrets";
+    internal const string Notes = ".run/notes/";
+    internal const string Secrets = ".run/secrets";
 
     /// <summary>These files never leave the pod.</summary>
     internal const string Local = ".run/local/";

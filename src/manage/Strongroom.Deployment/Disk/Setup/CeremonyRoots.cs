@@ -164,8 +164,8 @@ public sealed class CeremonyRoots(string folder)
     /// <summary>Extends the roots if they would end before a new identity.</summary>
     internal void RenewIfShort(ReadOnlySpan<byte> passphrase, DateTimeOffset now)
     {
-        using X509Certificate2 owner = X509Certificate2.CreateFromPem(Certificate(RootKind.Owner)),
-            manufacturer = X509Certificate2.CreateFromPem(Certificate(RootKind.Manufacturer));
+        using X509Certificate2 owner = X509Certificate2.CreateFromPem(Certificate(RootKind.Owner));
+        using X509Certificate2 manufacturer = X509Certificate2.CreateFromPem(Certificate(RootKind.Manufacturer));
         if (Earlier(owner.NotAfter, manufacturer.NotAfter) < now.AddYears(IdentityYears + 1))
         {
             Renew(passphrase, now);

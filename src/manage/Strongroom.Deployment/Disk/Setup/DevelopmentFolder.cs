@@ -17,7 +17,8 @@ public sealed class DevelopmentFolder : IDisposable
 
     private DevelopmentFolder(Layout layout, bool isTemporary)
     {
-        (Layout, _isTemporary) = (layout, isTemporary);
+        Layout = layout;
+        _isTemporary = isTemporary;
         var file = Path.Combine(Directory.CreateDirectory(layout.Root, PrivateFile.OwnerOnlyDirectory).FullName, "development.lock");
         try
         {

@@ -9,7 +9,11 @@ internal sealed class UnfinishedRoots : IDisposable
     private readonly string _mark;
     private readonly FileStream _held;
 
-    private UnfinishedRoots(string mark, FileStream held) => (_mark, _held) = (mark, held);
+    private UnfinishedRoots(string mark, FileStream held)
+    {
+        _mark = mark;
+        _held = held;
+    }
 
     /// <summary>Whether the folder's roots are incomplete.</summary>
     public static bool AreIn(string folder) => new FileInfo(MarkOf(folder)) is { Exists: true, Length: > 0 };

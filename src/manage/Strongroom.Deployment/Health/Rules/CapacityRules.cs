@@ -8,8 +8,8 @@ namespace Strongroom.Deployment.Health.Rules;
 internal static class CapacityRules
 {
     // The alerts that read an HSM's own metrics have the same thresholds.
-    private const double NearLimit = 0.9,
-        FillingLog = 0.8;
+    private const double NearLimit = 0.9;
+    private const double FillingLog = 0.8;
     private const ulong MinSpareUsers = 20;
 
     public static IEnumerable<Finding> Find(DeploymentStatus status) =>
@@ -31,7 +31,8 @@ internal static class CapacityRules
             yield break;
         }
 
-        var (used, capacity) = (Read(hsm, "audit_used_bytes"), Read(hsm, "audit_capacity_bytes"));
+        var used = Read(hsm, "audit_used_bytes");
+        var capacity = Read(hsm, "audit_capacity_bytes");
         if (Read(hsm, "audit_full") == 1 || Read(hsm, "audit_failing") == 1)
         {
             yield return new(
@@ -48,13 +49,15 @@ internal static class CapacityRules
 
     private static IEnumerable<Finding> OfUsers(HsmStatus hsm)
     {
-        var (users, max) = (Read(hsm, "users"), Read(hsm, "users_max"));
+        var users = Read(hsm, "users");
+        var max = Read(hsm, "users_max");
         if (users + MinSpareUsers > max)
         {
             yield return new(FindingKind.UsersNearLimit, hsm.Cluster, $"{hsm.Cluster} has {users} of at most {max} users");
         }
 
-        var (approvers, needed) = (Read(hsm, "approvers"), Read(hsm, "approvals_needed"));
+        var approvers = Read(hsm, "approvers");
+        var needed = Read(hsm, "approvals_needed");
         if (needed > 1 && approvers <= needed)
         {
             yield return new(

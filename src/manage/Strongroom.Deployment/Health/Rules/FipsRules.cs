@@ -6,8 +6,8 @@ namespace Strongroom.Deployment.Health.Rules;
 /// <summary>The rules for clusters in FIPS mode. Only their HSMs report these counters.</summary>
 internal static class FipsRules
 {
-    private const string Strict = "strongroom_fips_strict",
-        Provider = "strongroom_fips_provider";
+    private const string Strict = "strongroom_fips_strict";
+    private const string Provider = "strongroom_fips_provider";
 
     public static IEnumerable<Finding> Find(HealthFacts facts) =>
         [.. facts.Status.Hsms.Select(hsm => OfModule(hsm, facts)).OfType<Finding>(), .. facts.Status.Hsms.SelectMany(OfSettings)];

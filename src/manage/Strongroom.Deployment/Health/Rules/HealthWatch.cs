@@ -20,8 +20,8 @@ public sealed class HealthWatch(Layout layout, HealthReader reader, SpeedWatch s
 
     // Prometheus waits ten seconds by default.
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan MaxAge = TimeSpan.FromMinutes(5),
-        CertificatesEvery = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan MaxAge = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan CertificatesEvery = TimeSpan.FromSeconds(2);
 
     private readonly PeerWatch _peers = new(layout);
     private readonly SemaphoreSlim _wanted = new(0);
@@ -88,7 +88,8 @@ public sealed class HealthWatch(Layout layout, HealthReader reader, SpeedWatch s
     {
         _next = _next.Task.IsCompleted ? new(TaskCreationOptions.RunContinuationsAsynchronously) : _next;
         await _wanted.WaitAsync(Interval, cancel);
-        var (before, now) = (_last.Findings.AtLeast(Severity.Warning), await LookAsync(cancel));
+        var before = _last.Findings.AtLeast(Severity.Warning);
+        var now = await LookAsync(cancel);
         foreach (var finding in now.AtLeast(Severity.Warning).ExceptBy(before.Select(NameOf), NameOf))
         {
             log.FindingBegan(finding.IsFault ? LogLevel.Error : LogLevel.Warning, finding.Kind.Code, finding.Text);

@@ -48,7 +48,9 @@ internal static class NeededFiles
 
     private static List<Finding> OfServers(Layout layout, DeploymentStatus status)
     {
-        var (kms, endpoint, found) = (new KmsFiles(layout), new EndpointFiles(layout), new List<Finding>());
+        var kms = new KmsFiles(layout);
+        var endpoint = new EndpointFiles(layout);
+        var found = new List<Finding>();
         if (status.Kms is { IsServing: true, Cluster: var cluster })
         {
             Try(kms.Folder, () => kms.TryStart(cluster));

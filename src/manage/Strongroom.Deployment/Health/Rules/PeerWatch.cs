@@ -93,7 +93,8 @@ public sealed class PeerWatch(Layout layout)
                 return;
             }
 
-            var (clocks, answers) = (MachineClocks.ReadAsync(list, cancel), await FindClosedPortsAsync(list, cancel));
+            var clocks = MachineClocks.ReadAsync(list, cancel);
+            var answers = await FindClosedPortsAsync(list, cancel);
             _findings = [.. Diagnose((await clocks).CertainFaultOf(list.Member.Name), answers)];
         }
         catch (Exception unread) when (FileChecks.IsUnreadable(unread) || unread is CryptographicException)

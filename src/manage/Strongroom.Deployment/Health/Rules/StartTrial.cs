@@ -16,7 +16,8 @@ public sealed record StartTrial(string? ExternalKey = null, string? ExternalKeyF
         Dictionary<string, StartTrial> trials = [];
         foreach (var hsm in hsms)
         {
-            var (fips, fipsFault) = (FipsFiles.Of(layout, hsm.Id), await FipsTrial.FindObstacleAsync(layout, hsm, cancel));
+            var fips = FipsFiles.Of(layout, hsm.Id);
+            var fipsFault = await FipsTrial.FindObstacleAsync(layout, hsm, cancel);
 
             // A sealed HSM tries its key by itself, and its state has the cause.
             var key = hsm.State is HsmRunState.Sealed or HsmRunState.Starting ? null : RootOfTrustFiles.ExternalKeyOf(layout.Hsm(hsm.Id));

@@ -11,7 +11,8 @@ internal static class VersionRules
     /// <param name="installed">The version of the programs on this machine.</param>
     public static IEnumerable<Finding> Find(DeploymentStatus status, string installed)
     {
-        var (parts, here) = (PartsOf(status).ToArray(), Version.Parse(installed));
+        var parts = PartsOf(status).ToArray();
+        var here = Version.Parse(installed);
         var newest = parts.Select(part => part.Version).Append(here).Max()!;
         return from part in parts
             where part.Version < newest

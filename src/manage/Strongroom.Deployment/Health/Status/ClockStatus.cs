@@ -6,8 +6,8 @@ namespace Strongroom.Deployment.Health.Status;
 public sealed record ClockStatus(TimeSpan Late, DateTimeOffset? Jumped)
 {
     // Jumps are shown for 30 days, because most waiting periods are over by then.
-    private static readonly TimeSpan Told = TimeSpan.FromDays(30),
-        MinJump = TimeSpan.FromHours(1);
+    private static readonly TimeSpan Told = TimeSpan.FromDays(30);
+    private static readonly TimeSpan MinJump = TimeSpan.FromHours(1);
 
     /// <summary>An explanation for people.</summary>
     public string Text

@@ -29,7 +29,8 @@ internal sealed class ServersReader(Layout layout)
         var withoutReport = status.SupervisorPid == 0 ? "it is not started" : "it has not answered";
         var trouble = answer is null ? process?.Cause ?? withoutReport : null;
         var reports = (answer ?? []).ToDictionary(report => report.Name);
-        var (endpoint, kms) = (ReadEndpoint(reports, trouble), ReadKms(reports.GetValueOrDefault(ChildReport.KmsName), trouble));
+        var endpoint = ReadEndpoint(reports, trouble);
+        var kms = ReadKms(reports.GetValueOrDefault(ChildReport.KmsName), trouble);
         var others = reports
             .Values.Where(report => report.Name is not (ChildReport.EndpointName or ChildReport.KmsName))
             .Select(report => new ServerStatus(report.Name, report.State == ChildState.Running, report.Cause) { Code = report.Code });

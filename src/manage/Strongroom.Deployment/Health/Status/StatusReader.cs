@@ -39,12 +39,14 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
     internal async Task<DeploymentStatus> ReadAsync(Task<DeploymentStatus> hsms, TimeBudget budget, CancellationToken cancel)
     {
         // All questions run at the same time, because each takes several seconds if an HSM does not answer.
-        var (servers, elsewhere) = (_servers.AskAsync(cancel), ReadElsewhereAsync(cancel));
+        var servers = _servers.AskAsync(cancel);
+        var elsewhere = ReadElsewhereAsync(cancel);
         var list = MachineList.Find(layout);
         var machines = list is { Member: { Transfer: null, Peers: not null } } ? MachinesReader.ReadAsync(list, budget, cancel) : null;
         var forks = ForkStatus.ReadAsync(layout, machines, cancel);
         var own = await hsms;
-        var (etcd, settings) = (AddEtcdAsync(own, cancel), Task.Run(() => CheckSettings(own), cancel));
+        var etcd = AddEtcdAsync(own, cancel);
+        var settings = Task.Run(() => CheckSettings(own), cancel);
         var backups = Task.WhenAll(BackupCheck.Run(layout, _time.GetUtcNow(), own.Hsms).Select(one => budget.OrAsync(AddGapAsync(one, own, cancel), one)));
         var here = _servers.Add(own, await servers);
         var late = (
@@ -113,7 +115,8 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
     /// <summary>Asks only this machine's HSMs and servers.</summary>
     internal async Task<DeploymentStatus> ReadOwnAsync(CancellationToken cancel)
     {
-        var (hsms, servers) = (ReadHsmsAsync(cancel), _servers.AskAsync(cancel));
+        var hsms = ReadHsmsAsync(cancel);
+        var servers = _servers.AskAsync(cancel);
         return _servers.Add(await hsms, await servers);
     }
 
@@ -229,7 +232,8 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
             var state = isStarting ? HsmRunState.Starting : (HsmRunState)described.State;
 
             // strongroom.json may still contain the address that the HSM had before it started.
-            var (address, next) = (HsmAddresses.Parse(described.Address) ?? hsm.Address, HsmSettings.ReadAddress(layout, hsm.Id));
+            var address = HsmAddresses.Parse(described.Address) ?? hsm.Address;
+            var next = HsmSettings.ReadAddress(layout, hsm.Id);
             return Row(hsm with { Address = address, RootOfTrust = described.RootOfTrust }, child, state, described.Cause) with
             {
                 NextAddress = next == address ? null : next,

@@ -43,8 +43,8 @@ public sealed record HsmCertificates(string Owner, string Manufacturer, string O
 
     internal static bool IsIssuer(string rootPem, string issuedPem)
     {
-        using X509Certificate2 root = X509Certificate2.CreateFromPem(rootPem),
-            issued = X509Certificate2.CreateFromPem(issuedPem);
+        using X509Certificate2 root = X509Certificate2.CreateFromPem(rootPem);
+        using X509Certificate2 issued = X509Certificate2.CreateFromPem(issuedPem);
         using var chain = new X509Chain
         {
             ChainPolicy =

@@ -15,7 +15,8 @@ internal sealed class HsmCreation(Layout layout, IHsmCommands commands)
     public async Task<HsmRecord> RunAsync(DeployedCluster cluster, NewHsm wanted, CancellationToken cancel)
     {
         DevelopmentMode.RequireSame(layout, cluster.Cluster);
-        var (hsm, id) = (wanted.Id ?? HsmId.New(), cluster.Id);
+        var hsm = wanted.Id ?? HsmId.New();
+        var id = cluster.Id;
         var taken = DeploymentFile.Read(layout).Hsms.Select(known => known.Address).ToHashSet();
         HsmAddress.RequireReachable(cluster, wanted.Address);
         if (wanted.Address is not null)

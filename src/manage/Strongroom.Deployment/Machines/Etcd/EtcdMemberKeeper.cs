@@ -15,20 +15,20 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
 {
     private const long MinSavedBytes = 100 << 20;
 
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1),
-        ContactEvery = TimeSpan.FromSeconds(5),
-        CheckEvery = TimeSpan.FromSeconds(15),
-        MaxSilentJoin = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ContactEvery = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan CheckEvery = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan MaxSilentJoin = TimeSpan.FromMinutes(3);
 
     private static readonly TimeProvider Time = TimeProvider.System;
 
     // Only the loop uses the following fields.
     private (MachineList List, EtcdAdministrator Etcd)? _open;
     private (string Certificate, long Since)? _silentJoin;
-    private long _checked,
-        _contacted;
-    private bool _isSettled,
-        _hasLeader;
+    private long _checked;
+    private long _contacted;
+    private bool _isSettled;
+    private bool _hasLeader;
     private string? _failure;
 
     private volatile bool _isBusy;
@@ -140,7 +140,8 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
         }
 
         // The members are read before the records. So a member without a record is not one that has just been added.
-        (_isSettled, _checked) = (false, Time.GetTimestamp());
+        _isSettled = false;
+        _checked = Time.GetTimestamp();
         var view = await MemberView.ReadAsync(etcd, machines, cancel);
         if (list.TryRead() is { } now && now.SequenceEqual(machines))
         {
@@ -153,7 +154,8 @@ public sealed class EtcdMemberKeeper(Layout layout, ILogger log) : IDisposable
     {
         if (Time.GetElapsedTime(_contacted) >= ContactEvery && list.Member is { Peers: not null, IsRecovering: false })
         {
-            (_contacted, var hadLeader) = (Time.GetTimestamp(), _hasLeader);
+            _contacted = Time.GetTimestamp();
+            var hadLeader = _hasLeader;
             var status = await etcd.FindStatusAsync(MemberProgram.ClientAddress(list.Member.Address), cancel);
             _hasLeader = status is { Leader: not 0 };
             var reached = status is { Leader: not 0 } ? await ProveContactAsync(list, etcd, status.IsLearner, cancel) : null;

@@ -28,7 +28,8 @@ internal sealed class LastContact(Layout layout, MachineList list)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         deadline.CancelAfter(AnswerWithin);
-        var (clusters, noted) = (new ClusterControl(layout), Position);
+        var clusters = new ClusterControl(layout);
+        var noted = Position;
         var seen = noted;
         try
         {

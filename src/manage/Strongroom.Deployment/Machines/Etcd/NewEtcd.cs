@@ -73,15 +73,8 @@ public sealed class NewEtcd(Layout layout, TimeProvider time)
     internal async Task<DeployedCluster> FillAsync(DeployedCluster cluster, Func<string, Task> fill, CancellationToken cancel)
     {
         var list = new MachineList(layout, cluster);
-        var (own, next) = (
-            new OwnMember(layout, list, time),
-            list.Member with
-            {
-                Store = ResourceName.Draw(),
-                Peers = OwnMember.PeersOf(list.Member),
-                Transfer = null,
-            }
-        );
+        var own = new OwnMember(layout, list, time);
+        var next = list.Member with { Store = ResourceName.Draw(), Peers = OwnMember.PeersOf(list.Member), Transfer = null };
         await new LeftProcesses(layout, time).StopAsync(name => name == MemberProgram.Name);
         list.Files.DeleteData(except: list.Member.Store);
         list.Files.CreateIdentity(next.Name, IPAddress.Parse(next.Address));

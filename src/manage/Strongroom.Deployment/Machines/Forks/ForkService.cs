@@ -15,8 +15,8 @@ namespace Strongroom.Deployment.Machines.Forks;
 public sealed class ForkService(Layout layout, ILogger log) : IDisposable
 {
     private static readonly TimeProvider Time = TimeProvider.System;
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2),
-        MaxPause = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan MaxPause = TimeSpan.FromSeconds(15);
 
     // A starting HSM waits for this loop.
     private static readonly TimeSpan StartsEvery = TimeSpan.FromSeconds(0.5);

@@ -56,8 +56,8 @@ internal sealed class MemberExport(Layout layout, MachineList list, TimeProvider
     // The machine's certificate is valid only for its own address.
     private (IPEndPoint Clients, IPEndPoint Peers) ChoosePorts()
     {
-        using TcpListener clients = new(IPAddress.Parse(list.Member.Address), 0),
-            peers = new(IPAddress.Parse(list.Member.Address), 0);
+        using TcpListener clients = new(IPAddress.Parse(list.Member.Address), 0);
+        using TcpListener peers = new(IPAddress.Parse(list.Member.Address), 0);
         clients.Start();
         peers.Start();
         return ((IPEndPoint)clients.LocalEndpoint, (IPEndPoint)peers.LocalEndpoint);

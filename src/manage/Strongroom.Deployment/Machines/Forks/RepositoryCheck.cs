@@ -16,12 +16,12 @@ namespace Strongroom.Deployment.Machines.Forks;
 /// </summary>
 internal sealed class RepositoryCheck(Layout layout, HsmRecord hsm)
 {
-    private const int MaxProofs = 32,
-        MaxProofBytes = 512;
+    private const int MaxProofs = 32;
+    private const int MaxProofBytes = 512;
 
     // The HSM waits 10 s. A listing that takes longer still counts when it arrives.
-    private static readonly TimeSpan ListWithin = TimeSpan.FromMinutes(1),
-        ListAgainAfter = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan ListWithin = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan ListAgainAfter = TimeSpan.FromSeconds(30);
 
     private readonly HsmClusterFiles _files = new(layout, hsm.Id);
 
@@ -50,7 +50,10 @@ internal sealed class RepositoryCheck(Layout layout, HsmRecord hsm)
         var started = _files.LastStart;
         if (started != _started || _failed is { IsOver: true })
         {
-            (_started, _isCompared, _listed, _failed) = (started, false, null, new PollTimer(ListAgainAfter));
+            _started = started;
+            _isCompared = false;
+            _listed = null;
+            _failed = new PollTimer(ListAgainAfter);
             await ListAsync(() => regions.ReadTarget(regions.RegionOf(cluster))!, cancel);
         }
 
@@ -129,7 +132,8 @@ internal sealed class RepositoryCheck(Layout layout, HsmRecord hsm)
         catch (HsmRefusedException)
         {
             // The HSM runs an earlier release, and would log each refusal.
-            (_proofs, _isCompared) = ([], true);
+            _proofs = [];
+            _isCompared = true;
             return null;
         }
     }

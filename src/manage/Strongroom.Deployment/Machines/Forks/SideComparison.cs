@@ -29,9 +29,9 @@ internal sealed class SideComparison
         (true, "deployment/", "setting", "settings"),
     ];
 
-    private readonly Item[] _onlyOnMachine,
-        _onlyInStore,
-        _changed;
+    private readonly Item[] _onlyOnMachine;
+    private readonly Item[] _onlyInStore;
+    private readonly Item[] _changed;
 
     private SideComparison(Dictionary<Item, ulong> machine, Dictionary<Item, ulong> store)
     {

@@ -83,7 +83,8 @@ public sealed class Invitation(Layout layout, MachineList list, TimeProvider tim
         }
 
         RequireNoRecovery();
-        var (here, skew) = (list.Member.Name, (question.Time - time.GetUtcNow()).Duration());
+        var here = list.Member.Name;
+        var skew = (question.Time - time.GetUtcNow()).Duration();
         if (question.Version != InstalledPrograms.Version)
         {
             throw new RefusalException(

@@ -16,7 +16,8 @@ internal sealed class JoinDialogue(Layout layout, MachinePort inviter, IProgress
     public async Task<JoinAnswer> RunAsync(JoinRequest request, bool waits, CancellationToken cancel)
     {
         var standstill = new PollTimer(MaxStandstill, time);
-        var (shown, waitsForMember) = ("", false);
+        var shown = "";
+        var waitsForMember = false;
         var poll = new PollTimer(TimeSpan.MaxValue, time) { Interval = TimeSpan.FromSeconds(0.5) };
         while (!standstill.IsOver)
         {

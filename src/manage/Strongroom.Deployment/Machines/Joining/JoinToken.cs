@@ -11,8 +11,8 @@ namespace Strongroom.Deployment.Machines.Joining;
 /// </summary>
 public sealed record JoinToken(ClusterId Cluster, DateTimeOffset Expires, byte[] Pin, string Text)
 {
-    private const int PinBytes = 20,
-        TagBytes = 20;
+    private const int PinBytes = 20;
+    private const int TagBytes = 20;
 
     public static JoinToken Create(ClusterId cluster, MemberFiles files, DateTimeOffset expires)
     {

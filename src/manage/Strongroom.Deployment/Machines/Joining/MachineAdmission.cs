@@ -23,7 +23,8 @@ internal sealed class MachineAdmission(Layout layout, MachineList list, TimeProv
     public async Task<JoinAnswer> ContinueAsync(JoinRequest request, CancellationToken cancel)
     {
         var isInvited = new Invitation(layout, list, time).Check(request.Token);
-        var (wanted, machines) = (Check(request), list.Read());
+        var wanted = Check(request);
+        var machines = list.Read();
         var known = Array.Find(machines, machine => machine.Certificate == wanted.Certificate);
         if (known is null)
         {

@@ -158,7 +158,8 @@ public sealed class MachineJoin(
 
     private async Task RequestAdmissionAsync(CancellationToken cancel)
     {
-        var (hsm, member) = (Hsms[0], Machines.Member);
+        var hsm = Hsms[0];
+        var member = Machines.Member;
         var (server, serverKey) = _files.ReadOffer().Endpoint is null ? (null, []) : new KmsFiles(layout).Prepare(hsm);
         var own = new Machine(name, hsm.Zone, member.Address, Machines.Files.ReadCertificate(), member.Store) { KmsServer = server };
         var request = new JoinRequest(token.Text, own, await _applicant.ApplyAsync(hsm, cancel), hsm.RootOfTrust, serverKey);

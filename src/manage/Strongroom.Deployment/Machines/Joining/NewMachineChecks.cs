@@ -73,7 +73,8 @@ internal sealed class NewMachineChecks(Layout layout, IPAddress inviter, JoinTok
     /// <summary>The inviting machine checks the token, the version, the clock and this machine's ports. This machine checks the rest.</summary>
     public async Task<(JoinOffer Offer, IPAddress Address)> AskInviterAsync(CancellationToken cancel)
     {
-        var (etcd, address) = (await EtcdVersion.RequireAsync(cancel), wanted.Address ?? FindSourceAddress());
+        var etcd = await EtcdVersion.RequireAsync(cancel);
+        var address = wanted.Address ?? FindSourceAddress();
         HsmAddress.Check(address, new HashSet<string>());
         var offer = await AskWhileListeningAsync(address, cancel);
         if (Version.TryParse(offer.Etcd, out var theirs) && (etcd.Major, etcd.Minor).CompareTo((theirs.Major, theirs.Minor)) < 0)

@@ -132,7 +132,8 @@ public sealed class StoreMove(Layout layout, string? clusterId, string name, IHs
 
     private void MoveEndpoint()
     {
-        var (files, address) = (new EndpointFiles(layout), IPAddress.Parse(Cluster.Member!.Address));
+        var files = new EndpointFiles(layout);
+        var address = IPAddress.Parse(Cluster.Member!.Address);
         var endpoint = files.Read()!;
         var hasOwnCertificate = new EndpointCertificateFiles(files).AreOperatorsOwn;
         if (!endpoint.PlainHttp && !hasOwnCertificate && HsmAddress.TryBind(address, endpoint.Port) is null)

@@ -26,7 +26,8 @@ public static class MachineListener
             throw new RefusalException("The port needs an address, a certificate and a key. Only the control plane starts it.");
         }
 
-        var (log, load) = (loggers.CreateLogger("machines"), new ListenerLoad("machines"));
+        var log = loggers.CreateLogger("machines");
+        var load = new ListenerLoad("machines");
         var certificate = new ServedCertificate(certificateFile, keyFile, log);
         await using var server = LazyWebServer.Start(
             IPEndPoint.Parse(address),
@@ -47,7 +48,8 @@ public static class MachineListener
 
     private static async Task AnswerAsync(ControlPlaneClient control, HttpContext http)
     {
-        var (request, cancel) = (http.Request, http.RequestAborted);
+        var request = http.Request;
+        var cancel = http.RequestAborted;
         PortReply reply;
         try
         {

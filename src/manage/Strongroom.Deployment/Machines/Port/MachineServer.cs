@@ -44,8 +44,8 @@ public sealed class MachineServer(
     TimeProvider time
 )
 {
-    private static readonly TimeSpan MemberWithin = TimeSpan.FromSeconds(0.5),
-        TrailClosesWithin = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan MemberWithin = TimeSpan.FromSeconds(0.5);
+    private static readonly TimeSpan TrailClosesWithin = TimeSpan.FromSeconds(15);
 
     private readonly ILogger _log = loggers.CreateLogger("machines");
 
@@ -229,8 +229,10 @@ public sealed class MachineServer(
 
     private async Task<MachineState?> ReadStateAsync(CancellationToken cancel)
     {
-        var (cluster, reader) = (MachineList.Require(layout).Cluster.Cluster, new StatusReader(layout, time));
-        var (hsms, reports) = (reader.ReadHsmsAsync(cancel), servers(cancel));
+        var cluster = MachineList.Require(layout).Cluster.Cluster;
+        var reader = new StatusReader(layout, time);
+        var hsms = reader.ReadHsmsAsync(cancel);
+        var reports = servers(cancel);
 
         // An HSM without its store can take longer to answer than the other machine waits.
         await Task.WhenAll(hsms, reports).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

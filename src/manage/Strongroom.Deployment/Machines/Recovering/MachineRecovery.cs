@@ -46,8 +46,8 @@ public sealed class MachineRecovery(
     private readonly NewEtcd _etcd = new(layout, time);
 
     // What this run has done.
-    private bool _hasAccepted,
-        _hasBackup;
+    private bool _hasAccepted;
+    private bool _hasBackup;
 
     /// <summary>Whether to continue although a backup is newer than this machine's copy of the store.</summary>
     public bool IgnoresNewerBackup { get; init; }
@@ -92,7 +92,8 @@ public sealed class MachineRecovery(
         }
 
         await new ProcedureRunner(layout, progress, time).RunAsync(Procedure, cancel);
-        var (list, cluster) = (Machines, Machines.Cluster);
+        var list = Machines;
+        var cluster = Machines.Cluster;
         progress.Done($"{cluster.Cluster} serves on {list.Member.Name}, which is its only machine now");
         progress.Line(
             $"Leave only {list.Member.Address} in the load balancer, and run `strongroom connect FILE --address {list.Member.Address}` on each client. Restart programs that stay connected elsewhere."
@@ -216,7 +217,8 @@ public sealed class MachineRecovery(
 
     private async Task RebuildAsync(CancellationToken cancel)
     {
-        var (list, cluster) = (Machines, Machines.Cluster);
+        var list = Machines;
+        var cluster = Machines.Cluster;
 
         // An interrupted attempt may have left half an identity.
         list.Files.CreateIdentity(list.Member.Name, IPAddress.Parse(list.Member.Address));

@@ -15,7 +15,8 @@ internal sealed class KmsKeyChange(Layout layout, DeployedCluster cluster, IProg
     /// <returns>The epoch of the new metadata key; null if the machines had no server.</returns>
     public async Task<ulong?> WithdrawAsync(IEnumerable<string?> servers, WireAdminWord[] credentials, CancellationToken cancel)
     {
-        var (clusters, epoch) = (new ClusterControl(layout), (ulong?)null);
+        var clusters = new ClusterControl(layout);
+        var epoch = (ulong?)null;
         await using var control = new ControlClient(clusters.ControlSocket(await clusters.ServingHsmAsync(cluster, except: null, cancel)));
         foreach (var server in servers.OfType<string>().Except([new KmsFiles(layout).Read()?.Server ?? ""]))
         {
@@ -38,10 +39,13 @@ internal sealed class KmsKeyChange(Layout layout, DeployedCluster cluster, IProg
             return;
         }
 
-        var (kms, poll, left) = (new KmsMaintenance(layout, time), new PollTimer(MaxStandstill, time), -1);
+        var kms = new KmsMaintenance(layout, time);
+        var poll = new PollTimer(MaxStandstill, time);
+        var left = -1;
         for (var done = (await kms.ReadAsync(cancel)).Rotation; done.Epoch < epoch || done.Left > 0; done = (await kms.ReadAsync(cancel)).Rotation)
         {
-            (poll, left) = (done.Left == left ? poll : new(MaxStandstill, time), done.Left);
+            poll = done.Left == left ? poll : new(MaxStandstill, time);
+            left = done.Left;
             if (poll.IsOver)
             {
                 throw new RefusalException(

@@ -3,11 +3,11 @@ namespace Strongroom.Deployment.Machines.Speed;
 /// <summary>Judges a disk by its last syncs. It becomes slow within seconds, but recovers only after half a minute, so that the verdict does not flap.</summary>
 internal sealed class DiskHistory
 {
-    private const int SlowRounds = 4,
-        QuickRounds = 15;
+    private const int SlowRounds = 4;
+    private const int QuickRounds = 15;
 
-    private static readonly TimeSpan Slow = TimeSpan.FromMilliseconds(150),
-        Quick = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan Slow = TimeSpan.FromMilliseconds(150);
+    private static readonly TimeSpan Quick = TimeSpan.FromMilliseconds(100);
 
     private readonly Queue<TimeSpan> _times = new();
 

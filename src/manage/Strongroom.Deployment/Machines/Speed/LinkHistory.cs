@@ -6,12 +6,12 @@ namespace Strongroom.Deployment.Machines.Speed;
 /// </summary>
 internal sealed class LinkHistory
 {
-    private const int SlowRounds = 4,
-        LossyRounds = 3,
-        QuickRounds = 15;
+    private const int SlowRounds = 4;
+    private const int LossyRounds = 3;
+    private const int QuickRounds = 15;
 
-    private static readonly TimeSpan Slow = TimeSpan.FromMilliseconds(150),
-        Quick = TimeSpan.FromMilliseconds(120);
+    private static readonly TimeSpan Slow = TimeSpan.FromMilliseconds(150);
+    private static readonly TimeSpan Quick = TimeSpan.FromMilliseconds(120);
 
     private readonly Queue<(TimeSpan? Time, int Lost, int Answered)> _rounds = new();
     private bool _isLong;
@@ -37,7 +37,9 @@ internal sealed class LinkHistory
         }
 
         // When a cut link returns, all handshakes of one or two rounds are repeated.
-        var (lossy, lost, answered) = (_rounds.Count(round => round.Lost > 0), _rounds.Sum(round => round.Lost), _rounds.Sum(round => round.Answered));
+        var lossy = _rounds.Count(round => round.Lost > 0);
+        var lost = _rounds.Sum(round => round.Lost);
+        var answered = _rounds.Sum(round => round.Answered);
         _isLossy = _isLossy ? lossy > 1 : lossy >= LossyRounds && lost * 20 >= answered;
         _isLong = _isLong ? _rounds.Count(round => round.Time >= Quick) > 1 : _rounds.TakeLast(SlowRounds).Count(round => round.Time >= Slow) == SlowRounds;
     }

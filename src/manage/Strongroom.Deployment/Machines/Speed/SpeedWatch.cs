@@ -14,15 +14,15 @@ namespace Strongroom.Deployment.Machines.Speed;
 /// </summary>
 public sealed class SpeedWatch(Layout layout, ILogger log)
 {
-    public const string SyncMetric = "strongroom_disk_sync_microseconds",
-        RoundTripMetric = "strongroom_round_trip_microseconds",
-        ElectionMetric = "strongroom_etcd_elections_total";
+    public const string SyncMetric = "strongroom_disk_sync_microseconds";
+    public const string RoundTripMetric = "strongroom_round_trip_microseconds";
+    public const string ElectionMetric = "strongroom_etcd_elections_total";
 
     private static readonly TimeProvider Time = TimeProvider.System;
 
     // A lossy link also loses some reports.
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2),
-        ReportLasts = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan ReportLasts = TimeSpan.FromSeconds(20);
 
     // Only the loop that measures uses these.
     private readonly SyncProbe _probe = new(layout.Root);

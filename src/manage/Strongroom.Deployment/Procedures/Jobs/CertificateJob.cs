@@ -22,14 +22,16 @@ public sealed class CertificateJob(JobRun run, bool withCluster)
     /// <summary>Issues the certificates on this machine, for admins who approve with passwords or a file.</summary>
     public async Task<string> AnswerAsync(CeremonyRoots roots, CustomerAuthority customer, byte[] passphrase, CancellationToken cancel)
     {
-        var (question, (_, key)) = (await ReadQuestionAsync(cancel), await new ClusterControl(run.Layout).ReachAsync(run.Cluster, cancel));
+        var question = await ReadQuestionAsync(cancel);
+        var (_, key) = await new ClusterControl(run.Layout).ReachAsync(run.Cluster, cancel);
         return _request.Answer(question, key, roots, customer, passphrase, DateTimeOffset.UtcNow);
     }
 
     private async Task<string> ReadQuestionAsync(CancellationToken cancel)
     {
         await run.RequireUpgradedAsync(cancel);
-        var (records, own) = (run.Records.Read(), run.Records.OwnHsms);
+        var records = run.Records.Read();
+        var own = run.Records.OwnHsms;
         string[] ofCluster = withCluster ? [(await new ClusterControl(run.Layout).GetCertificatesAsync(run.Cluster, cancel)).ClusterCertificate] : [];
         return RenewalRequest.QuestionOf([.. _request.Hsms.Select(CertificateOf), .. ofCluster]);
 
@@ -51,7 +53,8 @@ public sealed class CertificateJob(JobRun run, bool withCluster)
 
     private async Task<JsonNode> ReadApprovedAsync(CancellationToken cancel)
     {
-        var (requests, question) = (new PendingRequests(run.Layout, run.Cluster), await ReadQuestionAsync(cancel));
+        var requests = new PendingRequests(run.Layout, run.Cluster);
+        var question = await ReadQuestionAsync(cancel);
         var approved = await requests.AwaitAsync(_request.Act, waits: false, run.Progress, TimeProvider.System, cancel, question);
         return _request.ToArguments(approved.Answer);
     }

@@ -42,7 +42,8 @@ internal sealed class JobRecords(Layout layout, DeployedCluster cluster)
     /// <summary>Returns the cluster's HSMs, without any progress.</summary>
     public JobMember[] ListMembers()
     {
-        var (own, machines) = (OwnHsms, Machines);
+        var own = OwnHsms;
+        var machines = Machines;
         return
         [
             .. from hsm in own.Select(one => one.Hsm).Concat(KnownCluster.ElsewhereOf(layout, own).Select(place => place.Hsm))

@@ -9,8 +9,8 @@ namespace Strongroom.Deployment.Procedures.Jobs;
 public sealed class JobRun(Layout layout, DeployedCluster cluster, IHsmCommands commands, IProgress<ProgressReport> progress)
 {
     // A machine is briefly away while etcd elects a leader, or while its servers restart.
-    private static readonly TimeSpan AwayAfter = TimeSpan.FromSeconds(15),
-        Interval = TimeSpan.FromSeconds(0.5);
+    private static readonly TimeSpan AwayAfter = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(0.5);
 
     public static IEnumerable<string> Names => JobKind.All.Select(kind => kind.Name);
 
@@ -96,7 +96,8 @@ public sealed class JobRun(Layout layout, DeployedCluster cluster, IHsmCommands 
     private async Task FollowAsync(Job job, CancellationToken cancel)
     {
         Records.Resume(job);
-        var (worker, view) = (new JobWorker(layout, cluster, Records, commands, progress), new JobView(layout, progress));
+        var worker = new JobWorker(layout, cluster, Records, commands, progress);
+        var view = new JobView(layout, progress);
         IDisposable? claim = null;
 
         // If a part needs a person after this command has asked for the secrets, they were wrong. A pipe has no others.

@@ -76,7 +76,8 @@ internal sealed class JobView(Layout layout, IProgress<ProgressReport> progress)
 
     private static RefusalException? FindStop(Layout layout, JobProgress seen, bool mayAskHere)
     {
-        var (name, again) = (seen.Job.Name, OwnCommand.In(layout, "job continue", seen.Job.Name));
+        var name = seen.Job.Name;
+        var again = OwnCommand.In(layout, "job continue", seen.Job.Name);
         if (seen.Failed is { } failed)
         {
             return new(

@@ -11,8 +11,8 @@ namespace Strongroom.Deployment.Procedures.Jobs;
 internal sealed class JobWorker(Layout layout, DeployedCluster cluster, JobRecords records, IHsmCommands? person, IProgress<ProgressReport> progress)
 {
     // An upgrade interrupts its own part when the servers restart. More attempts mean that the part itself ends them.
-    private const int MaxAttempts = 5,
-        MaxCauseLength = 2000;
+    private const int MaxAttempts = 5;
+    private const int MaxCauseLength = 2000;
 
     /// <summary>Keeps other processes of this machine from a job. Returns null if one of them has claimed it.</summary>
     public IDisposable? TryClaim(Job job) => JobLock.TryClaim(layout, cluster.Cluster, JobKind.Find(job.Name)?.Name ?? "unknown");

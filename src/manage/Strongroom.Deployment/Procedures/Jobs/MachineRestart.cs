@@ -16,8 +16,8 @@ public sealed class MachineRestart(Layout layout, IHsmCommands commands, IProgre
     private static readonly TimeProvider Time = TimeProvider.System;
 
     // A load balancer needs a few health checks before it uses a machine again.
-    private static readonly TimeSpan BalancerFollowsWithin = TimeSpan.FromSeconds(3),
-        ServesWithin = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan BalancerFollowsWithin = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan ServesWithin = TimeSpan.FromMinutes(2);
 
     private readonly HsmRestart _hsms = new(layout, commands, progress, Time, showStatus: _ => { }) { MaySeal = commands.Source != SecretSource.None };
     private readonly OutdatedProcesses _processes = new(layout, Time);

@@ -65,7 +65,8 @@ public static class RepositoryJob
 
     internal static ProcedureStep[] Move(JobTurn turn)
     {
-        var ((region, store), files) = (ArgumentsOf(turn), new RegionFiles(turn.Layout));
+        var (region, store) = ArgumentsOf(turn);
+        var files = new RegionFiles(turn.Layout);
         return
         [
             RequireSameFolder(turn, store),

@@ -48,7 +48,8 @@ public static class SharesJob
 
     internal static ProcedureStep[] Replace(JobTurn turn)
     {
-        var (set, state) = ((string)turn.Job.ParseArguments()[SetMember]!, turn.Layout.Hsm(turn.Hsm.Id));
+        var set = (string)turn.Job.ParseArguments()[SetMember]!;
+        var state = turn.Layout.Hsm(turn.Hsm.Id);
         return
         [
             Change("ask the share holders", cancel => AskHoldersAsync("", cancel)).Unless(() => turn.Hsm.Hsm != turn.Job.First || HasSet()),

@@ -63,7 +63,8 @@ public static class UpgradeCheck
     /// <exception cref="RefusalException">The upgrade can't run now.</exception>
     public static async Task RunAsync(Layout layout, DeployedCluster cluster, IProgress<ProgressReport> progress, CancellationToken cancel)
     {
-        var (facts, target) = (await UpgradeFacts.ReadAsync(layout, cluster, cancel), Version.Parse(InstalledPrograms.Version));
+        var facts = await UpgradeFacts.ReadAsync(layout, cluster, cancel);
+        var target = Version.Parse(InstalledPrograms.Version);
         if (facts.Newest > target)
         {
             throw new RefusalException(

@@ -48,7 +48,8 @@ internal sealed record UpgradeFacts(Version Oldest)
     public static async Task<UpgradeFacts> ReadAsync(Layout layout, DeployedCluster cluster, CancellationToken cancel)
     {
         var records = new JobRecords(layout, cluster);
-        var (members, own) = (await records.ObserveAsync(records.ListMembers(), cancel), records.OwnHsms);
+        var members = await records.ObserveAsync(records.ListMembers(), cancel);
+        var own = records.OwnHsms;
         if (!members.Any(member => member is { IsHere: true, Serves: true }))
         {
             throw new RefusalException(

@@ -24,7 +24,8 @@ public sealed class LaunchedPort(Layout layout, KeyValuePair<string, string> fip
             return;
         }
 
-        var (folders, log) = (new EtcdFolders(layout, user), loggers.CreateLogger("machines"));
+        var folders = new EtcdFolders(layout, user);
+        var log = loggers.CreateLogger("machines");
         folders.ShareSockets();
         Admit();
         using var ended = new CancellationTokenSource();

@@ -8,8 +8,8 @@ namespace Strongroom.Deployment.Processes.UserSeparation;
 /// <summary>Has the <see cref="Launcher"/> run a program for as long as this process runs. So the supervisor starts, stops and logs it as its own child.</summary>
 public static class LaunchedProgram
 {
-    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(10),
-        ListWithin = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ListWithin = TimeSpan.FromSeconds(2);
 
     /// <summary>Copies the program's output until the program has ended.</summary>
     /// <param name="fips">The variable that names the FIPS provider.</param>
@@ -72,7 +72,8 @@ public static class LaunchedProgram
     // The program must not stop because its log's disk is full.
     private static async Task<bool> CopyAsync(NetworkStream program, Stream output)
     {
-        var (piece, hasSucceeded) = (new byte[4096], false);
+        var piece = new byte[4096];
+        var hasSucceeded = false;
         int count;
         while ((count = await program.ReadAsync(piece)) > 0)
         {

@@ -38,8 +38,8 @@ public sealed class Launcher(Layout layout, LauncherUnit unit, ILogger log)
     private Action _end = () => { };
 
     // Less than the supervisor waits for the caller.
-    private static readonly TimeSpan StopWithin = SupervisedProcess.StopWithin - TimeSpan.FromSeconds(2),
-        Interval = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan StopWithin = SupervisedProcess.StopWithin - TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
 
     /// <summary>Runs until it is stopped. It waits until the owner has shared the folder, also after DIR was replaced.</summary>
     public async Task RunAsync(CancellationToken stop)
@@ -107,10 +107,12 @@ public sealed class Launcher(Layout layout, LauncherUnit unit, ILogger log)
         var arguments = variables.Remove(ArgumentsVariable, out var list) ? JsonSerializer.Deserialize(list, ControlJson.Default.StringArray)! : [];
         var name = part == LauncherUnit.EtcdPart ? LaunchedEtcd.DataIn(arguments) : part;
 
-        var (before, own) = (Task.CompletedTask, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+        var before = Task.CompletedTask;
+        var own = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         lock (_newest)
         {
-            (before, _newest[name]) = (_newest.GetValueOrDefault(name, before), own.Task);
+            before = _newest.GetValueOrDefault(name, before);
+            _newest[name] = own.Task;
         }
 
         try
@@ -145,7 +147,8 @@ public sealed class Launcher(Layout layout, LauncherUnit unit, ILogger log)
     // etcd creates its files with the mode 0600, which turns the inherited ACL off. DIR's owner must be able to copy and delete them.
     private async Task RunEtcdAsync(string[] arguments, NetworkStream caller, Task unwanted)
     {
-        var (data, owner) = (LaunchedEtcd.DataIn(arguments), UnixUser.OfPeer(caller.Socket));
+        var data = LaunchedEtcd.DataIn(arguments);
+        var owner = UnixUser.OfPeer(caller.Socket);
         var running = RunAsync(LauncherUnit.EtcdPart, Describe(["etcd", .. arguments], OwnEtcd.Environment), caller, unwanted);
         await LaunchedEtcd.KeepSharedAsync(() => SharedFolder.Share(data, owner, UnixUser.Own, canWrite: true), Interval, running, log);
         if (await running == 0)
@@ -171,7 +174,8 @@ public sealed class Launcher(Layout layout, LauncherUnit unit, ILogger log)
         using var process = ChildProcess.Start(start);
         using var handle = ProcessHandle.Open(process.Id);
         _running[process.Id] = part;
-        var (output, ended) = (CopyAsync(process.StandardOutput.BaseStream, caller), process.WaitForExitAsync(CancellationToken.None));
+        var output = CopyAsync(process.StandardOutput.BaseStream, caller);
+        var ended = process.WaitForExitAsync(CancellationToken.None);
         if (await Task.WhenAny(ended, unwanted) != ended)
         {
             // etcd stops by SIGKILL, as it does under the supervisor.

@@ -13,7 +13,8 @@ public sealed class OutdatedProcesses(Layout layout, TimeProvider time)
 {
     public async Task<OutdatedProcess[]> FindAsync(CancellationToken cancel)
     {
-        var (children, ofUnits) = (FindChildrenAsync(cancel), FindInUnitsAsync(cancel));
+        var children = FindChildrenAsync(cancel);
+        var ofUnits = FindInUnitsAsync(cancel);
         OutdatedProcess[] own = PidFile.Holder(layout) is { } supervisor ? [new("supervisor", ReplacedCode.Of(supervisor))] : [];
         return [.. own.Where(process => process.Files is not []), .. await children, .. await ofUnits];
     }

@@ -44,7 +44,8 @@ public sealed class ClusterAnswers(Layout layout, TimeProvider time, KmsGate? ga
     private KmsPlace PlaceKms()
     {
         var kms = new KmsFiles(layout).Require();
-        var (cluster, lent) = (_clusters.Find(kms.Cluster), new LentFiles(layout));
+        var cluster = _clusters.Find(kms.Cluster);
+        var lent = new LentFiles(layout);
         _machine = _machine?.Cluster == cluster.Cluster ? _machine : new KmsMachine(layout, cluster);
         var (store, members) = kms.IsShared ? new ClusterStore(layout, cluster).FollowedKmsLocation : default;
         return new(

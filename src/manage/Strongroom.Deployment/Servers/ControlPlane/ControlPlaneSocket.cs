@@ -14,12 +14,12 @@ public static class ControlPlaneSocket
 {
     internal const int MaxRequest = 1 << 20;
     private const int MaxConnections = 256;
-    private const string Unreachable = "unreachable",
-        OfDisk = "disk",
-        OfApi = "aws:",
-        Failed = "failed";
-    private static readonly TimeSpan ArrivesWithin = TimeSpan.FromSeconds(30),
-        BlocksAtMost = TimeSpan.FromSeconds(30);
+    private const string Unreachable = "unreachable";
+    private const string OfDisk = "disk";
+    private const string OfApi = "aws:";
+    private const string Failed = "failed";
+    private static readonly TimeSpan ArrivesWithin = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan BlocksAtMost = TimeSpan.FromSeconds(30);
 
     /// <summary>Serves until it is stopped. The socket listens when this returns its task.</summary>
     /// <param name="guest">The id of the callers' user. Only it and this process's user get answers.</param>
@@ -84,7 +84,8 @@ public static class ControlPlaneSocket
             return answer[1..];
         }
 
-        var (kind, message) = (Encoding.UTF8.GetString(answer, 0, end), Encoding.UTF8.GetString(answer.AsSpan(end + 1)));
+        var kind = Encoding.UTF8.GetString(answer, 0, end);
+        var message = Encoding.UTF8.GetString(answer.AsSpan(end + 1));
         throw kind switch
         {
             Unreachable => new HsmUnreachableException(message, mayHaveTakenEffect: false),

@@ -80,7 +80,8 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
 
     private async Task<EnrolledKmipClient> RegisterAsync(JsonObject request, KmipClientFolder folder, bool isRenewal, CancellationToken cancel)
     {
-        var (listens, endpoint) = (new KmipSetup(layout, time).Read().Listens, new EndpointFiles(layout));
+        var listens = new KmipSetup(layout, time).Read().Listens;
+        var endpoint = new EndpointFiles(layout);
         if (!ClientName().IsMatch(name))
         {
             throw new RefusalException("A client's name has 1 to 64 letters, digits and characters from +=,.@_-");
@@ -111,7 +112,8 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
             throw new RefusalException($"{folder.Root} already has a certificate for {Lifetime(certificate)} days.", OtherFolder);
         }
 
-        (request["ClientName"], request["Certificate"]) = (name, Convert.ToBase64String(certificate.RawData));
+        request["ClientName"] = name;
+        request["Certificate"] = Convert.ToBase64String(certificate.RawData);
         var client = await SendAsync(isRenewal ? "RenewKmipClient" : "CreateKmipClient", request, folder, cancel);
         folder.MarkRegistered();
         var fingerprint = KmipPeer.FingerprintOf(certificate.RawData);
@@ -181,7 +183,8 @@ public sealed partial class KmipEnrolment(Layout layout, KmsConnection kms, stri
     // A client needs one of these actions to use a key. Narrower policies than kmip:* are intended, and cause no warning.
     private string? PolicyCommand(JsonObject client, KmipClientFolder folder)
     {
-        var (key, scope) = (client.Text("KeyId").Split(':'), client.Text("Scope"));
+        var key = client.Text("KeyId").Split(':');
+        var scope = client.Text("Scope");
         var objects = $"arn:{key[1]}:kmip:{key[3]}:{key[4]}:object/{scope}/*";
         var identities = new EndpointFiles(layout).Identities;
         var known = identities.Read();

@@ -30,7 +30,8 @@ public sealed class KmsRepair(
     /// <param name="again">The command that repeats this, for messages.</param>
     public async Task SetAsideAsync(string again, CancellationToken cancel)
     {
-        var (made, report) = (_files.Require(), await _kms.ReadAsync(cancel));
+        var made = _files.Require();
+        var report = await _kms.ReadAsync(cancel);
         if (report.Damaged is not { } damaged)
         {
             progress.Line("The KMS has found no damaged records.");
@@ -91,7 +92,8 @@ public sealed class KmsRepair(
     /// <summary>Copies the records that were set aside from a folder into which a backup was restored.</summary>
     public async Task RestoreAsync(string folder, CancellationToken cancel)
     {
-        var (made, setAside) = (_files.Require(), (await _kms.ReadAsync(cancel)).SetAside);
+        var made = _files.Require();
+        var setAside = (await _kms.ReadAsync(cancel)).SetAside;
 
         // The KMS refuses a request that contains a KMIP client, because the old record could bring back a revoked certificate.
         string[] clients = [.. setAside.Where(path => path.StartsWith("kmip-clients/", StringComparison.Ordinal))];
@@ -173,7 +175,8 @@ public sealed class KmsRepair(
     /// <summary>Removes a record from the list of those that were set aside. The HSMs can then destroy the domain keys that it needs.</summary>
     public async Task GiveUpAsync(string path, CancellationToken cancel)
     {
-        var (made, setAside) = (_files.Require(), (await _kms.ReadAsync(cancel)).SetAside);
+        var made = _files.Require();
+        var setAside = (await _kms.ReadAsync(cancel)).SetAside;
         if (!setAside.Contains(path))
         {
             throw new RefusalException($"{path} is not set aside. {(setAside is [] ? "No record is." : $"These records are: {string.Join(", ", setAside)}")}");

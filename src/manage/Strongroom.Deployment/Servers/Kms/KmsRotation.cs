@@ -92,7 +92,8 @@ public sealed class KmsRotation(
             return "the KMS server to confirm its new identity";
         }
 
-        var (rotation, done) = (await ReadAsync(cancel), (await _kms.ReadAsync(cancel)).Rotation);
+        var rotation = await ReadAsync(cancel);
+        var done = (await _kms.ReadAsync(cancel)).Rotation;
         if (rotation.Reached >= rotation.Wanted && done.Epoch >= rotation.Wanted)
         {
             return done.Left == 0 ? null : $"the KMS to re-encrypt {done.Left} records";
@@ -129,13 +130,15 @@ public sealed class KmsRotation(
 
     private async Task AwaitEndAsync(CancellationToken cancel)
     {
-        var (poll, shown) = (new PollTimer(MaxStandstill, time), "");
+        var poll = new PollTimer(MaxStandstill, time);
+        var shown = "";
         for (; await FindRemainingAsync(cancel) is { } remaining; await poll.PauseAsync(cancel))
         {
             if (remaining != shown)
             {
                 progress.Working($"waiting for {remaining}");
-                (poll, shown) = (new PollTimer(MaxStandstill, time), remaining);
+                poll = new PollTimer(MaxStandstill, time);
+                shown = remaining;
             }
             else if (poll.IsOver || (await _kms.ReadAsync(cancel)).Older is not null)
             {

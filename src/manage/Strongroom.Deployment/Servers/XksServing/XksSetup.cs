@@ -28,7 +28,8 @@ public sealed class XksSetup(Layout layout, TimeProvider time)
             throw new RefusalException($"'{wanted.Listen}' is not an IP address and port, e.g. 0.0.0.0:443.");
         }
 
-        var (certificate, key) = (Path.GetFullPath(wanted.Certificate), Path.GetFullPath(wanted.Key));
+        var certificate = Path.GetFullPath(wanted.Certificate);
+        var key = Path.GetFullPath(wanted.Key);
         var (authority, _) = ClientsOf(FileOf(layout).Read(), wanted.ClientAuthority, wanted.ClientName);
         ServerInputs.CheckProxyCertificates(certificate, key, authority);
         ListenAddress.RequireFree(listens, FileOf(layout).Read()?.Listens);
@@ -72,15 +73,13 @@ public sealed class XksSetup(Layout layout, TimeProvider time)
     /// </summary>
     internal static (string? Authority, string? Name) ClientsOf(XksRecord? old, string? authority, string? name)
     {
-        var (kept, called) = (
-            authority switch
-            {
-                null => old?.ClientAuthority,
-                "" => null,
-                _ => Path.GetFullPath(authority),
-            },
-            name ?? (authority is "" ? null : old?.ClientName)
-        );
+        var kept = authority switch
+        {
+            null => old?.ClientAuthority,
+            "" => null,
+            _ => Path.GetFullPath(authority),
+        };
+        var called = name ?? (authority is "" ? null : old?.ClientName);
         if (kept is null && called is { Length: > 0 })
         {
             throw new RefusalException("--client-name needs --client-authority: without an authority, no client certificate is asked for.");

@@ -100,7 +100,8 @@ internal sealed class ClusterAdmins(
     /// <summary>Requires that several admins approve changes of users, changes of the cluster, and changes of this requirement itself.</summary>
     public async Task RequireApprovalsAsync(HsmClient client, CancellationToken cancel)
     {
-        var (now, wanted) = (await client.GetQuorumSettingsAsync(cancel), (ulong)answers.Approvals);
+        var now = await client.GetQuorumSettingsAsync(cancel);
+        var wanted = (ulong)answers.Approvals;
         if ((now.User, now.Quorum, now.Cluster) != (wanted, wanted, wanted))
         {
             await ChangeAsync(client, () => client.SetQuorumValueAsync(QuorumService.OfAdmins, wanted, cancel), cancel);

@@ -62,7 +62,8 @@ internal sealed class BackupExpiry(ApiFile records, IBackupFiles files, RegionSt
     // The backup is not deleted immediately. As in AWS, an administrator who shortened the retention period by mistake can still restore it.
     private Task ExpireAsync(BackupEntry backup)
     {
-        var (isExpired, deletion) = (false, time.GetUtcNow() + DeletionNotices.Period);
+        var isExpired = false;
+        var deletion = time.GetUtcNow() + DeletionNotices.Period;
         records.ChangeSettings(backup.Content, record =>
             record.WithBackup(backup.Backup, entry =>
                 (isExpired = IsExpired(record, entry))

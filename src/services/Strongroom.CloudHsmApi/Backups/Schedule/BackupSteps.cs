@@ -30,8 +30,8 @@ internal sealed class BackupSteps(
     private static readonly TimeSpan RetryKmsAfter = TimeSpan.FromMinutes(1);
 
     // With this pause and a check every minute, a change is in the store within 15 minutes.
-    private static readonly TimeSpan ExtraAfter = TimeSpan.FromMinutes(10),
-        CheckEvery = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan ExtraAfter = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan CheckEvery = TimeSpan.FromMinutes(1);
 
     // A store that damages every backup must not be filled with new ones.
     private static readonly TimeSpan ReplaceDamagedAfter = TimeSpan.FromHours(1);

@@ -46,7 +46,8 @@ internal sealed class RegionSteps(ApiFile records, IBackupFiles files, string ac
             ReadAgain(region);
         }
 
-        (_looked[region], _versions[region]) = (time.GetTimestamp(), version);
+        _looked[region] = time.GetTimestamp();
+        _versions[region] = version;
         BackupEntry[] known = [.. records.Current.Backups.Where(backup => files.StoreOf(backup) == region)];
         RegionSnapshot snapshot;
         try

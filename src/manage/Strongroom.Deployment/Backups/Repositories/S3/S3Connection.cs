@@ -37,7 +37,8 @@ internal sealed class S3Connection : HttpClientFactory, IDisposable
         };
         if (store.S3Endpoint is { } endpoint)
         {
-            (configuration.ServiceURL, configuration.ForcePathStyle) = (endpoint, true);
+            configuration.ServiceURL = endpoint;
+            configuration.ForcePathStyle = true;
         }
         else
         {

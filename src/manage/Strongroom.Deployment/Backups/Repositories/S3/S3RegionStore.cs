@@ -190,15 +190,13 @@ internal sealed class S3RegionStore(RegionRecord store) : IRegionStore
 
     private async Task<List<StoredFile>> ListCurrentAsync(string prefix, CancellationToken cancel)
     {
-        var (files, request) = (
-            new List<StoredFile>(),
-            new ListObjectsV2Request
-            {
-                BucketName = _bucket,
-                Prefix = prefix,
-                Delimiter = "/",
-            }
-        );
+        var files = new List<StoredFile>();
+        var request = new ListObjectsV2Request
+        {
+            BucketName = _bucket,
+            Prefix = prefix,
+            Delimiter = "/",
+        };
         while (true)
         {
             var page = await Client.ListObjectsV2Async(request, cancel);
@@ -216,15 +214,13 @@ internal sealed class S3RegionStore(RegionRecord store) : IRegionStore
     // With lastKey, the listing ends on the first page that has a later key.
     private async Task<List<S3ObjectVersion>> ListVersionsAsync(string prefix, CancellationToken cancel, string? lastKey = null)
     {
-        var (versions, request) = (
-            new List<S3ObjectVersion>(),
-            new ListVersionsRequest
-            {
-                BucketName = _bucket,
-                Prefix = prefix,
-                Delimiter = "/",
-            }
-        );
+        var versions = new List<S3ObjectVersion>();
+        var request = new ListVersionsRequest
+        {
+            BucketName = _bucket,
+            Prefix = prefix,
+            Delimiter = "/",
+        };
         while (true)
         {
             var page = await Client.ListVersionsAsync(request, cancel);
@@ -235,14 +231,16 @@ internal sealed class S3RegionStore(RegionRecord store) : IRegionStore
             }
 
             RequireEnd(versions.Count, page.NextKeyMarker + page.NextVersionIdMarker, request.KeyMarker + request.VersionIdMarker);
-            (request.KeyMarker, request.VersionIdMarker) = (page.NextKeyMarker, page.NextVersionIdMarker);
+            request.KeyMarker = page.NextKeyMarker;
+            request.VersionIdMarker = page.NextVersionIdMarker;
         }
     }
 
     // Leaves out keys with several versions, because a batch has no order.
     private async Task<List<KeyVersion>> FindOnlyVersionsAsync(string[] keys, CancellationToken cancel)
     {
-        var (first, last) = (keys.Min(StringComparer.Ordinal)!, keys.Max(StringComparer.Ordinal)!);
+        var first = keys.Min(StringComparer.Ordinal)!;
+        var last = keys.Max(StringComparer.Ordinal)!;
         try
         {
             var versions = (await ListVersionsAsync(first[..first.AsSpan().CommonPrefixLength(last)], cancel, last)).ToLookup(version => version.Key);

@@ -13,8 +13,8 @@ namespace Strongroom.Deployment.Clusters.Settings.Merging;
 /// <summary>The settings in a cluster's store. This machine's HSMs read and write them. Thread-safe, and each call blocks until an HSM has answered.</summary>
 internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingStore
 {
-    private const int Attempts = 50,
-        MaxContent = 60_000;
+    private const int Attempts = 50;
+    private const int MaxContent = 60_000;
 
     // An HSM that hangs holds up each caller for seconds, and an HSM of release 0.1 logs each refusal.
     private static readonly TimeSpan PauseAfterSilence = TimeSpan.FromSeconds(10);
@@ -127,7 +127,8 @@ internal sealed class ClusterRecords(Layout layout, string cluster) : ISettingSt
     private async Task<(Seen? Seen, Failure Failure)> ReadAsync(HsmRecord hsm, ControlClient control)
     {
         var known = _seen;
-        var (version, writes) = (0ul, new List<RecordWrite>());
+        var version = 0ul;
+        var writes = new List<RecordWrite>();
         while (true)
         {
             var page = await control.ReadSharedRecordsAsync(known?.Version ?? 0, writes is [.., var last] ? last.Path : "");

@@ -51,7 +51,8 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
         }
 
         using var held = store.Files.Lock();
-        var (json, known) = (SharedValue.JsonOf(value), store.Files.CommonOf(setting)?.Revision ?? 0);
+        var json = SharedValue.JsonOf(value);
+        var known = store.Files.CommonOf(setting)?.Revision ?? 0;
         var after = store.Change(all => all.With(SharedValue.Kind, SharedValue.After(Find(all, setting), known, isNew: true, setting.Name, json)));
         write();
         store.Files.Remember(setting, Find(after, setting), null);
@@ -78,7 +79,8 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
     /// <param name="onlyCommits">Whether to write no files, because the caller can't put new values into effect.</param>
     public void Update(List<SharedSetting> written, List<string> failures, bool onlyCommits = false, SettledSettings? settled = null)
     {
-        var (isRestored, isSettled) = (store.Files.IsRestored, !onlyCommits);
+        var isRestored = store.Files.IsRestored;
+        var isSettled = !onlyCommits;
         var last = isRestored ? null : settled?.Find(store);
 
         // Without other machines, each commit also changes a file here. So the HSM need not be asked.
@@ -103,7 +105,8 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
             return;
         }
 
-        var (isIdle, requests) = (true, new List<string>());
+        var isIdle = true;
+        var requests = new List<string>();
         foreach (var setting in settings)
         {
             var step = MergeStep.None;
@@ -195,7 +198,8 @@ internal sealed class SettingMerge(Layout layout, ISettingStore store, Func<Reco
 
     private (MergeStep Step, string? Own) Compare(SharedSetting setting, RecordSet records)
     {
-        var (common, shared) = (store.Files.CommonOf(setting), Find(records, setting));
+        var common = store.Files.CommonOf(setting);
+        var shared = Find(records, setting);
         var own = SharedValue.JsonOf(ReadOwn());
         var isRestored = common is null && store.Files.IsRestored;
         var isLeftOut = isRestored && own is null && shared?.Json is not null && setting.IsLeftOutOfTrials && store.Files.IsTrial;

@@ -32,7 +32,8 @@ public sealed class UsageMeter(Layout layout, TimeProvider time, ILogger log)
         }
 
         var hsms = (await new StatusReader(layout, time).ReadHsmsAsync(cancel)).Hsms;
-        var (owners, backups) = (ApiFile.ReadFrom(layout).Clusters, StoredBackup.All(layout).ToLookup(backup => backup.Cluster));
+        var owners = ApiFile.ReadFrom(layout).Clusters;
+        var backups = StoredBackup.All(layout).ToLookup(backup => backup.Cluster);
         var now = new UsageMark(ThisHost.ReadBootId(), ThisHost.ReadUptimeSeconds(), time.GetUtcNow(), []);
         UsageFile.Write(
             layout,

@@ -8,9 +8,9 @@ namespace Strongroom.Deployment.Health.Status.OfMachines;
 /// <param name="Trouble">The fault; null if the machine works.</param>
 public sealed record MachineStatus(string Name, string Zone, string Address, string Store, string Hsm, string Apis, string? Version, string? Trouble)
 {
-    public const string Silent = "-",
-        Learner = "learner",
-        NoMajority = "no majority";
+    public const string Silent = "-";
+    public const string Learner = "learner";
+    public const string NoMajority = "no majority";
 
     /// <inheritdoc cref="MachineState.Fork"/>
     public ForkReport? Fork { get; init; }
@@ -26,7 +26,8 @@ public sealed record MachineStatus(string Name, string Zone, string Address, str
 
     internal static MachineStatus Of(ObservedMachine seen, bool mayRemove)
     {
-        var (machine, state) = (seen.Machine, seen.State);
+        var machine = seen.Machine;
+        var state = seen.State;
         var first = new FindingList(seen.Diagnose(mayRemove)).AtLeast(Severity.Fault).FirstOrDefault();
         return new(machine.Name, machine.Zone, machine.Address, seen.Store, state?.Hsm ?? Silent, state?.Apis ?? Silent, state?.Version, first?.Text)
         {

@@ -46,7 +46,8 @@ public static class MachinesReader
     private static async Task<MachinesStatus> ReadOnceAsync(MachineList list, EtcdAdministrator etcd, TimeBudget budget, CancellationToken cancel)
     {
         var machines = list.Known;
-        var (clocks, members) = (MachineClocks.ReadAsync(list, cancel), MemberView.ReadAsync(etcd, machines, cancel));
+        var clocks = MachineClocks.ReadAsync(list, cancel);
+        var members = MemberView.ReadAsync(etcd, machines, cancel);
         var alarm = FindAlarmAsync(etcd, members, cancel);
         var observed = await Task.WhenAll(
             machines.Select(async machine =>

@@ -9,8 +9,8 @@ namespace Strongroom.Deployment.Machines.Etcd.Configuration;
 public static class MemberProgram
 {
     public const string Name = "etcd";
-    public const int ClientPort = Ports.EtcdClient,
-        PeerPort = Ports.EtcdPeer;
+    public const int ClientPort = Ports.EtcdClient;
+    public const int PeerPort = Ports.EtcdPeer;
 
     /// <summary>The largest database that etcd's makers recommend.</summary>
     public const long QuotaBytes = 8L << 30;
@@ -45,7 +45,9 @@ public static class MemberProgram
     /// <param name="isNew">Whether this creates the etcd. The supervisor never does, because a sole member that has lost its data would start empty.</param>
     internal static ChildProgram Of(MemberFiles files, ManagedMember member, bool isNew)
     {
-        var (client, peer, data) = ($"https://{ClientAddress(member.Address)}", PeerUrl(member.Address), files.DataOf(member.Store));
+        var client = $"https://{ClientAddress(member.Address)}";
+        var peer = PeerUrl(member.Address);
+        var data = files.DataOf(member.Store);
 
         string[] options =
         [

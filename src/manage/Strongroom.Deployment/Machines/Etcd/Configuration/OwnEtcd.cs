@@ -156,8 +156,11 @@ public sealed class OwnEtcd(Layout layout, ClusterId cluster, IReadOnlyList<Etcd
 
     private string[] Options(EtcdMember member)
     {
-        var (client, peer) = ($"https://{member.Address}:{Ports.EtcdClient}", PeerUrl(member));
-        var (ca, certificate, key) = (_files.Authority, _files.CertificateOf(member.Name), _files.KeyOf(member.Name));
+        var client = $"https://{member.Address}:{Ports.EtcdClient}";
+        var peer = PeerUrl(member);
+        var ca = _files.Authority;
+        var certificate = _files.CertificateOf(member.Name);
+        var key = _files.KeyOf(member.Name);
         return
         [
             "--name",

@@ -14,8 +14,8 @@ namespace Strongroom.Deployment.Servers.Kms.Enrolling;
 /// <summary>Waits until the KMS serves after a recovery, and until it has checked that the HSMs can use all its keys.</summary>
 internal static class KmsReturn
 {
-    private const int MaxKeysShown = 10,
-        MaxApprovals = 3;
+    private const int MaxKeysShown = 10;
+    private const int MaxApprovals = 3;
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(90);
 
     // The KMS tries to start every 5 seconds. After this time, its status is not from before the recovery any more.
@@ -48,7 +48,8 @@ internal static class KmsReturn
         CancellationToken cancel
     )
     {
-        var (kms, supervisor) = (new KmsMaintenance(layout, time), new SupervisorControl(layout, time));
+        var kms = new KmsMaintenance(layout, time);
+        var supervisor = new SupervisorControl(layout, time);
         await supervisor.StartAsync(cancel);
         await kms.AskAsync(new() { Check = true }, cancel);
 
@@ -63,7 +64,8 @@ internal static class KmsReturn
                 progress.Line($"The KMS does not serve: {OlderRecords.Describe(asked)}.");
                 await kms.AskAsync(new() { AcceptOlder = (await approve(OlderRecords.StatementOf(asked))).ToArray() }, cancel);
                 progress.Done($"the KMS's records are accepted as they were at sequence {asked.Head.Sequence}");
-                (poll, retry) = (new PollTimer(MaxWait, time), new PollTimer(MaxRetry, time));
+                poll = new PollTimer(MaxWait, time);
+                retry = new PollTimer(MaxRetry, time);
             }
 
             var isChecked = !report.IsChecking;

@@ -10,8 +10,8 @@ namespace Strongroom.Deployment.Servers.Trail.Archiving;
 internal sealed class EndedAuditLogs(Layout layout)
 {
     // Another machine can be waiting for the receipt.
-    private static readonly TimeSpan ClosesWithin = TimeSpan.FromSeconds(3),
-        SendWithin = TimeSpan.FromSeconds(8);
+    private static readonly TimeSpan ClosesWithin = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan SendWithin = TimeSpan.FromSeconds(8);
 
     // The repository that has the whole log, by the log's folder.
     private readonly Dictionary<string, LogStore> _sent = [];
@@ -22,7 +22,8 @@ internal sealed class EndedAuditLogs(Layout layout)
             hsm.Cluster,
             async (store, limit) =>
             {
-                var (folder, poll) = (LocalLogs.AuditFolder(layout, hsm), new PollTimer(ClosesWithin));
+                var folder = LocalLogs.AuditFolder(layout, hsm);
+                var poll = new PollTimer(ClosesWithin);
                 while (!KeptAuditLogs.IsClosed(folder) && !poll.IsOver)
                 {
                     await poll.PauseAsync(limit);

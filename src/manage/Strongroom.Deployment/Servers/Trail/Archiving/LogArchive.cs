@@ -23,8 +23,8 @@ internal sealed class LogArchive(LogStore store, string log, TimeProvider time)
 
     // The part that was growing in the last complete run, until it is read back.
     private string? _unfinished;
-    private DateTimeOffset _listed,
-        _used;
+    private DateTimeOffset _listed;
+    private DateTimeOffset _used;
 
     public LogStore Store => store;
 
@@ -82,7 +82,9 @@ internal sealed class LogArchive(LogStore store, string log, TimeProvider time)
             _unfinished = _readBack.Contains(_unfinished ?? "") ? null : _unfinished;
         }
 
-        (_shipper, _used, IsFailing) = (shipper, time.GetUtcNow(), false);
+        _shipper = shipper;
+        _used = time.GetUtcNow();
+        IsFailing = false;
     }
 
     private static string PartOf(string path) => LogPiece.StemOf(Path.GetFileName(path));
@@ -90,7 +92,8 @@ internal sealed class LogArchive(LogStore store, string log, TimeProvider time)
     // Only a run that succeeds puts its shipper back.
     private LogShipper TakeShipper()
     {
-        var (known, now) = (_shipper, time.GetUtcNow());
+        var known = _shipper;
+        var now = time.GetUtcNow();
         _shipper = null;
         if (known is not null && (now - _used).Duration() < MaxPause && now - _listed < ListEvery)
         {
@@ -110,7 +113,8 @@ internal sealed class LogArchive(LogStore store, string log, TimeProvider time)
             .ToArray();
         _readBack.IntersectWith(whole.Select(one => one.Part));
         var filesOf = files.ToLookup(file => PartOf(file.Path));
-        var (left, read) = (whole.Sum(one => one.Bytes), 0L);
+        var left = whole.Sum(one => one.Bytes);
+        var read = 0L;
         foreach (var (part, bytes) in whole)
         {
             if (left <= newestBytes || read >= MaxBytesReadBack)

@@ -5,8 +5,8 @@ namespace Strongroom.Deployment.Servers.Trail.Archiving;
 /// <summary>Predicts from the last week's growth when records will be deleted for lack of space.</summary>
 internal static class LogForecast
 {
-    private const int WarningDays = 28,
-        MeasuredDays = 7;
+    private const int WarningDays = 28;
+    private const int MeasuredDays = 7;
 
     /// <summary>For a log that does not reach a repository.</summary>
     /// <param name="parts">The local parts that have all their records, oldest first.</param>

@@ -137,7 +137,8 @@ internal sealed class LogShipper(LogStore store, string log)
 
     private async Task SendFinishedAsync(string path, CancellationToken cancel)
     {
-        var (name, total) = (Path.GetFileName(path), LocalLogs.CountWritten(path));
+        var name = Path.GetFileName(path);
+        var total = LocalLogs.CountWritten(path);
         var pieces = _finished.GetValueOrDefault(name) ?? [];
         var sent = LogPiece.EndOf(pieces.Where(piece => piece.Total == total));
         if (sent >= total)

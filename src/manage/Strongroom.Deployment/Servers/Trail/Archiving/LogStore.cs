@@ -16,8 +16,8 @@ namespace Strongroom.Deployment.Servers.Trail.Archiving;
 internal sealed class LogStore(RegionRecord record, byte[] regionKey, string cluster)
 {
     private const string FolderEnding = ".folder";
-    private const int NonceSize = 12,
-        TagSize = 16;
+    private const int NonceSize = 12;
+    private const int TagSize = 16;
 
     public RegionRecord Record => record;
 
@@ -130,7 +130,8 @@ internal sealed class LogStore(RegionRecord record, byte[] regionKey, string clu
 
     public async Task<byte[]> GetAsync(string source, LogPiece piece, CancellationToken cancel)
     {
-        var (stored, content) = (new byte[(2 * piece.Length) + 1024], new byte[piece.Length]);
+        var stored = new byte[(2 * piece.Length) + 1024];
+        var content = new byte[piece.Length];
         using var target = new MemoryStream(stored);
         using var store = Open(source, piece);
         using var cipher = CipherOf(source, piece);

@@ -15,9 +15,9 @@ namespace Strongroom.Deployment.Servers.Trail.Delivering;
 /// <param name="time">The clock of the log. Pauses use the real one.</param>
 public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
 {
-    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1),
-        ShipEvery = TimeSpan.FromSeconds(20),
-        FetchEvery = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ShipEvery = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan FetchEvery = TimeSpan.FromMinutes(5);
     private readonly TrailFolders _folders = new(layout);
     private readonly TrailRetention _retention = new(layout);
     private readonly LogShipping _shipping = new(layout, time);
@@ -109,7 +109,8 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
     private Task CopyFormerAsync(CancellationToken stop)
     {
         const string Job = "copying logs from the former backup repository";
-        var (former, retry) = (new FormerLogs(layout), new PollTimer(TimeSpan.Zero));
+        var former = new FormerLogs(layout);
+        var retry = new PollTimer(TimeSpan.Zero);
         return Background.RepeatAfterPauseAsync(2 * Second, TimeProvider.System, StepAsync, stop);
 
         async Task StepAsync(CancellationToken cancel)
@@ -128,7 +129,8 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
     private async Task ShipAsync(CancellationToken stop)
     {
         const string Job = "sending logs to the backup repository";
-        var (sent, timer) = (0L, new PollTimer(TimeSpan.Zero));
+        var sent = 0L;
+        var timer = new PollTimer(TimeSpan.Zero);
         await Background.RepeatAsync(Second / 2, TimeProvider.System, StepAsync, stop);
 
         // The machine may stop for good.
@@ -140,9 +142,11 @@ public sealed class TrailDelivery(Layout layout, ILogger log, TimeProvider time)
         // After a failure, only the timer starts the next attempt.
         Task StepAsync(CancellationToken cancel)
         {
-            var (signed, isDue) = (Interlocked.Read(ref _signed), timer.IsOver);
+            var signed = Interlocked.Read(ref _signed);
+            var isDue = timer.IsOver;
             var isNew = signed != sent && !_jobs.Fails(Job);
-            (timer, sent) = (isDue ? new PollTimer(ShipEvery) : timer, signed);
+            timer = isDue ? new PollTimer(ShipEvery) : timer;
+            sent = signed;
             return isDue || isNew ? SendAsync(isDue, cancel) : Task.CompletedTask;
         }
 

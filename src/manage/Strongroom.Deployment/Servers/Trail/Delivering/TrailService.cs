@@ -41,7 +41,9 @@ public sealed class TrailService(Layout layout, CallLog calls, ControlPlaneClien
 
     private async Task SignAsync(CancellationToken stop)
     {
-        var (commands, marker, looked) = (new CommandEvents(layout), default(TrailMarker), default(DateTimeOffset?));
+        var commands = new CommandEvents(layout);
+        var marker = default(TrailMarker);
+        var looked = default(DateTimeOffset?);
         await _jobs.RepeatAsync("signing the trail", Second / 2, cancel => StepAsync(isLast: false, cancel), stop);
         using var limit = new CancellationTokenSource(Second);
         await _jobs.TryAsync("signing the trail", cancel => StepAsync(isLast: true, cancel), limit.Token);

@@ -16,7 +16,9 @@ internal sealed class ArchivedLog : ITrailArchive
 
     private ArchivedLog(LogStore store, string source, List<LogPiece> pieces, string[] growing, CancellationToken cancel)
     {
-        (_store, _source, _cancel) = (store, source, cancel);
+        _store = store;
+        _source = source;
+        _cancel = cancel;
         Finished = pieces.GroupBy(piece => piece.File, (_, same) => LogPiece.Whole(same)).OfType<LogPiece[]>().ToDictionary(chain => chain[0].File);
         Growing = [.. growing.Where(name => !Finished.ContainsKey(name) && !Finished.ContainsKey($"{name}.gz"))];
         Names = Finished.Keys.Concat(growing).ToHashSet();

@@ -27,8 +27,15 @@ public sealed class DeploymentLogs
     private readonly List<(DateTimeOffset Since, DateTimeOffset Until)> _counted = [];
     private TimeSpan? _retention;
 
-    private DeploymentLogs(Layout layout, TrailAnchoring anchoring, TrailEnds ends, TimeProvider time) =>
-        (_layout, _anchoring, _anchors, _listing, _ends, _time) = (layout, anchoring, ends.Anchors, ends.Listing, ends, time);
+    private DeploymentLogs(Layout layout, TrailAnchoring anchoring, TrailEnds ends, TimeProvider time)
+    {
+        _layout = layout;
+        _anchoring = anchoring;
+        _anchors = ends.Anchors;
+        _listing = ends.Listing;
+        _ends = ends;
+        _time = time;
+    }
 
     /// <summary>After this time, the cluster's anchors show whether a call to another machine has arrived.</summary>
     public static TimeSpan AnchoredWithin { get; } = TrailSource.MaxSigningDelay + TimeSpan.FromSeconds(2);

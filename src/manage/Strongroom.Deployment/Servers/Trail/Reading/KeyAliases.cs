@@ -8,8 +8,8 @@ namespace Strongroom.Deployment.Servers.Trail.Reading;
 public sealed class KeyAliases(Layout layout)
 {
     // Each page is a call, which the log records too.
-    private const int MaxPages = 10,
-        PageSize = 100;
+    private const int MaxPages = 10;
+    private const int PageSize = 100;
 
     private List<KeyAlias>? _found;
 

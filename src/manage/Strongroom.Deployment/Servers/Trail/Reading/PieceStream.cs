@@ -31,7 +31,8 @@ internal sealed class PieceStream(LogPiece[] pieces, Func<LogPiece, byte[]> down
         if (Position < _offset || Position >= _offset + _content.Length)
         {
             var piece = pieces.First(one => Position < one.Offset + one.Length);
-            (_content, _offset) = (download(piece), piece.Offset);
+            _content = download(piece);
+            _offset = piece.Offset;
         }
 
         var rest = _content.AsSpan((int)(Position - _offset));

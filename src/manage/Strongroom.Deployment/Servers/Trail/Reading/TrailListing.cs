@@ -13,7 +13,11 @@ internal sealed class TrailListing
     private readonly TrailFolders _folders;
     private string? _written;
 
-    private TrailListing(TrailFolders folders, string? own) => (_folders, Own) = (folders, own);
+    private TrailListing(TrailFolders folders, string? own)
+    {
+        _folders = folders;
+        Own = own;
+    }
 
     /// <summary>The id of this machine's log. Null before its first mark.</summary>
     public string? Own { get; }

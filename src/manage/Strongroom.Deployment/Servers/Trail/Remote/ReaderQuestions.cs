@@ -14,8 +14,8 @@ public static class ReaderQuestions
     internal const string Path = "/strongroom/logs";
 
     // The limits of PermitReadingRequest.
-    private const int MaxText = 1024,
-        MaxTicket = 512;
+    private const int MaxText = 1024;
+    private const int MaxTicket = 512;
 
     /// <summary>Returns the part of the evidence that only a machine of the cluster can collect.</summary>
     public static ControlRequest<EvidenceQuery, JsonElement> CollectEvidence { get; } = new(nameof(CollectEvidence));

@@ -27,7 +27,8 @@ public sealed class ReaderRelay(ControlPlaneClient control, TimeProvider time) :
         }
         catch (Exception refused) when (refused is AwsException or RefusalException or IOException && !http.Response.HasStarted)
         {
-            (call.Error, call.Message) = ((refused as AwsException)?.Code ?? "InternalFailure", refused.Message);
+            call.Error = (refused as AwsException)?.Code ?? "InternalFailure";
+            call.Message = refused.Message;
             http.Response.StatusCode = refused is AwsException ? StatusCodes.Status403Forbidden : StatusCodes.Status500InternalServerError;
 
             // The load balancer can send the reader's next attempt to another machine.
@@ -38,7 +39,8 @@ public sealed class ReaderRelay(ControlPlaneClient control, TimeProvider time) :
 
     private static async Task WriteAsync(HttpContext http, string type, byte[] body)
     {
-        (http.Response.ContentType, http.Response.ContentLength) = (type, body.Length);
+        http.Response.ContentType = type;
+        http.Response.ContentLength = body.Length;
         await new MemoryStream(body).CopyToAsync(http.Response.Body, http.RequestAborted);
     }
 

@@ -9,8 +9,8 @@ namespace Strongroom.Deployment.Servers.Trail.Remote;
 /// <summary>Sends <see cref="ReaderQuestions"/> to a deployment's endpoint, in the name of an admin's or auditor's login.</summary>
 public sealed class RemoteControlPlane : IControlPlane, IDisposable
 {
-    private const int MaxCause = 1000,
-        MaxAttempts = 4;
+    private const int MaxCause = 1000;
+    private const int MaxAttempts = 4;
 
     private readonly HttpClient _http;
     private readonly HsmClient _reader;
