@@ -51,7 +51,8 @@ public sealed record ApprovalRequest(string Cluster, string Hsm, QuorumService S
             if (format == FormatWithOperation)
             {
                 request = request with { Operation = (ApprovedOperation)reader.ReadInt32(), Target = reader.ReadTextString() };
-                request = request with { TargetRole = reader.ReadInt32() is var role and not 0 ? (Role)role : null };
+                var role = reader.ReadInt32();
+                request = request with { TargetRole = role == 0 ? null : (Role)role };
             }
 
             reader.ReadEndArray();

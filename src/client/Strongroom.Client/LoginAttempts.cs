@@ -42,7 +42,7 @@ internal sealed class LoginAttempts(HsmClient client, string user, Func<Cancella
                 return Task.CompletedTask;
             }
 
-            if (_attempt.IsCompleted && !(_failure is var (_, at) && time.GetElapsedTime(at) < PauseAfterRefusal))
+            if (_attempt.IsCompleted && !HasJustFailed(time))
             {
                 _attempt = OwnThreads.Start(() => TryAsync(time, noteWrong));
             }
@@ -52,6 +52,8 @@ internal sealed class LoginAttempts(HsmClient client, string user, Func<Cancella
     }
 
     public void Dispose() => _disposed.Cancel();
+
+    private bool HasJustFailed(TimeProvider time) => _failure is { } failure && time.GetElapsedTime(failure.At) < PauseAfterRefusal;
 
     private async Task TryAsync(TimeProvider time, Action<string>? noteWrong)
     {

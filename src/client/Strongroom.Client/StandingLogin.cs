@@ -212,7 +212,8 @@ public sealed class StandingLogin : IAsyncDisposable
                     return null;
                 }
 
-                _handles[label] = known = (only, asked);
+                known = (only, asked);
+                _handles[label] = known;
             }
 
             var handle = known.Handle;

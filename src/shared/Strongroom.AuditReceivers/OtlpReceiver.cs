@@ -12,23 +12,17 @@ namespace Strongroom.AuditReceivers;
 /// Sends events as OpenTelemetry log records over OTLP/HTTP with JSON (OpenTelemetry protocol 1.x). Each event is a record. Its body is the
 /// operation, and its attributes are the fields of the event. The collector's answer acknowledges them.
 /// </summary>
-internal sealed class OtlpReceiver : IReceiver
+internal sealed class OtlpReceiver(Uri to, string? caFile, (string Name, string Version) service) : IReceiver
 {
     private const int Info = 9;
     private const int Warn = 13;
     private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(10);
 
-    private readonly Uri _to;
-    private readonly (string Name, string Version) _service;
-    private readonly HttpClient _http;
-
-    public OtlpReceiver(Uri to, string? caFile, (string Name, string Version) service)
+    private readonly HttpClient _http = new(new Outgoing { ReadTls = () => ReceiverTrust.Options(caFile) }.CreateHandler())
     {
-        _to = to;
-        _service = service;
-        var handler = new Outgoing { ReadTls = () => ReceiverTrust.Options(caFile) }.CreateHandler();
-        _http = new HttpClient(handler) { Timeout = MaxWait, MaxResponseContentBufferSize = 4 << 20 };
-    }
+        Timeout = MaxWait,
+        MaxResponseContentBufferSize = 4 << 20,
+    };
 
     // A request without records is valid in OTLP. It serves as the probe.
     public async Task<Rejection?> SendAsync(IReadOnlyList<ForwardedMessage> items, CancellationToken cancel)
@@ -37,7 +31,7 @@ internal sealed class OtlpReceiver : IReceiver
         content.Headers.ContentType = new MediaTypeHeaderValue("application/json");
         try
         {
-            using var answer = await _http.PostAsync(_to, content, cancel);
+            using var answer = await _http.PostAsync(to, content, cancel);
             return OtlpAnswer.Read(answer.StatusCode, Encoding.UTF8.GetString(await answer.Content.ReadAsByteArrayAsync(cancel)), items.Count);
         }
         catch (Exception e) when (e is HttpRequestException || (e is OperationCanceledException && !cancel.IsCancellationRequested))
@@ -61,7 +55,7 @@ internal sealed class OtlpReceiver : IReceiver
         json.WriteStartArray("resourceLogs");
         json.WriteStartObject();
         json.WriteStartObject("resource");
-        Attributes(json, [("service.name", _service.Name), ("service.version", _service.Version), ("service.instance.id", items[0].Source)]);
+        Attributes(json, [("service.name", service.Name), ("service.version", service.Version), ("service.instance.id", items[0].Source)]);
         json.WriteEndObject();
         json.WriteStartArray("scopeLogs");
         json.WriteStartObject();

@@ -226,10 +226,10 @@ internal sealed class Connector(HsmClientOptions options) : IDisposable
         {
             var login = Login.Present(visit);
             var isLoggedIn = await AttachAsync(connection, hello, login?.Ticket, within, cancel).InContext();
-            if (login is var (ticket, number))
+            if (login is { } presented)
             {
-                connection.RefusedTicket = isLoggedIn ? null : ticket;
-                Login.Confirm(visit, number);
+                connection.RefusedTicket = isLoggedIn ? null : presented.Ticket;
+                Login.Confirm(visit, presented.Number);
                 return true;
             }
 

@@ -26,7 +26,12 @@ internal sealed class CurrentTrust(ClusterTrust first)
         Task renewal;
         lock (_lock)
         {
-            renewal = _renewal = _renewal is null or { IsCompleted: true, Result.IsOver: true } ? OwnThreads.Start(() => RenewAsync(renew)) : _renewal;
+            if (_renewal is null or { IsCompleted: true, Result.IsOver: true })
+            {
+                _renewal = OwnThreads.Start(() => RenewAsync(renew));
+            }
+
+            renewal = _renewal;
         }
 
         await renewal.WaitAsync(cancel).InContext();

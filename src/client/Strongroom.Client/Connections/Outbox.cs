@@ -159,7 +159,8 @@ internal sealed class Outbox(Stream stream, bool hasOwnThread, Action<Exception>
                     break;
                 }
 
-                (_next, _underWay, _queued) = (_underWay, _next, 0);
+                (_next, _underWay) = (_underWay, _next);
+                _queued = 0;
                 Interlocked.Add(ref _unansweredBytes, _underWay.Written.Length);
             }
 
