@@ -1,7 +1,7 @@
 namespace Strongroom.Audit;
 
 /// <summary>
-/// All logged operations. Their numbers are stored in logs, so never reuse one. <see cref="Exports.AwsOpcodes"/> has AWS's names for them.
+/// All logged operations. Their numbers are stored in logs, so never reuse one. <c>AwsOpcodes</c> has AWS's names for them.
 /// </summary>
 public enum AuditOperation
 {

@@ -1,6 +1,6 @@
 namespace Strongroom.Audit;
 
-/// <summary>Converts the records of a segment to entries. It does not verify the hash chain; see <see cref="Verification.LogVerifier"/>.</summary>
+/// <summary>Converts the records of a segment to entries. It does not verify the hash chain; see <c>LogVerifier</c>.</summary>
 public sealed class SegmentEntries
 {
     private const int MaxSubjects = 1 << 20;

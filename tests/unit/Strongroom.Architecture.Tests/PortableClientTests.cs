@@ -35,6 +35,7 @@ public sealed class PortableClientTests
     [InlineData("Client")]
     [InlineData("Platform")]
     [InlineData("Wire")]
+    [InlineData("AuditAnalysis")]
     [InlineData("AuditClient")]
     [InlineData("CloudHsmCli")]
     public void Platform_analyzer_checks_the_project_for_all_systems(string name)

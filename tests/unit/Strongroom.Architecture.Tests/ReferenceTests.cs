@@ -1,3 +1,5 @@
+using System.Text.Json;
+
 namespace Strongroom.Architecture.Tests;
 
 /// <summary>References between the projects of src/ point one way, and only programs use the terminal.</summary>
@@ -13,39 +15,40 @@ public sealed class ReferenceTests
         ("shared", "Tls", ""),
         ("shared", "Wire", ""),
         ("shared", "Audit", ""),
+        ("shared", "AuditAnalysis", "Audit"),
         ("shared", "AuditReceivers", "Audit"),
         ("shared", "KeyFiles", "Wire"),
         ("shared", "Store", "Crypto"),
         ("shared", "Store.Etcd", "Store"),
         ("client", "Client", "Wire"),
-        ("client", "AuditClient", "Audit Wire Client"),
+        ("client", "AuditClient", "Audit AuditAnalysis Wire Client"),
         ("client", "AspNetCore", "Client"),
         ("client", "Testing", ""),
         ("hsm", "Hsm", "Audit Crypto Metrics Store"),
-        ("hsm", "HsmHost", "Audit AuditReceivers Crypto Metrics Store Store.Etcd Tls Wire Client Hsm"),
-        ("services", "Trail", "Audit"),
+        ("hsm", "HsmHost", "Audit AuditReceivers Crypto Metrics Store Store.Etcd Tls Wire Hsm"),
+        ("services", "Trail", "Audit AuditAnalysis"),
         ("services", "Aws", "Metrics Tls Trail"),
         ("services", "Kmip", "Crypto Tls Aws"),
         ("services", "Kms", "Crypto KeyFiles Store Wire Client Trail Aws Kmip"),
         ("services", "Vault", "Aws"),
         ("services", "Xks", "Wire Client Aws"),
         ("manage", "Volumes", "Aws"),
-        ("manage", "Deployment", "Audit AuditReceivers Metrics Trail KeyFiles Store Store.Etcd Wire Client Aws Kmip Kms Vault Xks"),
+        ("manage", "Deployment", "Audit AuditAnalysis AuditReceivers Metrics Trail KeyFiles Store Store.Etcd Wire Client Aws Kmip Kms Vault Xks"),
         ("manage", "Devices", "Store Aws Deployment"),
         ("manage", "Migration", "Crypto KeyFiles Wire Client Aws Kmip Kms Deployment Devices"),
-        ("manage", "Evidence", "Trail Audit Wire Client AuditClient Aws Kms Deployment"),
+        ("manage", "Evidence", "Trail Audit AuditAnalysis Wire Client AuditClient Aws Kms Deployment"),
         ("services", "CloudHsmApi", "Wire Client Aws Deployment"),
-        ("services", "WebConsole", "Audit Crypto Metrics Wire Client AuditClient Aws Deployment"),
+        ("services", "WebConsole", "Audit AuditAnalysis Crypto Metrics Wire Client AuditClient Aws Deployment"),
         (
             "services",
             "ServiceHost",
-            "Audit Crypto Tls Trail Metrics Store Store.Etcd Wire Client Aws Kmip Kms Vault Xks Deployment Migration Evidence CloudHsmApi WebConsole"
+            "Audit AuditAnalysis Crypto Tls Trail Metrics Store Store.Etcd Wire Client Aws Kmip Kms Vault Xks Deployment Migration Evidence CloudHsmApi WebConsole"
         ),
-        ("programs", "CloudHsmCli", "Audit KeyFiles Wire Client AuditClient"),
+        ("programs", "CloudHsmCli", "Audit AuditAnalysis KeyFiles Wire Client AuditClient"),
         (
             "programs",
             "AdminCli",
-            "Audit Trail KeyFiles Store Store.Etcd Wire Client AuditClient Aws Kmip Kms Vault Xks Volumes Deployment Devices Migration Evidence WebConsole ServiceHost"
+            "Audit AuditAnalysis Trail KeyFiles Store Store.Etcd Wire Client AuditClient Aws Kmip Kms Vault Xks Volumes Deployment Devices Migration Evidence WebConsole ServiceHost"
         ),
     ];
 
@@ -82,6 +85,48 @@ public sealed class ReferenceTests
         Assert.DoesNotContain(SourceProject.Named(name).References(), used =>
             used.StartsWith("Microsoft.AspNetCore", StringComparison.Ordinal) || used is "System.Net.Sockets" or "System.Net.Http"
         );
+
+    /// <summary>All code in this process can read the keys. Add a project only if its work can't be done in another process.</summary>
+    [Fact]
+    public void Process_with_the_keys_is_built_from_exactly_these_projects() =>
+        Assert.Equal(
+            ["Audit", "AuditReceivers", "Crypto", "Hsm", "HsmHost", "Metrics", "Pkcs11", "Platform", "Store", "Store.Etcd", "Tls", "Wire"],
+            BuiltFrom("HsmHost").Select(project => project.Name).Order(StringComparer.Ordinal)
+        );
+
+    [Fact]
+    public void Process_with_the_keys_is_built_from_exactly_these_packages()
+    {
+        string[] expected =
+        [
+            "BouncyCastle.Cryptography",
+            "Google.Protobuf",
+            "Grpc.Core.Api",
+            "Grpc.Net.Client",
+            "Grpc.Net.Common",
+            "Grpc.Tools", // Generates the code for etcd's API.
+            "Microsoft.Data.Sqlite",
+            "Microsoft.Data.Sqlite.Core",
+            "Microsoft.NET.ILLink.Tasks", // Runs only in the build.
+            "SQLite",
+            "SQLitePCLRaw.bundle_e_sqlite3",
+            "SQLitePCLRaw.config.e_sqlite3",
+            "SQLitePCLRaw.core",
+            "SQLitePCLRaw.provider.e_sqlite3",
+            "System.Formats.Cbor",
+        ];
+
+        // The lock file has the packages' own dependencies. It lacks the tools of other projects, and the packages that .NET contains.
+        using var lockFile = JsonDocument.Parse(File.ReadAllText(Path.Combine(Repository.Folder, "src/hsm/Strongroom.HsmHost/packages.lock.json")));
+        var locked =
+            from framework in lockFile.RootElement.GetProperty("dependencies").EnumerateObject()
+            from entry in framework.Value.EnumerateObject()
+            where entry.Value.GetProperty("type").GetString() != "Project"
+            select entry.Name;
+        var direct = BuiltFrom("HsmHost").SelectMany(project => Includes(project, "PackageReference"));
+
+        Assert.Equal(expected, locked.Union(direct).Order(StringComparer.Ordinal));
+    }
 
     [Fact]
     public void Process_with_the_keys_has_no_web_framework() =>
@@ -130,6 +175,19 @@ public sealed class ReferenceTests
             sources.Where(file => File.ReadAllText(file).Contains($"new {type}(", StringComparison.Ordinal)).Select(Path.GetFileNameWithoutExtension)
         );
     }
+
+    // Returns the project, and all that it references directly or indirectly.
+    private static IEnumerable<SourceProject> BuiltFrom(string name)
+    {
+        var project = SourceProject.Named(name);
+        return Includes(project, "ProjectReference")
+            .SelectMany(path => BuiltFrom(Path.GetFileNameWithoutExtension(path)["Strongroom.".Length..]))
+            .Append(project)
+            .Distinct();
+    }
+
+    private static IEnumerable<string> Includes(SourceProject project, string item) =>
+        project.Xml.Descendants(item).Select(element => element.Attribute("Include")!.Value);
 
     private static IEnumerable<string> NamesOf(Func<SourceProject, bool> matches) => SourceProject.All.Where(matches).Select(project => project.Name);
 }

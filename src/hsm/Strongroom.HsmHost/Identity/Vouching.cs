@@ -1,4 +1,4 @@
-using Strongroom.Client;
+using System.Security.Cryptography;
 using Strongroom.Hsm;
 
 namespace Strongroom.HsmHost.Identity;
@@ -66,7 +66,8 @@ internal sealed class Vouching(HardwareIdentity identity, ClusterIdentity cluste
         var stored = module.Membership.Certificate;
         using var certificate = Pem.OneCertificate(stored?.Certificate ?? cluster.Certificate, ClusterIdentity.CertificateItem);
         using var nextKey = next is { } sealedKey ? ClusterTlsKey.OpenPair(cluster.Keys, sealedKey) : null;
-        return (ClusterTrust.KeySha256(certificate), nextKey?.Sha256 ?? "", stored?.CustomerCa ?? cluster.Anchor);
+        var key = Convert.ToHexStringLower(SHA256.HashData(certificate.PublicKey.ExportSubjectPublicKeyInfo()));
+        return (key, nextKey?.Sha256 ?? "", stored?.CustomerCa ?? cluster.Anchor);
     }
 
     /// <summary>Returns every certificate with its expiry and warning level.</summary>

@@ -81,7 +81,8 @@ internal sealed class SegmentOrder(VerifierState state, IReadOnlyList<X509Certif
         else if (state.Break is not null && opening.Before == state.Break.Chain)
         {
             // The HSM also read the log only up to here; its recovery record must confirm this.
-            (state.ChainKnown, state.Expected) = (true, state.Break.Expected);
+            state.ChainKnown = true;
+            state.Expected = state.Break.Expected;
         }
         else if (state.ChainKnown && opening.Before != state.Chain)
         {

@@ -21,7 +21,11 @@ internal sealed class CutCheck
     public void Sign() => _signed = _marked;
 
     /// <summary>Call this at a hole, because later heads do not cover the records before it.</summary>
-    public void ForgetUnsigned() => _read = _marked = _signed;
+    public void ForgetUnsigned()
+    {
+        _read = _signed;
+        _marked = _signed;
+    }
 
     public bool IsDeleted(uint segment) => segment <= _signed.Deleted;
 
