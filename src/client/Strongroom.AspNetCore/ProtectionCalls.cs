@@ -48,7 +48,8 @@ internal sealed class ProtectionCalls(IServiceProvider services)
         var outage = _outage;
         if (outage?.Check.Exception?.InnerException is { } failed)
         {
-            _outage = outage = new(failed.Message, keys.CheckAsync());
+            outage = new(failed.Message, keys.CheckAsync());
+            _outage = outage;
             Task.WaitAny([outage.Check], CheckWithin);
         }
 

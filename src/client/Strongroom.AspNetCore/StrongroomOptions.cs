@@ -10,9 +10,7 @@ public sealed class StrongroomOptions
 
     /// <summary>The file that configure-pkcs11 writes. Default: STRONGROOM_PKCS11_CONFIG, or else the place where configure-pkcs11 writes it.</summary>
     public string ConfigurationFile { get; set; } =
-        Environment.GetEnvironmentVariable("STRONGROOM_PKCS11_CONFIG") is { Length: > 0 } named ? named
-        : OperatingSystem.IsWindows() ? @"C:\ProgramData\Amazon\CloudHSM\data\cloudhsm-pkcs11.cfg"
-        : "/opt/cloudhsm/etc/cloudhsm-pkcs11.cfg";
+        Environment.GetEnvironmentVariable("STRONGROOM_PKCS11_CONFIG") is { Length: > 0 } named ? named : DefaultFile;
 
     /// <summary>The cluster's id, if the file has several clusters.</summary>
     public string? Cluster { get; set; }
@@ -31,6 +29,9 @@ public sealed class StrongroomOptions
 
     /// <summary>Changes the options that were read from <see cref="ConfigurationFile"/>, such as the time limits.</summary>
     public Func<HsmClientOptions, HsmClientOptions>? ConfigureClient { get; set; }
+
+    private static string DefaultFile =>
+        OperatingSystem.IsWindows() ? @"C:\ProgramData\Amazon\CloudHSM\data\cloudhsm-pkcs11.cfg" : "/opt/cloudhsm/etc/cloudhsm-pkcs11.cfg";
 
     private int PasswordSources => new object?[] { Password, PasswordFile, ReadPassword }.Count(source => source is not null);
 
@@ -64,15 +65,24 @@ public sealed class StrongroomOptions
             Password = password;
         }
 
-        var problem =
-            User is null ? $"Set {Section}:User to the name of a crypto user."
-            : PasswordSources != 1 ? $"Set exactly one of {Section}:Password, {Section}:PasswordFile and ReadPassword."
-            : PasswordFile is not null && !File.Exists(PasswordFile) ? $"{Section}:PasswordFile is {PasswordFile}, but this file does not exist."
-            : !File.Exists(ConfigurationFile) ? $"{ConfigurationFile} does not exist. Run configure-pkcs11, or set {Section}:ConfigurationFile."
-            : null;
-        if (problem is not null)
+        if (User is null)
         {
-            throw new InvalidOperationException(problem);
+            throw new InvalidOperationException($"Set {Section}:User to the name of a crypto user.");
+        }
+
+        if (PasswordSources != 1)
+        {
+            throw new InvalidOperationException($"Set exactly one of {Section}:Password, {Section}:PasswordFile and ReadPassword.");
+        }
+
+        if (PasswordFile is not null && !File.Exists(PasswordFile))
+        {
+            throw new InvalidOperationException($"{Section}:PasswordFile is {PasswordFile}, but this file does not exist.");
+        }
+
+        if (!File.Exists(ConfigurationFile))
+        {
+            throw new InvalidOperationException($"{ConfigurationFile} does not exist. Run configure-pkcs11, or set {Section}:ConfigurationFile.");
         }
     }
 

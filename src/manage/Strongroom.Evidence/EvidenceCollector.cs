@@ -53,7 +53,7 @@ public sealed class EvidenceCollector(Layout? layout, string cluster, TimeProvid
         ];
         using var folder = new EvidenceFolder(path);
         await using var admin = await logIn();
-        using var remote = layout is null && Endpoint is var (url, authorities) ? new RemoteControlPlane(url, authorities, admin) : null;
+        using var remote = layout is null && Endpoint is { } endpoint ? new RemoteControlPlane(endpoint.Url, endpoint.Authorities, admin) : null;
 
         // The logs are copied last, so that they contain the creation of every key and user that was seen.
         List<string> gaps = [];

@@ -79,7 +79,8 @@ public static class Migrations
 
     internal static void RequireFile(string path, int maxSize, string kind)
     {
-        if (new FileInfo(path) is var file && (!file.Exists || file.Length > maxSize))
+        var file = new FileInfo(path);
+        if (!file.Exists || file.Length > maxSize)
         {
             throw new RefusalException(file.Exists ? $"{path} is too large for {kind}." : $"There is no file {path}.");
         }

@@ -24,7 +24,8 @@ internal static class LoopDevices
     {
         for (var poll = new PollTimer(TimeSpan.FromSeconds(5)); ; await poll.PauseAsync(CancellationToken.None))
         {
-            if (await OfAsync(volume) is var devices && (devices.Length == 0 || poll.IsOver))
+            var devices = await OfAsync(volume);
+            if (devices.Length == 0 || poll.IsOver)
             {
                 return devices;
             }
@@ -39,14 +40,16 @@ internal static class LoopDevices
     public static string[] MountsOf(string device) => MountsIn(File.ReadLines("/proc/self/mountinfo"), device);
 
     // proc(5): the mount point is the fifth field; type and source follow after a hyphen.
-    internal static string[] MountsIn(IEnumerable<string> lines, string device) =>
-        [
-            .. lines
-                .Select(line => line.Split(' '))
-                .Where(fields => Array.IndexOf(fields, "-") is > 4 and var at && fields.Length > at + 2 && fields[at + 2] == device)
-                .Select(fields => Unescape(fields[4]))
-                .Reverse(),
-        ];
+    internal static string[] MountsIn(IEnumerable<string> lines, string device)
+    {
+        var mounts =
+            from line in lines
+            let fields = line.Split(' ')
+            let hyphen = Array.IndexOf(fields, "-")
+            where hyphen > 4 && fields.Length > hyphen + 2 && fields[hyphen + 2] == device
+            select Unescape(fields[4]);
+        return [.. mounts.Reverse()];
+    }
 
     private static string Unescape(string path) =>
         path.Replace(@"\040", " ", StringComparison.Ordinal)

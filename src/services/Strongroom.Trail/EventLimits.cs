@@ -130,7 +130,8 @@ public sealed class EventLimits(TimeProvider time)
         {
             if (!_callers.TryGetValue(name, out var refusals))
             {
-                _callers[name] = refusals = new(caller is null ? MaxStrangers : MaxRefusals);
+                refusals = new(caller is null ? MaxStrangers : MaxRefusals);
+                _callers[name] = refusals;
             }
 
             var now = Second;

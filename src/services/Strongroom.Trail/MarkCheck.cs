@@ -27,13 +27,14 @@ internal sealed class MarkCheck(string folder, TrailTrust trust)
             }
 
             Servers.Add(mark.Server);
-            if (signed.Signature is not var (previous, _, head))
+            if (signed.Signature is null)
             {
                 _waiting = mark;
                 _hasAnchor |= TrailLink.Next(before?.Chain ?? default, mark.Hash()) == trust.Anchor?.Chain;
                 continue;
             }
 
+            var (previous, _, head) = signed.Signature;
             if (head.Hsm != mark.Log || head.Chain != TrailLink.Next(previous, mark.Hash()))
             {
                 throw new InvalidDataException($"{part.Marks}, mark {number}: it is not the one that was signed");
@@ -52,7 +53,7 @@ internal sealed class MarkCheck(string folder, TrailTrust trust)
             }
 
             Newest = signed;
-            _hasAnchor = _hasAnchor || head.Chain == trust.Anchor?.Chain;
+            _hasAnchor |= head.Chain == trust.Anchor?.Chain;
         }
 
         // The chain covers all earlier marks, so one signature for each part is enough.
@@ -64,12 +65,12 @@ internal sealed class MarkCheck(string folder, TrailTrust trust)
 
     public void End()
     {
-        if (trust.Anchor is var (sequence, chain) && !_hasAnchor && !trust.EarlierEnds.Contains(chain))
+        if (trust.Anchor is { } anchor && !_hasAnchor && !trust.EarlierEnds.Contains(anchor.Chain))
         {
             throw new InvalidDataException(
-                Newest?.Signature!.Head.Sequence >= sequence
+                Newest?.Signature!.Head.Sequence >= anchor.Sequence
                     ? $"{folder} was rewritten: its marks are not those that the cluster knows"
-                    : $"{folder} was shortened: the cluster knows {sequence} marks, and it has {Newest?.Signature!.Head.Sequence ?? 0}"
+                    : $"{folder} was shortened: the cluster knows {anchor.Sequence} marks, and it has {Newest?.Signature!.Head.Sequence ?? 0}"
             );
         }
     }

@@ -85,8 +85,16 @@ public static class MarkFile
 
     private static bool IsSignature(ReadOnlyMemory<byte> line) => line.Span.StartsWith("{\"previous\":"u8);
 
-    private static ReadOnlyMemory<byte>[] NewestPair(IEnumerable<ReadOnlyMemory<byte>> fromEnd) =>
-        fromEnd.Take(2).ToArray() is var lines && lines is [var last, var before] ? (IsSignature(last) ? [before, last] : [last]) : lines;
+    private static ReadOnlyMemory<byte>[] NewestPair(IEnumerable<ReadOnlyMemory<byte>> fromEnd)
+    {
+        var lines = fromEnd.Take(2).ToArray();
+        if (lines is not [var last, var before])
+        {
+            return lines;
+        }
+
+        return IsSignature(last) ? [before, last] : [last];
+    }
 
     private static List<SignedMark> Read(TrailPart part, Func<Stream, IEnumerable<ReadOnlyMemory<byte>>> lines)
     {

@@ -39,9 +39,8 @@ internal sealed record TrailBlock(long Offset, int Length, long First, long Last
             {
                 second = time[..19].ToArray();
                 var isTime = DateTimeOffset.TryParse(TrailLines.Text(time), CultureInfo.InvariantCulture, out var parsed);
-                (first, last) = isTime
-                    ? (Math.Min(first, parsed.ToUnixTimeSeconds()), Math.Max(last, parsed.ToUnixTimeSeconds()))
-                    : (long.MinValue, long.MaxValue);
+                first = isTime ? Math.Min(first, parsed.ToUnixTimeSeconds()) : long.MinValue;
+                last = isTime ? Math.Max(last, parsed.ToUnixTimeSeconds()) : long.MaxValue;
             }
         }
 

@@ -28,12 +28,8 @@ public sealed class TrailKeeping(string folder, Func<DateTimeOffset, bool> isExp
     public void Run(long maxBytes, CancellationToken cancel)
     {
         // Another part may begin meanwhile. The part that is the newest now is not changed in any case.
-        foreach (
-            var part in TrailPart
-                .In(folder)
-                .SkipLast(1)
-                .Where(part => part.Form == PartForm.Plain || (part.Form == PartForm.Compressed && !File.Exists(part.Index)))
-        )
+        var finished = TrailPart.In(folder).SkipLast(1);
+        foreach (var part in finished.Where(part => part.Form == PartForm.Plain || (part.Form == PartForm.Compressed && !File.Exists(part.Index))))
         {
             TryRewrite(part, PartForm.Compressed, cancel);
         }
@@ -72,17 +68,7 @@ public sealed class TrailKeeping(string folder, Func<DateTimeOffset, bool> isExp
         var draft = Path.Combine(part.Folder, "draft");
         const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
         using (var source = part.Open())
-        using (
-            var target = new FileStream(
-                draft,
-                new FileStreamOptions
-                {
-                    Mode = FileMode.Create,
-                    Access = FileAccess.Write,
-                    UnixCreateMode = SharedFolder.ModeOf(draft, OwnerOnly),
-                }
-            )
-        )
+        using (var target = PrivateFiles.Open(draft, new() { Mode = FileMode.Create, Access = FileAccess.Write }, OwnerOnly))
         {
             var lines = new MemoryStream();
             var previous = new byte[64];

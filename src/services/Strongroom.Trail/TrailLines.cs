@@ -32,7 +32,8 @@ public static class TrailLines
     public static IEnumerable<ReadOnlyMemory<byte>> Of(Stream content)
     {
         var buffer = new byte[64 * 1024];
-        for (int kept = 0, read; (read = content.Read(buffer, kept, buffer.Length - kept)) > 0; )
+        var kept = 0;
+        for (int read; (read = content.Read(buffer, kept, buffer.Length - kept)) > 0; )
         {
             var start = 0;
             var end = kept + read;
@@ -54,11 +55,13 @@ public static class TrailLines
     internal static IEnumerable<ReadOnlyMemory<byte>> FromEnd(Stream content)
     {
         var kept = Array.Empty<byte>(); // the end of a line that begins before the data read so far
-        for (var (position, size) = (content.Length, 64 * 1024); position > 0; size = Math.Min(2 * size, 1 << 20))
+        var position = content.Length;
+        for (var size = 64 * 1024; position > 0; size = Math.Min(2 * size, 1 << 20))
         {
             var length = (int)Math.Min(size, position);
             var buffer = GC.AllocateUninitializedArray<byte>(length + kept.Length);
-            content.Position = position -= length;
+            position -= length;
+            content.Position = position;
             content.ReadAtLeast(buffer.AsSpan(0, length), length, throwOnEndOfStream: false);
             kept.CopyTo(buffer, length);
             var end = buffer.AsSpan().LastIndexOf((byte)'\n');
@@ -72,12 +75,18 @@ public static class TrailLines
     }
 
     /// <summary>Returns the value that a line ends with, in hexadecimal digits. Empty if it has none.</summary>
-    internal static ReadOnlySpan<byte> ValueOf(ReadOnlySpan<byte> line) =>
-        line.Length >= HexLength + 2 && line.EndsWith("\"}"u8) && line[^(HexLength + 2)..^2] is var value && !value.ContainsAnyExcept(HexDigits) ? value : [];
+    internal static ReadOnlySpan<byte> ValueOf(ReadOnlySpan<byte> line)
+    {
+        var value = line.Length >= HexLength + 2 && line.EndsWith("\"}"u8) ? line[^(HexLength + 2)..^2] : [];
+        return value.ContainsAnyExcept(HexDigits) ? [] : value;
+    }
 
     /// <summary>Returns an event's text before its value. Empty if it has no value.</summary>
-    internal static ReadOnlySpan<byte> TextOf(ReadOnlySpan<byte> line) =>
-        !ValueOf(line).IsEmpty && line[..^(HexLength + 2)] is var front && front.EndsWith(TrailChain.Separator) ? front[..^TrailChain.Separator.Length] : [];
+    internal static ReadOnlySpan<byte> TextOf(ReadOnlySpan<byte> line)
+    {
+        var front = ValueOf(line).IsEmpty ? [] : line[..^(HexLength + 2)];
+        return front.EndsWith(TrailChain.Separator) ? front[..^TrailChain.Separator.Length] : [];
+    }
 
     /// <summary>Returns the line that continues the chain from a value, with its line feed.</summary>
     internal static byte[] Continuing(ReadOnlySpan<byte> value) => [.. Beginning, .. value, .. "\"}\n"u8];
@@ -85,8 +94,16 @@ public static class TrailLines
     internal static string Text(ReadOnlySpan<byte> line) => Encoding.UTF8.GetString(line);
 
     // The APIs write their error before the caller's members, which can have any name. After an internal error, the change may be stored.
-    private static bool IsRefusal(ReadOnlySpan<byte> front) =>
-        front.IndexOf("\"errorCode\":\""u8) is >= 0 and var at
-        && front[(at + 13)..] is var rest
-        && rest[..Math.Max(0, rest.IndexOf((byte)'"'))].IndexOf("Internal"u8) < 0;
+    private static bool IsRefusal(ReadOnlySpan<byte> front)
+    {
+        var member = "\"errorCode\":\""u8;
+        var at = front.IndexOf(member);
+        if (at < 0)
+        {
+            return false;
+        }
+
+        var rest = front[(at + member.Length)..];
+        return rest[..Math.Max(0, rest.IndexOf((byte)'"'))].IndexOf("Internal"u8) < 0;
+    }
 }

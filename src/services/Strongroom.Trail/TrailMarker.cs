@@ -47,7 +47,8 @@ public sealed class TrailMarker(TrailLog log, Func<TrailMark, CancellationToken,
                 return;
             }
 
-            var read = _read = TryScan();
+            var read = TryScan();
+            _read = read;
             if (read.Bytes > _marked!.Bytes && (next is not null || isLast || read.Changes != _marked.Changes || time.GetElapsedTime(_markedAt) >= UsesWait))
             {
                 var (machine, server) = Writer();
@@ -106,7 +107,8 @@ public sealed class TrailMarker(TrailLog log, Func<TrailMark, CancellationToken,
     {
         _part = part;
         _isSigned = true;
-        _read = _marked = new(id, "", "", part.Name, 0, 0, "", "");
+        _marked = new(id, "", "", part.Name, 0, 0, "", "");
+        _read = _marked;
     }
 
     // The verification reports a damaged part. Later calls must still be signed.

@@ -40,26 +40,22 @@ public sealed record TrailPart(string Folder, DateOnly Day, int Number, PartForm
 
     /// <summary>Returns the parts in a folder, oldest first. While a part gets its next form, both files exist, and this returns the later form.</summary>
     public static TrailPart[] In(string folder) =>
-        !Directory.Exists(folder)
-            ? []
-            :
-            [
-                .. Directory
-                    .EnumerateFiles(folder)
-                    .Select(Parse)
-                    .OfType<TrailPart>()
-                    .GroupBy(part => (part.Day, part.Number))
-                    .OrderBy(forms => forms.Key)
-                    .Select(forms => forms.MaxBy(part => part.Form == PartForm.Gone ? -1 : (int)part.Form)!),
-            ];
+        [
+            .. (Directory.Exists(folder) ? Directory.EnumerateFiles(folder) : [])
+                .Select(Parse)
+                .OfType<TrailPart>()
+                .GroupBy(part => (part.Day, part.Number))
+                .OrderBy(forms => forms.Key)
+                .Select(forms => forms.MaxBy(part => part.Form == PartForm.Gone ? -1 : (int)part.Form)!),
+        ];
 
     /// <returns>Null if the file is not a form of a part.</returns>
     public static TrailPart? Parse(string path) =>
         Path.GetFileName(path).Split('.', 3) is [var day, var number, var ending]
-        && Array.IndexOf(Endings, "." + ending) is >= 0 and var form
+        && Endings.Contains("." + ending)
         && DateOnly.TryParseExact(day, "yyyy-MM-dd", CultureInfo.InvariantCulture, DateTimeStyles.None, out var date)
         && int.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var part)
-            ? new(Path.GetDirectoryName(path)!, date, part, (PartForm)form)
+            ? new(Path.GetDirectoryName(path)!, date, part, (PartForm)Array.IndexOf(Endings, "." + ending))
             : null;
 
     /// <summary>Runs a function on this part. If the part has got another form since it was listed, it runs on that form.</summary>

@@ -28,7 +28,7 @@ public static class TrailTerms
             terms.Add(Change);
         }
 
-        while (line.IndexOf("\":\""u8) is >= 0 and var at)
+        for (int at; (at = line.IndexOf("\":\""u8)) >= 0; )
         {
             var name = line[..at];
             line = line[(at + 3)..];

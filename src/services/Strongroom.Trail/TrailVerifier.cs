@@ -33,7 +33,7 @@ public sealed class TrailVerifier
         var parts = log.Parts[(start ?? 0)..];
         verifier._verdict = new() { HasStart = start is null };
         var first = Array.FindIndex(parts, part => part.Local.Day >= trust.FirstDay);
-        var fault = default(string);
+        string? fault = null;
         var at = first < 0 ? Math.Max(0, parts.Length - 1) : first;
         try
         {
@@ -233,8 +233,8 @@ public sealed class TrailVerifier
             }
             else
             {
-                calls = calls + 1;
-                _calls = _calls + 1;
+                calls++;
+                _calls++;
                 changes = TrailLines.IsChange(line.Span) ? TrailMark.AddChange(changes, line.Span) : changes;
             }
 

@@ -50,11 +50,18 @@ internal static class Batch
             results.Add((JsonNode)result);
         }
 
-        var status =
-            failed == 0 ? StatusCodes.Status200OK
-            : failed < batch.Count && request.Number("partial_failure_response_code") is { } wanted and >= 200 and < 600 ? wanted
-            : StatusCodes.Status400BadRequest;
-        return new VaultAnswer(status, new JsonObject { ["batch_results"] = results });
+        return new VaultAnswer(StatusOf(request, failed, batch.Count), new JsonObject { ["batch_results"] = results });
+    }
+
+    private static int StatusOf(JsonObject request, int failed, int total)
+    {
+        if (failed == 0)
+        {
+            return StatusCodes.Status200OK;
+        }
+
+        var wanted = failed < total ? request.Number("partial_failure_response_code") : null;
+        return wanted is >= 200 and < 600 ? wanted.Value : StatusCodes.Status400BadRequest;
     }
 
     private static VaultRefusal? Refusal(Exception wrong) => wrong as VaultRefusal ?? (wrong is AwsException refusal ? VaultRefusal.Of(refusal) : null);

@@ -21,7 +21,7 @@ internal sealed record ContextBinding(JsonObject? Current, JsonObject? Earlier)
     public static ContextBinding Of(JsonObject item)
     {
         var current = new JsonObject();
-        var earlier = (JsonObject?)[];
+        JsonObject? earlier = [];
         if (item.Base64(Context) is { } context)
         {
             var names = Names(context);

@@ -14,12 +14,7 @@ internal static class Parameters
             return null;
         }
 
-        if (member is JsonValue value && value.TryGetValue<string>(out var text))
-        {
-            return text;
-        }
-
-        throw Invalid($"{name} is not a text");
+        return member is JsonValue value && value.TryGetValue<string>(out var text) ? text : throw Invalid($"{name} is not a text");
     }
 
     /// <exception cref="VaultRefusal">The member is not a whole number.</exception>
@@ -30,12 +25,7 @@ internal static class Parameters
             return null;
         }
 
-        if (int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
-        {
-            return number;
-        }
-
-        throw Invalid($"{name} is not a whole number");
+        return int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : throw Invalid($"{name} is not a whole number");
     }
 
     /// <exception cref="VaultRefusal">The member is neither true nor false.</exception>

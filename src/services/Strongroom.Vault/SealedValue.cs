@@ -34,11 +34,16 @@ internal sealed record SealedValue(byte[] Key, byte[] Content)
     }
 
     /// <returns>null if it is a ciphertext of the KMS</returns>
-    public static SealedValue? Read(ReadOnlySpan<byte> written) =>
-        written is not [Format, _, _, ..]
-        || BinaryPrimitives.ReadUInt16BigEndian(written[1..]) is var length && written.Length < 3 + length + NonceSize + TagSize
-            ? null
-            : new SealedValue(written.Slice(3, length).ToArray(), written[(3 + length)..].ToArray());
+    public static SealedValue? Read(ReadOnlySpan<byte> written)
+    {
+        if (written is not [Format, _, _, .. var rest])
+        {
+            return null;
+        }
+
+        int length = BinaryPrimitives.ReadUInt16BigEndian(written[1..]);
+        return rest.Length < length + NonceSize + TagSize ? null : new SealedValue(rest[..length].ToArray(), rest[length..].ToArray());
+    }
 
     public byte[] Write()
     {

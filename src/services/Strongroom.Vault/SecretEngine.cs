@@ -31,17 +31,13 @@ internal sealed class SecretEngine(DeploymentRecords records, VaultToken token, 
         var secret = Find(records.Read(), $"{mount}/{id}");
         if (secret.Ciphertext is null)
         {
-            var made = (
-                await ask(
-                    "GenerateDataKeyWithoutPlaintext",
-                    new JsonObject
-                    {
-                        ["KeyId"] = secret.Key,
-                        ["KeySpec"] = SizeOfKey,
-                        ["EncryptionContext"] = secret.ToEncryptionContext(),
-                    }
-                )
-            )["CiphertextBlob"]!.GetValue<string>();
+            var input = new JsonObject
+            {
+                ["KeyId"] = secret.Key,
+                ["KeySpec"] = SizeOfKey,
+                ["EncryptionContext"] = secret.ToEncryptionContext(),
+            };
+            var made = (await ask("GenerateDataKeyWithoutPlaintext", input))["CiphertextBlob"]!.GetValue<string>();
 
             // If a request to any server has generated the secret meanwhile, that one is used.
             var unread = secret;
@@ -51,9 +47,8 @@ internal sealed class SecretEngine(DeploymentRecords records, VaultToken token, 
             );
         }
 
-        var key = (await ask("Decrypt", new JsonObject { ["CiphertextBlob"] = secret.Ciphertext, ["EncryptionContext"] = secret.ToEncryptionContext() })).Blob(
-            "Plaintext"
-        )!;
+        var opened = await ask("Decrypt", new JsonObject { ["CiphertextBlob"] = secret.Ciphertext, ["EncryptionContext"] = secret.ToEncryptionContext() });
+        var key = opened.Blob("Plaintext")!;
         return new JsonObject
         {
             ["data"] = new JsonObject { ["data"] = Convert.ToHexString(key) },

@@ -66,21 +66,22 @@ internal sealed class SigningScheme
         {
             ["SigningAlgorithm"] = _algorithm,
             ["MessageType"] = _type.IsEd25519 ? "RAW" : "DIGEST",
-            ["Message"] = Convert.ToBase64String(
-                !_type.IsEd25519 ? DigestOf(input)
-                : input.Length is > 0 and <= MaxRawLength ? input
-                : throw Parameters.Invalid($"input must have 1 to {MaxRawLength} bytes for ed25519 here")
-            ),
+            ["Message"] = Convert.ToBase64String(_type.IsEd25519 ? CheckRaw(input) : DigestOf(input)),
         };
 
     private static string SaltOf(JsonObject request) => $"{request["salt_length"]}".ToLowerInvariant();
 
+    private static byte[] CheckRaw(byte[] input) =>
+        input.Length is > 0 and <= MaxRawLength ? input : throw Parameters.Invalid($"input must have 1 to {MaxRawLength} bytes for ed25519 here");
+
     private byte[] DigestOf(byte[] input)
     {
-        var digest =
-            !_isPrehashed ? CryptographicOperations.HashData(new HashAlgorithmName($"SHA{_hashBits}"), input)
-            : input.Length == _hashBits / 8 ? input
-            : throw Parameters.Invalid($"prehashed input must have {_hashBits / 8} bytes for hash_algorithm sha2-{_hashBits}");
+        if (_isPrehashed && input.Length != _hashBits / 8)
+        {
+            throw Parameters.Invalid($"prehashed input must have {_hashBits / 8} bytes for hash_algorithm sha2-{_hashBits}");
+        }
+
+        var digest = _isPrehashed ? input : CryptographicOperations.HashData(new HashAlgorithmName($"SHA{_hashBits}"), input);
 
         // The KMS has one digest length for each curve. ECDSA reads the leftmost bits of a digest as a number (FIPS 186-5, 6.4.1), which stays the same here.
         var length = KmsDigestBits / 8;
@@ -88,13 +89,15 @@ internal sealed class SigningScheme
     }
 
     private string PaddingOf(JsonObject request) =>
-        (request.Text("signature_algorithm"), SaltOf(request)) switch
+        request.Text("signature_algorithm") switch
         {
-            ("pkcs1v15", _) => "PKCS1_V1_5",
-            (not (null or "" or "pss") and var other, _) => throw Parameters.Invalid($"signature_algorithm {other} is not supported: use pss or pkcs1v15"),
-
-            // Go's clients send 0 for auto, and -1 for hash.
-            (_, var salt) when salt is "" or "auto" or "0" or "hash" or "-1" || salt == $"{_hashBits / 8}" => "PSS",
-            _ => throw Parameters.Invalid($"salt_length must be auto, hash or {_hashBits / 8} here"),
+            "pkcs1v15" => "PKCS1_V1_5",
+            null or "" or "pss" => IsSaltSupported(SaltOf(request))
+                ? "PSS"
+                : throw Parameters.Invalid($"salt_length must be auto, hash or {_hashBits / 8} here"),
+            var other => throw Parameters.Invalid($"signature_algorithm {other} is not supported: use pss or pkcs1v15"),
         };
+
+    // Go's clients send 0 for auto, and -1 for hash.
+    private bool IsSaltSupported(string salt) => salt is "" or "auto" or "0" or "hash" or "-1" || salt == $"{_hashBits / 8}";
 }

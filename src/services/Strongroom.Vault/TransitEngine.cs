@@ -34,7 +34,7 @@ internal sealed class TransitEngine(TransitKeys keys)
     public async Task<VaultAnswer> ChangeAsync(string[] route, JsonObject request) =>
         route switch
         {
-            ["datakey", var kind and ("plaintext" or "wrapped"), _, ..] => await DrawAsync(TransitKeyName.Of(route[2..]), request, kind == "plaintext"),
+            ["datakey", "plaintext" or "wrapped", _, ..] => await DrawAsync(TransitKeyName.Of(route[2..]), request, reveal: route[1] == "plaintext"),
             ["encrypt", _, ..] => await Batch.AnswerAsync(request, TransitRequest.Encrypt, item => CreateAndEncryptAsync(TransitKeyName.Of(route[1..]), item)),
             ["decrypt", _, ..] => await Batch.AnswerAsync(request, TransitRequest.Decrypt, item => DecryptAsync(TransitKeyName.Of(route[1..]), item)),
             ["rewrap", _, ..] => await Batch.AnswerAsync(request, TransitRequest.Rewrap, item => RewrapAsync(TransitKeyName.Of(route[1..]), item)),

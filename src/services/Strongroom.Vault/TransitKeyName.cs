@@ -23,22 +23,33 @@ internal sealed partial record TransitKeyName(string Text, string[] Candidates)
     /// <param name="parts">parts of the path; a name can contain slashes</param>
     public static TransitKeyName Of(string[] parts)
     {
-        // Clients of S3 use every form of name that AWS accepts. A name that looks like an id can also be an alias.
         var text = string.Join('/', parts);
-        return new TransitKeyName(
-            text,
-            HasFormOfKms(text) ? [text]
-                : text.Contains('.', StringComparison.Ordinal) && !text.Contains('/', StringComparison.Ordinal) ? [Dotted + text.Replace('.', '/')]
-                : Guid.TryParseExact(text, "D", out _) || text.StartsWith(MultiRegion, StringComparison.Ordinal) ? [text, Alias + text]
-                : [Alias + text]
-        );
+        return new TransitKeyName(text, CandidatesOf(text));
     }
 
     /// <summary>Returns the name under which Vault's clients see an alias.</summary>
-    public static string OfAlias(string alias) =>
-        alias.StartsWith(Dotted, StringComparison.Ordinal) && alias[Dotted.Length..] is var rest && rest.Contains('/', StringComparison.Ordinal)
-            ? rest.Replace('/', '.')
-            : alias[Alias.Length..];
+    public static string OfAlias(string alias)
+    {
+        var dotted = alias.StartsWith(Dotted, StringComparison.Ordinal) ? alias[Dotted.Length..] : "";
+        return dotted.Contains('/', StringComparison.Ordinal) ? dotted.Replace('/', '.') : alias[Alias.Length..];
+    }
+
+    // Clients of S3 use every form of name that AWS accepts. A name that looks like an id can also be an alias.
+    private static string[] CandidatesOf(string text)
+    {
+        if (HasFormOfKms(text))
+        {
+            return [text];
+        }
+
+        if (text.Contains('.', StringComparison.Ordinal) && !text.Contains('/', StringComparison.Ordinal))
+        {
+            return [Dotted + text.Replace('.', '/')];
+        }
+
+        var looksLikeId = Guid.TryParseExact(text, "D", out _) || text.StartsWith(MultiRegion, StringComparison.Ordinal);
+        return looksLikeId ? [text, Alias + text] : [Alias + text];
+    }
 
     private static bool HasFormOfKms(string text) => text.StartsWith(Alias, StringComparison.Ordinal) || text.StartsWith(Arn, StringComparison.Ordinal);
 

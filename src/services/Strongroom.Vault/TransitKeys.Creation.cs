@@ -29,14 +29,11 @@ internal sealed partial class TransitKeys
 
         // Vault gives the same answer if the key exists with other settings.
         var key = await DescribeAsync(name);
-        var difference =
-            type is not null && $"{key["type"]}" != type.Name ? "has another type"
-            : isDerived && !key["derived"]!.GetValue<bool>() ? "does not demand a context"
-            : days != 0 && key[RotationPeriod.Name]!.GetValue<int>() != days * RotationPeriod.SecondsOfDay ? $"has another {RotationPeriod.Name}"
-            : null;
+        var difference = FindDifference(key, type, isDerived, days);
+        var warning = difference is null ? null : $"key {name.Text} already existed, and {difference}";
         return difference is null && type is null
             ? new VaultAnswer(StatusCodes.Status204NoContent, null)
-            : new VaultAnswer(StatusCodes.Status200OK, key) { Warning = difference is null ? null : $"key {name.Text} already existed, and {difference}" };
+            : new VaultAnswer(StatusCodes.Status200OK, key) { Warning = warning };
     }
 
     /// <summary>Creates a key for its first encryption.</summary>
@@ -57,6 +54,22 @@ internal sealed partial class TransitKeys
         {
             return false;
         }
+    }
+
+    private static string? FindDifference(JsonObject key, SigningKeyType? type, bool isDerived, int days)
+    {
+        if (type is not null && $"{key["type"]}" != type.Name)
+        {
+            return "has another type";
+        }
+
+        if (isDerived && !key["derived"]!.GetValue<bool>())
+        {
+            return "does not demand a context";
+        }
+
+        var hasOtherPeriod = days != 0 && key[RotationPeriod.Name]!.GetValue<int>() != days * RotationPeriod.SecondsOfDay;
+        return hasOtherPeriod ? $"has another {RotationPeriod.Name}" : null;
     }
 
     private async Task EnsureAsync(TransitKeyName name, SigningKeyType? type, bool isDerived, int days)

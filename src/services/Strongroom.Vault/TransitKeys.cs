@@ -53,14 +53,17 @@ internal sealed partial class TransitKeys(Func<string, JsonObject, Task<JsonObje
     {
         // AWS's own aliases exist before they have a key, so they are skipped.
         var names = new JsonArray();
-        for (JsonNode? marker = null, page = null; page is null || marker is not null; marker = page["NextMarker"])
+        JsonNode? marker = null;
+        do
         {
-            page = await ask("ListAliases", new JsonObject { ["Marker"] = marker?.DeepClone() });
+            var page = await ask("ListAliases", new JsonObject { ["Marker"] = marker?.DeepClone() });
             foreach (var alias in page["Aliases"]!.AsArray().Where(alias => alias!["TargetKeyId"] is not null))
             {
                 names.Add((JsonNode)TransitKeyName.OfAlias(alias!["AliasName"]!.GetValue<string>()));
             }
-        }
+
+            marker = page["NextMarker"];
+        } while (marker is not null);
 
         return names;
     }

@@ -29,10 +29,15 @@ internal sealed class TransitSigning(TransitKeys keys, TransitKeyName key, Signi
         }
 
         var signing = new TransitSigning(keys, key, new SigningScheme(type, hash, request), new SignatureFormat(type, request));
-        var answer = await Batch.AnswerAsync(request, TransitRequest.Signing, item => item != request && Array.Find(Options, item.Asks) is { } misplaced
-                ? throw Parameters.Invalid($"{misplaced} has no effect in an item: put it beside batch_input")
-            : verifies ? signing.VerifyAsync(item)
-            : signing.SignAsync(item));
+        var answer = await Batch.AnswerAsync(request, TransitRequest.Signing, item =>
+        {
+            if (item != request && Array.Find(Options, item.Asks) is { } misplaced)
+            {
+                throw Parameters.Invalid($"{misplaced} has no effect in an item: put it beside batch_input");
+            }
+
+            return verifies ? signing.VerifyAsync(item) : signing.SignAsync(item);
+        });
         foreach (var result in verifies && answer.Data!["batch_results"] is JsonArray results ? results : [])
         {
             result!["valid"] ??= false;

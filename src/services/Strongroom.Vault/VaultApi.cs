@@ -87,7 +87,8 @@ internal sealed class VaultApi(DeploymentRecords records, string region, UserCal
         var all = records.Read();
         var token = Authenticate(all, TokenOf(http.Request.Headers));
         NoteUse(token, region);
-        var origin = call.Origin = CallOrigin.Of(http, region);
+        var origin = CallOrigin.Of(http, region);
+        call.Origin = origin;
         call.Caller = kms.FindCaller(token.UserId);
         call.Parameters = new()
         {
@@ -146,20 +147,16 @@ internal sealed class VaultApi(DeploymentRecords records, string region, UserCal
         var status = isSealed
             ? StatusOf(wanted["sealedcode"], StatusCodes.Status503ServiceUnavailable)
             : StatusOf(wanted["activecode"], StatusCodes.Status200OK);
+        var state = new JsonObject
+        {
+            ["initialized"] = true,
+            ["sealed"] = isSealed,
+            ["standby"] = false,
+            ["version"] = "1.15.0",
+        };
 
-        // HTTP has no text with this one.
-        return new VaultAnswer(
-            status,
-            status == StatusCodes.Status204NoContent
-                ? null
-                : new JsonObject
-                {
-                    ["initialized"] = true,
-                    ["sealed"] = isSealed,
-                    ["standby"] = false,
-                    ["version"] = "1.15.0",
-                }
-        );
+        // HTTP allows no body with the status 204.
+        return new VaultAnswer(status, status == StatusCodes.Status204NoContent ? null : state);
     }
 
     private static int StatusOf(string? wanted, int usual)
@@ -169,23 +166,17 @@ internal sealed class VaultApi(DeploymentRecords records, string region, UserCal
             return usual;
         }
 
-        if (
-            int.TryParse(wanted, NumberStyles.None, CultureInfo.InvariantCulture, out var status)
-            && status is >= 200 and < 600 and not StatusCodes.Status304NotModified
-        )
-        {
-            return status;
-        }
-
-        throw Parameters.Invalid("sealedcode and activecode are HTTP status codes");
+        var isNumber = int.TryParse(wanted, NumberStyles.None, CultureInfo.InvariantCulture, out var status);
+        return isNumber && status is >= 200 and < 600 and not StatusCodes.Status304NotModified
+            ? status
+            : throw Parameters.Invalid("sealedcode and activecode are HTTP status codes");
     }
 
     // As in Vault's policies, without names of keys, secrets and mounts.
     private static string NameOf(string[] route) =>
         route switch
         {
-            ["v1", "transit", var work and ("encrypt" or "decrypt" or "rewrap" or "sign" or "verify" or "datakey" or "keys" or "export"), ..] =>
-                $"transit/{work}",
+            ["v1", "transit", "encrypt" or "decrypt" or "rewrap" or "sign" or "verify" or "datakey" or "keys" or "export", ..] => $"transit/{route[2]}",
             ["v1", "auth", "token", "lookup-self"] => "auth/token/lookup-self",
             ["v1", "sys", "mounts", ..] => "sys/mounts",
             ["v1", _, "data", _] => "secret/data",
@@ -199,12 +190,8 @@ internal sealed class VaultApi(DeploymentRecords records, string region, UserCal
             return tokens.Split(',')[0];
         }
 
-        if (headers.Authorization.ToString() is var bearer && bearer.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase))
-        {
-            return bearer[Bearer.Length..];
-        }
-
-        return "";
+        var authorization = headers.Authorization.ToString();
+        return authorization.StartsWith(Bearer, StringComparison.OrdinalIgnoreCase) ? authorization[Bearer.Length..] : "";
     }
 
     // Compares all hashes, so that the response time reveals nothing about them.

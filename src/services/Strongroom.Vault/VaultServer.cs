@@ -76,11 +76,10 @@ public sealed class VaultServer(
 
     private async Task<bool> ServeAsync((IPEndPoint Listens, string Region) settings, CancellationToken stop)
     {
-        var identities = new IdentityStore(records);
         var endpoint = records.Folder;
         var certificate = new ServedCertificate(Path.Combine(endpoint, "server.crt"), Path.Combine(endpoint, "server.key"), _log);
         var health = WatchedServer.Check(async cancel => FindOutage() ?? await FindTroubleAsync(cancel), time);
-        Users = new UserCalls(identities, kms, time);
+        Users = new UserCalls(new IdentityStore(records), kms, time);
         var api = new VaultApi(records, settings.Region, Users, Versions, health, _log) { NoteUse = NoteUse };
         var watched = new WatchedServer("vault", calls ?? new CallCounters(), health, api.AnswerAsync) { Log = Calls };
         await using var application = WebServer.Create(

@@ -78,12 +78,8 @@ public sealed record ConsoleSettings(int Format, string Listen, int IdleMinutes,
             return NotProtected(Provider.Issuer);
         }
 
-        if (Provider is not { ClientId.Length: > 0, GroupsClaim.Length: > 0, Scopes: not null, Roles.Length: > 0 })
-        {
-            return "The identity provider needs a client id and at least one role.";
-        }
-
-        return null;
+        var isComplete = Provider is { ClientId.Length: > 0, GroupsClaim.Length: > 0, Scopes: not null, Roles.Length: > 0 };
+        return isComplete ? null : "The identity provider needs a client id and at least one role.";
     }
 
     /// <summary>Whether nobody on the network can read or change what is sent to an address.</summary>

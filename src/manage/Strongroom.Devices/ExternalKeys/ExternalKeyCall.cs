@@ -29,8 +29,8 @@ public static class ExternalKeyCall
     {
         await using var output = KeyProcess.Isolate();
         var given = ReadAll(input);
-        var status = (byte)0;
-        var answer = Array.Empty<byte>();
+        byte status = 0;
+        byte[] answer;
         try
         {
             answer = await RunAsync(arguments, given, cancel);
@@ -66,7 +66,8 @@ public static class ExternalKeyCall
     private static Task<byte[]> RunAsync(string[] arguments, byte[] input, CancellationToken cancel)
     {
         if (
-            arguments is not [("wrap" or "unwrap" or "try" or "check") and var verb, var kind, var name, var variables, var hsm, var directory]
+            arguments is not [var verb, var kind, var name, var variables, var hsm, var directory]
+            || verb is not ("wrap" or "unwrap" or "try" or "check")
             || !Kinds.TryGetValue(kind, out var open)
         )
         {

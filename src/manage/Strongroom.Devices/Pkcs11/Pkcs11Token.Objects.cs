@@ -54,10 +54,11 @@ internal sealed partial class Pkcs11Token
         }
 
         Check(Ck.Function.C_GetAttributeValue, result);
-        return NativeArguments.Word(attribute, 2) switch
+        var length = NativeArguments.Word(attribute, 2);
+        return length switch
         {
             ulong.MaxValue => null,
-            <= MaxValueLength and var length => (int)length,
+            <= MaxValueLength => (int)length,
             _ => throw new Pkcs11Exception(Ck.Result.CKR_HOST_MEMORY, $"The attribute {name} is longer than {MaxValueLength >> 20} MiB"),
         };
     }

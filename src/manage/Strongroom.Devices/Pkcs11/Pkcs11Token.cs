@@ -32,7 +32,12 @@ internal sealed unsafe partial class Pkcs11Token : IDisposable
             throw new RefusalException($"Cannot load {module} as a PKCS#11 module: {error.Message.Trim().Split('\n')[^1]}", inner: error);
         }
 
-        _functions = NativeArguments.Word(list) is not 0 and var functions ? functions : throw new RefusalException($"{module} has no PKCS#11 functions.");
+        _functions = NativeArguments.Word(list);
+        if (_functions == 0)
+        {
+            throw new RefusalException($"{module} has no PKCS#11 functions.");
+        }
+
         if (NativeLibrary.TryGetExport(library, "C_GetInterface", out var find) && Invoke((ulong)find, memory.Bytes("Vendor Strongroom\0"u8), 0, list, 0) == 0)
         {
             _lastCause = NativeArguments.Word(NativeArguments.Word(NativeArguments.Word(list), 1), 2);

@@ -37,7 +37,8 @@ internal sealed record CopiedLog(string Hsm, string Folder, bool IsRestoreTest, 
     /// <summary>Returns the entries that a valid signature covers. Entries after a fault in the log prove nothing, so they are left out.</summary>
     public IEnumerable<AuditEntry> SignedEntries()
     {
-        if (Report.CompleteUpTo is not { Sequence: > 0 and var last })
+        var last = Report.CompleteUpTo?.Sequence ?? 0;
+        if (last == 0)
         {
             yield break;
         }

@@ -13,7 +13,8 @@ internal static partial class KernelClock
     {
         // All fields are zero. With the mode 0, the call only reads.
         var timex = new byte[SizeOfTimex];
-        return adjtimex(ref timex[0]) is >= 0 and var state ? state != TimeError : null;
+        var state = adjtimex(ref timex[0]);
+        return state >= 0 ? state != TimeError : null;
     }
 
     [LibraryImport("libc")]

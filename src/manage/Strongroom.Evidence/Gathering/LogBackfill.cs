@@ -46,7 +46,7 @@ internal sealed class LogBackfill(AuditArchive archive, DateTimeOffset? since)
             }
 
             next = opening ?? next;
-            bytes = bytes + added;
+            bytes += added;
         }
 
         return next?.Segment < oldest;

@@ -19,9 +19,9 @@ internal sealed record StoredLog(HsmId Hsm, string Folder, AuditHead? End, bool 
         var logs = new List<StoredLog>();
         foreach (var folder in Directory.Exists(export) ? Directory.GetDirectories(export, "hsm-*").Prepend(export) : [])
         {
-            if (Read(folder, isRestoreTest) is var (log, itsCluster))
+            if (Read(folder, isRestoreTest) is { } read)
             {
-                logs.Add(itsCluster == cluster ? log : throw new RefusalException($"The log in {folder} is from {itsCluster}, not from {cluster}."));
+                logs.Add(read.Cluster == cluster ? read.Log : throw new RefusalException($"The log in {folder} is from {read.Cluster}, not from {cluster}."));
             }
         }
 

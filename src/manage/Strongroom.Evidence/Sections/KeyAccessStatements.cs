@@ -23,7 +23,8 @@ internal static class KeyAccessStatements
         outside += report.Texts("MissingPermissions") is [_, ..] missing
             ? $" Grants or KMIP clients can give more access. Listing them needs {string.Join(" and ", missing)}."
             : "";
-        outside += report.Text("KeyState") is not "Enabled" and var state ? $" The key's state is {state}, so it can't be used now." : "";
+        var state = report.Text("KeyState");
+        outside += state == "Enabled" ? "" : $" The key's state is {state}, so it can't be used now.";
         outside += string.Concat(report.Texts("Notes").Select(note => $" {note}"));
         return new(
             $"Access to the KMS key {key}: {(own.Count == 0 ? "nobody in its account" : Describe(own))}.{outside}",
@@ -33,7 +34,7 @@ internal static class KeyAccessStatements
                 ["key"] = key,
                 ["access"] = own.DeepClone(),
                 ["other_accounts"] = others.DeepClone(),
-                ["state"] = report.Text("KeyState"),
+                ["state"] = state,
                 ["missing_permissions"] = report["MissingPermissions"]?.DeepClone(),
                 ["notes"] = report["Notes"]?.DeepClone(),
             }

@@ -70,7 +70,7 @@ internal static class LogStatements
     private static EvidenceStatement Of(CopiedLog log, AuditEntry? first)
     {
         var report = log.Report;
-        var end = log.Report.CompleteUpTo;
+        var end = report.CompleteUpTo;
         var signed =
             end is null || first is null ? "No entry is signed." : $"Entries {first.Event.Sequence} to {end.Sequence} were signed at {Period.Text(end.Time)}.";
         string[] remarks = [.. report.Findings.Select(finding => $"Fault: {finding}."), .. report.Notes.Select(note => $"Note: {note}.")];

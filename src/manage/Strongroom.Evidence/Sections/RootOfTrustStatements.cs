@@ -18,12 +18,8 @@ internal static partial class RootOfTrustStatements
             return " This is only for development: anybody with a copy of the HSM's directory has its keys.";
         }
 
-        if (root.EndsWith("PCRs none", StringComparison.Ordinal))
-        {
-            return " Any system that boots on that machine can get the TPM's secret.";
-        }
-
-        return "";
+        var ignoresBoot = root.EndsWith("PCRs none", StringComparison.Ordinal);
+        return ignoresBoot ? " Any system that boots on that machine can get the TPM's secret." : "";
     }
 
     /// <summary>Returns one statement for each time in the period in which an HSM had one root of trust.</summary>
@@ -65,8 +61,9 @@ internal static partial class RootOfTrustStatements
                 );
             }
 
-            if (RootOfTrustFiles.SetOf(folder) is { } set && RootOfTrustFiles.HoldersOf(folder) is var (holders, threshold))
+            if (RootOfTrustFiles.SetOf(folder) is { } set && RootOfTrustFiles.HoldersOf(folder) is { } shares)
             {
+                var (holders, threshold) = shares;
                 yield return new EvidenceStatement(
                     $"Any {threshold} of these holders of set {set} can open {hsm} and its backups: {string.Join(", ", holders)}.",
                     EvidenceStatement.Observed,

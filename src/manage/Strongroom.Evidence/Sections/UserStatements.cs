@@ -78,17 +78,9 @@ internal static class UserStatements
     private static EvidenceStatement Of(Tenure tenure)
     {
         var (user, creation, deletion, now) = tenure;
-        var from = creation is null ? "a time that the logs do not show" : Period.Text(creation.Event.Time);
         var role = StandardNames.OfRole(user.Role);
-        var text =
-            now is { } present
-                ? $"{user.Name} has had the role {role} since {from}. The user has {(present.MultiFactor ? "a" : "no")} second factor."
-                    + (present.Approves ? " The user has a key for approvals." : "")
-                    + (present.Locked ? " The user is locked." : "")
-            : deletion is null ? $"{user.Name} had the role {role} from {from}. The user no longer exists, but the logs do not show the deletion."
-            : $"{user.Name} had the role {role} from {from} to {Period.Text(deletion.Event.Time)}.";
         return new EvidenceStatement(
-            text,
+            Describe(tenure, role),
             deletion is null ? EvidenceStatement.Observed : EvidenceStatement.Logged,
             new JsonObject
             {
@@ -106,6 +98,22 @@ internal static class UserStatements
         {
             NeedsAttention = now?.Locked ?? deletion is null,
         };
+    }
+
+    private static string Describe(Tenure tenure, string role)
+    {
+        var name = tenure.User.Name;
+        var from = tenure.Creation is null ? "a time that the logs do not show" : Period.Text(tenure.Creation.Event.Time);
+        if (tenure.Now is { } present)
+        {
+            return $"{name} has had the role {role} since {from}. The user has {(present.MultiFactor ? "a" : "no")} second factor."
+                + (present.Approves ? " The user has a key for approvals." : "")
+                + (present.Locked ? " The user is locked." : "");
+        }
+
+        return tenure.Deletion is null
+            ? $"{name} had the role {role} from {from}. The user no longer exists, but the logs do not show the deletion."
+            : $"{name} had the role {role} from {from} to {Period.Text(tenure.Deletion.Event.Time)}.";
     }
 
     private sealed record Tenure(TargetUser User, AuditEntry? Creation, AuditEntry? Deletion, WireUser? Now);

@@ -71,7 +71,8 @@ internal sealed class KmipConnection(KmipAddress address, CancellationToken canc
             var head = new byte[TtlvCodec.HeadSize];
             await tls.WriteAsync(request, limit.Token);
             await tls.ReadExactlyAsync(head, limit.Token);
-            var response = BinaryPrimitives.ReadInt32BigEndian(head.AsSpan(4)) is >= 0 and <= TtlvCodec.MaxSize and var length
+            var length = BinaryPrimitives.ReadInt32BigEndian(head.AsSpan(4));
+            var response = length is >= 0 and <= TtlvCodec.MaxSize
                 ? secrets.NewSecret(head.Length + length)
                 : throw new IOException("Its response is too large, or is not KMIP.");
             head.CopyTo(response, 0);

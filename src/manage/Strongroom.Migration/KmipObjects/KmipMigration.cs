@@ -148,13 +148,8 @@ public sealed class KmipMigration
         }
         catch (AwsException refusal)
         {
-            _report.Add(
-                kind,
-                name,
-                refusal.Code is nameof(Reason.Sensitive) or nameof(Reason.NotExtractable)
-                    ? MoveResult.Stays(refusal.Message)
-                    : MoveResult.Failed(refusal.Message)
-            );
+            var mustStay = refusal.Code is nameof(Reason.Sensitive) or nameof(Reason.NotExtractable);
+            _report.Add(kind, name, mustStay ? MoveResult.Stays(refusal.Message) : MoveResult.Failed(refusal.Message));
         }
     }
 

@@ -44,13 +44,13 @@ internal sealed class Counterparts
                     var isWaiting = tags.Exists(tag => tag.Field("TagKey") == WaitingTag);
                     found.Add(origin.Field("TagValue"), await target.DescribeAsync(arn), isWaiting);
                 }
-                else if (
-                    tags.Count == MaxTags
-                    && await target.DescribeAsync(arn) is var key
-                    && key.Field("Description").Split(Mark) is [_, .., [.. var original, ']']]
-                )
+                else if (tags.Count == MaxTags)
                 {
-                    found.Add(original, key);
+                    var key = await target.DescribeAsync(arn);
+                    if (key.Field("Description").Split(Mark) is [_, .., [.. var original, ']']])
+                    {
+                        found.Add(original, key);
+                    }
                 }
             }
             catch (KmsClientException refused) when (refused.IsDenial)
@@ -100,11 +100,7 @@ internal sealed class Counterparts
             return $"the deletion of its copy {arn} is scheduled";
         }
 
-        if (likelyIds.FirstOrDefault(_unreadable.Contains) is { } id)
-        {
-            return $"you may not read the key {id}, which has its id or alias";
-        }
-
-        return null;
+        var id = likelyIds.FirstOrDefault(_unreadable.Contains);
+        return id is null ? null : $"you may not read the key {id}, which has its id or alias";
     }
 }

@@ -21,24 +21,6 @@ internal sealed class ImportedMaterial(MigrationKms source, MigrationKms target,
 
     private bool IsSecretKey => SpecOf(key) == Symmetric || key.Field("KeyUsage") == "GENERATE_VERIFY_MAC";
 
-    private string? WhyIncomparable
-    {
-        get
-        {
-            if (SpecOf(key) == Symmetric)
-            {
-                return "each KMS has its own ciphertexts; re-encrypt its data";
-            }
-
-            if (key.Field("KeyState") != "Enabled")
-            {
-                return "the key is not enabled; to verify it, enable the key and its copy for one run";
-            }
-
-            return null;
-        }
-    }
-
     public static string SpecOf(JsonObject key) => new[] { key.Field("KeySpec"), key.Field("CustomerMasterKeySpec"), Symmetric }.First(spec => spec.Length > 0);
 
     /// <summary>Returns why the file must not be imported, or null. A key never accepts other material later, so this runs before the key is created.</summary>
@@ -54,7 +36,7 @@ internal sealed class ImportedMaterial(MigrationKms source, MigrationKms target,
             return Loosening.Refuse($"the material of its copy {copy.Field("Arn")} may have been deleted on purpose", "imports it");
         }
 
-        if (WhyIncomparable is not null)
+        if (WhyIncomparable(copy: null) is not null)
         {
             return null;
         }
@@ -69,10 +51,7 @@ internal sealed class ImportedMaterial(MigrationKms source, MigrationKms target,
     /// <param name="copy">The counterpart's metadata. Null in a dry run, if the counterpart does not exist.</param>
     public async Task<MoveResult> MoveAsync(JsonObject? copy, bool isDryRun)
     {
-        var where =
-            copy is null ? ""
-            : copy.Field("Arn") == key.Field("Arn") ? "same ARN; "
-            : $"now {copy.Field("Arn")}; ";
+        var where = copy is null ? "" : PlaceOf(copy);
         if (!IsImported)
         {
             var duty = key.Field("KeyUsage") switch
@@ -101,7 +80,7 @@ internal sealed class ImportedMaterial(MigrationKms source, MigrationKms target,
         }
 
         var outcome = isMissing ? MoveOutcome.Moved : MoveOutcome.Present;
-        if ((WhyIncomparable ?? (copy?.Field("KeyState") == "Disabled" ? "the copy is not enabled" : null)) is { } reason)
+        if (WhyIncomparable(copy) is { } reason)
         {
             return new(outcome, $"{where}not verified, because {reason}", NeedsOriginal: true);
         }
@@ -122,6 +101,23 @@ internal sealed class ImportedMaterial(MigrationKms source, MigrationKms target,
     }
 
     private static bool IsMissingIn(JsonObject? copy) => copy is null || copy.Field("KeyState") == "PendingImport";
+
+    private string PlaceOf(JsonObject copy) => copy.Field("Arn") == key.Field("Arn") ? "same ARN; " : $"now {copy.Field("Arn")}; ";
+
+    private string? WhyIncomparable(JsonObject? copy)
+    {
+        if (SpecOf(key) == Symmetric)
+        {
+            return "each KMS has its own ciphertexts; re-encrypt its data";
+        }
+
+        if (key.Field("KeyState") != "Enabled")
+        {
+            return "the key is not enabled; to verify it, enable the key and its copy for one run";
+        }
+
+        return copy?.Field("KeyState") == "Disabled" ? "the copy is not enabled" : null;
+    }
 
     private async Task ImportAsync(string copyId)
     {

@@ -43,15 +43,9 @@ internal sealed class KeyAttachments(
         var present = copyId is "" ? [] : await target.GrantsAsync(copyId);
         foreach (var grant in await source.GrantsAsync(key.Field("Arn")))
         {
-            var terms = TermsOf(grant);
             var same = present.Find(other => JsonNode.DeepEquals(TermsOf(other), TermsOf(grant)));
-            var result =
-                same is not null && present.Remove(same) ? new(MoveOutcome.Present, "")
-                : grant.Field("GranteePrincipal") is "" || grant.Field("GranteePrincipal").EndsWith(".amazonaws.com", StringComparison.Ordinal)
-                    ? MoveResult.Stays("its grantee is an AWS service")
-                : !mayLoosen ? Loosening.Refuse("only the source has this grant", "copies it")
-                : await ChangeAsync(() => target.CallAsync("CreateGrant", copyId, terms));
-            report.Add("grant", NameOf(key, grant), result);
+            var isPresent = same is not null && present.Remove(same);
+            report.Add("grant", NameOf(key, grant), isPresent ? new(MoveOutcome.Present, "") : await CopyGrantAsync(grant, copyId, mayLoosen));
         }
 
         // Such a grant was revoked in the source, or created in the target. Only the owner knows which.
@@ -70,6 +64,19 @@ internal sealed class KeyAttachments(
         var operations = (grant["Operations"] as JsonArray ?? []).Select(operation => $"{operation}").Order(StringComparer.Ordinal);
         terms["Operations"] = new JsonArray([.. operations.Select(operation => JsonValue.Create(operation))]);
         return terms;
+    }
+
+    private async Task<MoveResult> CopyGrantAsync(JsonObject grant, string copyId, bool mayLoosen)
+    {
+        var grantee = grant.Field("GranteePrincipal");
+        if (grantee is "" || grantee.EndsWith(".amazonaws.com", StringComparison.Ordinal))
+        {
+            return MoveResult.Stays("its grantee is an AWS service");
+        }
+
+        return mayLoosen
+            ? await ChangeAsync(() => target.CallAsync("CreateGrant", copyId, TermsOf(grant)))
+            : Loosening.Refuse("only the source has this grant", "copies it");
     }
 
     private async Task<MoveResult> CopyAliasAsync(string alias, string copyId, bool mayLoosen)

@@ -50,15 +50,12 @@ internal sealed class KmsMigration(MigrationKms source, MigrationKms target, Mig
             return MoveResult.Stays("an AWS service manages it");
         }
 
-        // The copy is not disabled, because the originals are also deleted after the switch, when programs use the copies.
-        if (Counterparts.IsEnding(key) && copy?.Field("KeyState") == "Enabled")
-        {
-            return MoveResult.Failed($"its deletion is scheduled, but its copy {copy.Field("Arn")} is enabled; disable the copy unless you still need it");
-        }
-
         if (Counterparts.IsEnding(key))
         {
-            return MoveResult.Stays("its deletion is scheduled");
+            // The copy is not disabled, because the originals are also deleted after the switch, when programs use the copies.
+            return copy?.Field("KeyState") == "Enabled"
+                ? MoveResult.Failed($"its deletion is scheduled, but its copy {copy.Field("Arn")} is enabled; disable the copy unless you still need it")
+                : MoveResult.Stays("its deletion is scheduled");
         }
 
         if (key.Field("CustomKeyStoreId").Length > 0)

@@ -19,18 +19,29 @@ internal sealed record LocalKey(string Spec, string Usage, byte[] Material, byte
     public static LocalKey? Read(SeedEntry entry)
     {
         var stated = entry.Metadata.Field("KeySpec");
-        var key =
-            entry.Material["BackingKeys"] is JsonArray and [.., JsonValue newest]
-                ? ReadSecret(entry.List == "Hmac" || stated.StartsWith("HMAC", StringComparison.Ordinal), newest.ToString())
-            : PemOf(entry.Material) is { Length: > 0 } pem
-                ? ReadPair(entry.List, stated, entry.Metadata.Field("KeyUsage") is { Length: > 0 } usage ? usage : "SIGN_VERIFY", pem)
-            : entry.Metadata.Field("Origin") == ImportedMaterial.Imported ? null
-            : throw new FormatException("it has neither a list BackingKeys nor a PrivateKeyPem");
+        var key = ReadMaterial(entry, stated);
         return key is null || stated is "" || stated == key.Spec ? key : throw new FormatException($"its spec is {stated}, but its material is {key.Spec}");
     }
 
     // The material must not appear in a log.
     public override string ToString() => Spec;
+
+    private static LocalKey? ReadMaterial(SeedEntry entry, string stated)
+    {
+        if (entry.Material["BackingKeys"] is JsonArray and [.., JsonValue newest])
+        {
+            return ReadSecret(entry.List == "Hmac" || stated.StartsWith("HMAC", StringComparison.Ordinal), newest.ToString());
+        }
+
+        if (PemOf(entry.Material) is { Length: > 0 } pem)
+        {
+            return ReadPair(entry.List, stated, entry.Metadata.Field("KeyUsage") is { Length: > 0 } usage ? usage : "SIGN_VERIFY", pem);
+        }
+
+        return entry.Metadata.Field("Origin") == ImportedMaterial.Imported
+            ? null
+            : throw new FormatException("it has neither a list BackingKeys nor a PrivateKeyPem");
+    }
 
     // Forks of local-kms for Ethereum have PrivateKeyHex, the secret of a secp256k1 key.
     private static string PemOf(JsonObject material)
@@ -40,22 +51,21 @@ internal sealed record LocalKey(string Spec, string Usage, byte[] Material, byte
             return material.Field("PrivateKeyPem");
         }
 
-        // RFC 5915
-        if (secret.Length == 64 && secret.All(char.IsAsciiHexDigit))
-        {
-            return PemEncoding.WriteString("EC PRIVATE KEY", Convert.FromHexString($"302E0201010420{secret}A00706052B8104000A"));
-        }
-
-        throw new FormatException("PrivateKeyHex must be 64 hexadecimal digits");
+        return secret.Length == 64 && secret.All(char.IsAsciiHexDigit)
+            ? PemEncoding.WriteString("EC PRIVATE KEY", Convert.FromHexString($"302E0201010420{secret}A00706052B8104000A")) // RFC 5915
+            : throw new FormatException("PrivateKeyHex must be 64 hexadecimal digits");
     }
 
-    private static LocalKey ReadSecret(bool isHmac, string digits) =>
-        (isHmac, digits.All(char.IsAsciiHexDigit) ? 4 * digits.Length : 0) switch
+    private static LocalKey ReadSecret(bool isHmac, string digits)
+    {
+        var bits = digits.All(char.IsAsciiHexDigit) ? 4 * digits.Length : 0;
+        return (isHmac, bits) switch
         {
-            (true, (224 or 256 or 384 or 512) and var bits) => new($"HMAC_{bits}", "GENERATE_VERIFY_MAC", Convert.FromHexString(digits), null),
+            (true, 224 or 256 or 384 or 512) => new($"HMAC_{bits}", "GENERATE_VERIFY_MAC", Convert.FromHexString(digits), null),
             (false, 256) => new(ImportedMaterial.Symmetric, "ENCRYPT_DECRYPT", Convert.FromHexString(digits), null),
             _ => throw new FormatException($"its backing key must be {(isHmac ? "56, 64, 96 or 128" : "64")} hexadecimal digits"),
         };
+    }
 
     private static LocalKey ReadPair(string list, string stated, string usage, string pem)
     {

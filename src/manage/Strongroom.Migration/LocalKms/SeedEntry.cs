@@ -25,8 +25,11 @@ internal sealed record SeedEntry(string List, JsonObject Entry)
         return [.. lists.SelectMany(list => (list.Value as JsonArray ?? []).OfType<JsonObject>(), (list, entry) => new SeedEntry(list.Key, entry))];
     }
 
-    public static string AliasNameOf(JsonObject alias) =>
-        alias.Field("AliasName") is var name && name.StartsWith("alias/", StringComparison.Ordinal) ? name : $"alias/{name}";
+    public static string AliasNameOf(JsonObject alias)
+    {
+        var name = alias.Field("AliasName");
+        return name.StartsWith("alias/", StringComparison.Ordinal) ? name : $"alias/{name}";
+    }
 
     // The material must not appear in a log.
     public override string ToString() => Id;

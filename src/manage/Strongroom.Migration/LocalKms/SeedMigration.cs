@@ -47,12 +47,9 @@ internal sealed class SeedMigration(MigrationKms kms, MigrationReport report, bo
         {
             var name = SeedEntry.AliasNameOf(alias);
             var id = alias.TargetKeyId();
-            var other = present[name].FirstOrDefault();
-            var result =
-                !usable.Contains(id) ? MoveResult.Stays("its key was not moved")
-                : other is null ? await TryAsync(() => CreateAliasAsync(name, id))
-                : other == _copies.IdOf(id) ? new(MoveOutcome.Present, "")
-                : MoveResult.Failed($"the KMS has this alias for the key {other}");
+            var result = usable.Contains(id)
+                ? await TryAsync(() => MoveAliasAsync(name, id, present[name].FirstOrDefault()))
+                : MoveResult.Stays("its key was not moved");
             report.Add("alias", name, result);
         }
     }
@@ -69,8 +66,13 @@ internal sealed class SeedMigration(MigrationKms kms, MigrationReport report, bo
         }
     }
 
-    private async Task<MoveResult> CreateAliasAsync(string name, string id)
+    private async Task<MoveResult> MoveAliasAsync(string name, string id, string? presentId)
     {
+        if (presentId is not null)
+        {
+            return presentId == _copies.IdOf(id) ? new(MoveOutcome.Present, "") : MoveResult.Failed($"the KMS has this alias for the key {presentId}");
+        }
+
         if (!report.IsDryRun)
         {
             await kms.CallAsync("CreateAlias", new JsonObject { ["AliasName"] = name, ["TargetKeyId"] = _copies.IdOf(id) });
@@ -117,22 +119,14 @@ internal sealed class SeedMigration(MigrationKms kms, MigrationReport report, bo
                 await kms.ImportAsync(id, key.Material, key.IsSecretKey, isMissing ? [] : copy!.Pick("ValidTo"));
             }
 
-            if (symmetric is not null)
-            {
-                return symmetric.Value;
-            }
-
             if (!isComparable)
             {
-                return new(outcome, "");
+                return symmetric ?? new(outcome, "");
             }
 
-            if (await IsSameAsync(id, key))
-            {
-                return new(outcome, $"verified by {(key.PublicKey is null ? "a MAC" : "its public key")}");
-            }
-
-            return MoveResult.Failed("the KMS has other material under this id");
+            return await IsSameAsync(id, key)
+                ? new(outcome, $"verified by {(key.PublicKey is null ? "a MAC" : "its public key")}")
+                : MoveResult.Failed("the KMS has other material under this id");
         }
         finally
         {

@@ -16,25 +16,15 @@ internal static class UnreadMembers
             .. (seed["Aliases"] as JsonArray ?? []).OfType<JsonObject>().SelectMany(alias => Others(alias, "an alias", "AliasName", "TargetKeyId")),
         ];
 
-    private static IEnumerable<string> InGroup(JsonNode? group, string place)
-    {
-        if (group is JsonObject lists)
-        {
-            return lists.SelectMany(list => InList(list.Value, $"{place}.{list.Key}"));
-        }
+    private static IEnumerable<string> InGroup(JsonNode? group, string place) =>
+        group is JsonObject lists ? lists.SelectMany(list => InList(list.Value, $"{place}.{list.Key}")) : Whole(group, place);
 
-        return group is null ? [] : [Printable.Text(place)];
-    }
+    private static IEnumerable<string> InList(JsonNode? list, string place) =>
+        list is JsonArray entries
+            ? entries.Index().Where(entry => entry.Item is not JsonObject).Select(entry => $"entry {entry.Index + 1} of {Printable.Text(place)}")
+            : Whole(list, place);
 
-    private static IEnumerable<string> InList(JsonNode? list, string place)
-    {
-        if (list is JsonArray entries)
-        {
-            return entries.Index().Where(entry => entry.Item is not JsonObject).Select(entry => $"entry {entry.Index + 1} of {Printable.Text(place)}");
-        }
-
-        return list is null ? [] : [Printable.Text(place)];
-    }
+    private static string[] Whole(JsonNode? member, string place) => member is null ? [] : [Printable.Text(place)];
 
     private static IEnumerable<string> InKey(SeedEntry key) =>
         [

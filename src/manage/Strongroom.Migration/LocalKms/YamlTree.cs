@@ -32,12 +32,8 @@ internal sealed class YamlTree(IParser parser)
             // The exception has the line where the value before a tab begins. The scanner has stopped at the tab.
             var reached = (int)scanner.CurrentPosition.Line;
             var hasTab = (text.Split('\n').ElementAtOrDefault(reached - 1) ?? "").TakeWhile(char.IsWhiteSpace).Contains('\t');
-            throw new FormatException(
-                hasTab ? $"line {reached} is indented with a tab, but YAML needs spaces"
-                    : wrong is YamlException { Start.Line: var line } ? $"line {line} is not valid YAML"
-                    : "it is not valid YAML",
-                wrong
-            );
+            var place = wrong is YamlException known ? $"line {known.Start.Line}" : "it";
+            throw new FormatException(hasTab ? $"line {reached} is indented with a tab, but YAML needs spaces" : $"{place} is not valid YAML", wrong);
         }
     }
 

@@ -27,12 +27,7 @@ internal sealed class HsmKeySeeding(HsmSession session, HsmSeedKey key, Cancella
                 return Number(Cka.ValueLen, (ulong)length);
             }
 
-            if (key.Row!.RsaBits is { } bits)
-            {
-                return Number(Cka.ModulusBits, (ulong)bits);
-            }
-
-            return new(Cka.EcParams, key.Row.Curve?.Oid ?? Ed25519);
+            return key.Row!.RsaBits is { } bits ? Number(Cka.ModulusBits, (ulong)bits) : new(Cka.EcParams, key.Row.Curve?.Oid ?? Ed25519);
         }
     }
 
@@ -41,12 +36,7 @@ internal sealed class HsmKeySeeding(HsmSession session, HsmSeedKey key, Cancella
         var material = key.Read();
         try
         {
-            WireAttribute[] template = [.. Names(Class), Flag(Cka.Token), .. Uses(publicKey: false)];
-            var handle =
-                await session.FindAsync([Number(Cka.Class, Class), Label, Flag(Cka.Token)], cancel) is [var found, ..] ? await RequireSameAsync(found, material)
-                : checkOnly ? 0
-                : material is null ? await GenerateAsync(template)
-                : await ImportAsync(material, template);
+            var handle = await EnsureKeyAsync(material, checkOnly);
             if (Class == Cko.PrivateKey && !checkOnly)
             {
                 await EnsurePublicKeyAsync(handle);
@@ -76,6 +66,23 @@ internal sealed class HsmKeySeeding(HsmSession session, HsmSeedKey key, Cancella
     private async Task<byte[]> ValueAsync(ulong handle, ulong type) => (await ReadAsync(handle, type))[0].Value.GetValueOrDefault().ToArray();
 
     private async Task<bool> MatchesAsync(ulong handle, params WireAttribute[] template) => (await session.FindAsync(template, cancel)).Contains(handle);
+
+    // Returns the handle of the secret or private key, or 0 if it is missing and must not be created.
+    private async Task<ulong> EnsureKeyAsync(byte[]? material, bool checkOnly)
+    {
+        WireAttribute[] template = [.. Names(Class), Flag(Cka.Token), .. Uses(publicKey: false)];
+        if (await session.FindAsync([Number(Cka.Class, Class), Label, Flag(Cka.Token)], cancel) is [var found, ..])
+        {
+            return await RequireSameAsync(found, material);
+        }
+
+        if (checkOnly)
+        {
+            return 0;
+        }
+
+        return material is null ? await GenerateAsync(template) : await ImportAsync(material, template);
+    }
 
     // Given material is compared through a copy that ends with the session.
     private async Task<ulong> RequireSameAsync(ulong existing, byte[]? material)

@@ -27,20 +27,7 @@ internal sealed record HsmSeed(HsmSeed.User[]? Users = null, HsmSeedKey[]? Keys 
     /// <exception cref="FormatException">The message says what is wrong.</exception>
     public void Check()
     {
-        var users = Users ?? [];
-        var keys = Keys ?? [];
-        var fault =
-            users.Length + keys.Length > MaxEntries ? $"there are more than {MaxEntries} users and keys"
-            : users.Any(user => user is not { Name.Length: > 0, Password.Length: > 0 }) ? "each user needs \"name\" and \"password\""
-            : keys.Any(key => key is not { Label.Length: > 0, Spec: not null }) ? "each key needs \"label\" and \"spec\""
-            : users.FirstOrDefault(user => !RoleName.Creatable.Contains(user.Role)) is { } other ? $"the role of {other} must be admin or {CryptoUser}"
-            : users.FirstOrDefault(user => !user.IsValid()) is { } wrong
-                ? $"the user {wrong} needs a name of up to 31 letters, digits and _, and a password of 8 to 32 bytes without a colon"
-            : users.GroupBy(user => user.Name, Names).FirstOrDefault(same => same.Count() > 1) is { } name ? $"two users have the name {name.Key}"
-            : keys.GroupBy(key => (key.Owner, key.Label)).FirstOrDefault(same => same.Count() > 1) is { } label
-                ? $"two keys of one owner have the label {label.Key.Label}"
-            : keys.Select(key => key.FindFault()).FirstOrDefault(found => found is not null);
-        if (fault is not null)
+        if (FindFault(Users ?? [], Keys ?? []) is { } fault)
         {
             throw new FormatException($"hsm: {fault}");
         }
@@ -98,5 +85,45 @@ internal sealed record HsmSeed(HsmSeed.User[]? Users = null, HsmSeedKey[]? Keys 
         {
             throw new RefusalException($"{path}: the HSM refused {place}: {refused.Cause}.", "Correct the file, and repeat the command.", refused);
         }
+    }
+
+    private static string? FindFault(User[] users, HsmSeedKey[] keys)
+    {
+        if (users.Length + keys.Length > MaxEntries)
+        {
+            return $"there are more than {MaxEntries} users and keys";
+        }
+
+        if (users.Any(user => user is not { Name.Length: > 0, Password.Length: > 0 }))
+        {
+            return "each user needs \"name\" and \"password\"";
+        }
+
+        if (keys.Any(key => key is not { Label.Length: > 0, Spec: not null }))
+        {
+            return "each key needs \"label\" and \"spec\"";
+        }
+
+        if (users.FirstOrDefault(user => !RoleName.Creatable.Contains(user.Role)) is { } other)
+        {
+            return $"the role of {other} must be admin or {CryptoUser}";
+        }
+
+        if (users.FirstOrDefault(user => !user.IsValid()) is { } wrong)
+        {
+            return $"the user {wrong} needs a name of up to 31 letters, digits and _, and a password of 8 to 32 bytes without a colon";
+        }
+
+        if (users.GroupBy(user => user.Name, Names).FirstOrDefault(same => same.Count() > 1) is { } name)
+        {
+            return $"two users have the name {name.Key}";
+        }
+
+        if (keys.GroupBy(key => (key.Owner, key.Label)).FirstOrDefault(same => same.Count() > 1) is { } label)
+        {
+            return $"two keys of one owner have the label {label.Key.Label}";
+        }
+
+        return keys.Select(key => key.FindFault()).FirstOrDefault(found => found is not null);
     }
 }

@@ -82,12 +82,7 @@ internal sealed record HsmSeedKey(
             return null;
         }
 
-        if (SecretLength is { } length)
-        {
-            return SeedMaterial.ReadSecret(length, Material, PrivateKey);
-        }
-
-        return SeedMaterial.Read(Row!, Material, PrivateKey);
+        return SecretLength is { } length ? SeedMaterial.ReadSecret(length, Material, PrivateKey) : SeedMaterial.Read(Row!, Material, PrivateKey);
     }
 
     public string? FindFault()

@@ -100,10 +100,8 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
             return MoveResult.Failed("another private key has this label; migrate this file separately, with --label or --label-prefix");
         }
 
-        if (
-            (report.IsDryRun ? found : (await importer.StoreAsync(wanted, TokenTarget.TemplateOf(new(), PublicHalf.Template(UsesOf(key))))).Key)
-            is not { } handle
-        )
+        var inHsm = report.IsDryRun ? found : (await importer.StoreAsync(wanted, TokenTarget.TemplateOf(new(), PublicHalf.Template(UsesOf(key))))).Key;
+        if (inHsm is not { } handle)
         {
             _names[name] = (label, id);
             return new(MoveOutcome.Moved, string.Join("; ", clear.Notes));
@@ -162,7 +160,11 @@ internal sealed class FileMigration(Pkcs11Token token, FileImportOptions options
 
     private string LabelOf(ulong handle) => Encoding.UTF8.GetString(token.Read(handle, Label)[Label]);
 
-    private string OtherLabel(ulong handle, string expected) => LabelOf(handle) is var label && label != expected ? $"; its label is {label}" : "";
+    private string OtherLabel(ulong handle, string expected)
+    {
+        var label = LabelOf(handle);
+        return label == expected ? "" : $"; its label is {label}";
+    }
 
     private bool SignsLike(ulong handle, FileKey key)
     {

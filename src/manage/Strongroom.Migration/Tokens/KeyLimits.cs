@@ -12,24 +12,20 @@ internal static class KeyLimits
     /// <summary>Returns why Strongroom can't store the key, or null.</summary>
     public static string? ObstacleOf(ObjectAttributes key)
     {
-        if (key is { KeyType: Ck.KeyType.Rsa, Class: Ck.Class.PrivateKey } && BitsOf(key) is > 0 and var bits && bits != SupportedBits(key))
+        var bits = BitsOf(key);
+        if (key is { KeyType: Ck.KeyType.Rsa, Class: Ck.Class.PrivateKey } && bits > 0 && bits != SupportedBits(key))
         {
             return $"Strongroom does not support RSA keys of {bits} bits";
         }
 
-        if (HasOtherCurve(key))
-        {
-            return $"Strongroom does not support its curve, only {string.Join(", ", EcCurve.All)}";
-        }
-
-        return null;
+        return HasOtherCurve(key) ? $"Strongroom does not support its curve, only {string.Join(", ", EcCurve.All)}" : null;
     }
 
     public static bool HasOtherCurve(ObjectAttributes key) =>
         key.KeyType == Ck.KeyType.Ec && key[EcParameters] is [ObjectIdentifierTag, ..] curve && EcCurve.FromOid(curve) is null;
 
     /// <summary>Rounds the size of an RSA key up to 2048 to 4096 in steps of 256. Larger keys get 8192.</summary>
-    public static long SupportedBits(ObjectAttributes key) => BitsOf(key) is <= 4096 and var bits ? Math.Max(2048, (bits + 255) / 256 * 256) : 8192;
+    public static long SupportedBits(ObjectAttributes key) => BitsOf(key) <= 4096 ? Math.Max(2048, (BitsOf(key) + 255) / 256 * 256) : 8192;
 
     private static long BitsOf(ObjectAttributes key) => new BigInteger(key[Modulus], isUnsigned: true, isBigEndian: true).GetBitLength();
 }

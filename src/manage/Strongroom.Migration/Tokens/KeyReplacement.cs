@@ -24,7 +24,7 @@ internal static class KeyReplacement
     {
         var key = old.Attributes;
         var template = old.Template();
-        var generator = GeneratorOf(old.Attributes.KeyType)!.Value;
+        var generator = GeneratorOf(key.KeyType)!.Value;
         if (key.Class == Ck.Class.SecretKey)
         {
             return target.Generate(generator, key.KeyType == Ck.KeyType.Des3 ? template : template.Copy(key, ValueLength));

@@ -18,7 +18,8 @@ internal sealed class TargetObjects(Pkcs11Token target, bool hasIndex)
         if (!_found.TryGetValue(names, out var objects))
         {
             var handles = hasIndex ? target.Find(item.Names) : _listed.Value[names];
-            _found[names] = objects = [.. handles.Select(handle => TokenObject.Read(target, handle))];
+            objects = [.. handles.Select(handle => TokenObject.Read(target, handle))];
+            _found[names] = objects;
         }
 
         return objects;

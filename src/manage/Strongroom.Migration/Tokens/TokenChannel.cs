@@ -49,8 +49,7 @@ internal sealed class TokenChannel
     /// <summary>SoftHSM 2.6 appends zeros to a secret key until its length is a multiple of 8, and wraps that. So other lengths travel under RSA.</summary>
     public static bool NeedsRsa(ObjectAttributes key) =>
         key is { Class: Ck.Class.SecretKey, KeyType: not (Ck.KeyType.Aes or Ck.KeyType.Des3) }
-        && key.Number(ValueLength) is var length
-        && (length == 0 || length % 8 != 0);
+        && (key.Number(ValueLength) == 0 || key.Number(ValueLength) % 8 != 0);
 
     public byte[] Wrap(TokenObject key) => NeedsRsa(key.Attributes) ? _source.Token.Wrap(_oaep, _recipient, key.Handle) : _source.Wrap(key.Handle);
 

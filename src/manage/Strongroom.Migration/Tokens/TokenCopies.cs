@@ -76,9 +76,8 @@ internal sealed class TokenCopies(Pkcs11Token target, TargetObjects objects, Laz
                 let sample = ObjectSample.Of(other, _challenge)
                 from result in sample.Results.DefaultIfEmpty()
                 select (sample.Method, result, other);
-            _indexes[all] = index = samples
-                .GroupBy(one => one.Method)
-                .ToDictionary(same => same.Key, same => same.ToLookup(one => (string?)one.result, one => one.other));
+            index = samples.GroupBy(one => one.Method).ToDictionary(same => same.Key, same => same.ToLookup(one => (string?)one.result, one => one.other));
+            _indexes[all] = index;
         }
 
         var alike = own.Results.SelectMany(result => index.GetValueOrDefault(own.Method)?[result] ?? []);

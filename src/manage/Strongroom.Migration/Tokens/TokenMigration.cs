@@ -6,50 +6,35 @@ namespace Strongroom.Migration.Tokens;
 /// Copies the objects of one token to another. It keeps no state between runs: an object counts as moved if the target has the same object under the same
 /// names.
 /// </summary>
-internal sealed class TokenMigration
+internal sealed class TokenMigration(Pkcs11Token source, Pkcs11Token target, MigrationReport report, bool replaces, bool isOut)
 {
     private const string KeyLeft = "its private key was not moved";
-    private readonly Pkcs11Token _source;
-    private readonly Pkcs11Token _target;
-    private readonly MigrationReport _report;
-    private readonly bool _replaces;
-    private readonly bool _isOut;
-    private readonly Lazy<TokenChannel> _channel;
-    private readonly TokenCopies _copies;
+    private readonly Lazy<TokenChannel> _channel = new(() => new TokenChannel(source, target));
     private readonly KeyPairs _pairs = new();
 
-    public TokenMigration(Pkcs11Token source, Pkcs11Token target, MigrationReport report, bool replaces, bool isOut)
-    {
-        _source = source;
-        _target = target;
-        _report = report;
-        _replaces = replaces;
-        _isOut = isOut;
-        _channel = new(() => new TokenChannel(source, target));
-        _copies = new(target, new TargetObjects(target, hasIndex: !isOut), _channel);
-    }
+    private TokenCopies Copies => field ??= new(target, new TargetObjects(target, hasIndex: !isOut), _channel);
 
     /// <param name="labels">Only objects with one of these labels are moved. Empty: all objects.</param>
     public void Run(string[] labels)
     {
-        var handles = labels is [] ? _source.Find(new ObjectAttributes().Allow(Token)) : labels.Distinct().SelectMany(WithLabel);
+        var handles = labels is [] ? source.Find(new ObjectAttributes().Allow(Token)) : labels.Distinct().SelectMany(WithLabel);
 
         // Secret and private keys come first, because public keys and certificates follow their private key.
-        var objects = _report.Track(handles, "Reading").Select(handle => TokenObject.Read(_source, handle)).ToList();
+        var objects = report.Track(handles, "Reading").Select(handle => TokenObject.Read(source, handle)).ToList();
         var namesakes = objects.ToLookup(item => (item.Attributes.Class, item.Name));
-        var obstacles = _report.Track(objects, "Finding earlier copies").ToDictionary(item => item.Handle, item => Try(() => Compare(item)));
-        foreach (var item in _report.Track(objects.OrderByDescending(item => item.Attributes.Class).ThenBy(item => item.Name, StringComparer.Ordinal)))
+        var obstacles = report.Track(objects, "Finding earlier copies").ToDictionary(item => item.Handle, item => Try(() => Compare(item)));
+        foreach (var item in report.Track(objects.OrderByDescending(item => item.Attributes.Class).ThenBy(item => item.Name, StringComparer.Ordinal)))
         {
             var hasOwnName = item.Name.Length > 0 && namesakes[(item.Attributes.Class, item.Name)].Count() == 1;
             TokenObject? copy = null;
             var result = obstacles[item.Handle] ?? Try(() => Move(item, hasOwnName, out copy))!.Value;
-            _report.Add(item.Kind, item.Name, result);
+            report.Add(item.Kind, item.Name, result);
             if (item.Attributes.Class == Ck.Class.PrivateKey)
             {
                 var obstacle = result.Outcome switch
                 {
                     MoveOutcome.Moved => null,
-                    MoveOutcome.Present => copy is null ? $"the private key in {_target.Label} is not verified; delete it there to copy both again" : null,
+                    MoveOutcome.Present => copy is null ? $"the private key in {target.Label} is not verified; delete it there to copy both again" : null,
                     _ => KeyLeft,
                 };
                 _pairs.Add(item.Attributes, copy?.Attributes, obstacle);
@@ -58,9 +43,9 @@ internal sealed class TokenMigration
     }
 
     private List<ulong> WithLabel(string label) =>
-        _source.Find(new ObjectAttributes().Allow(Token).Set(Label, label)) is [_, ..] found
+        source.Find(new ObjectAttributes().Allow(Token).Set(Label, label)) is [_, ..] found
             ? found
-            : throw new RefusalException($"{_source.Label} has no object with the label {label}.", "--dry-run without --label lists all objects.");
+            : throw new RefusalException($"{source.Label} has no object with the label {label}.", "--dry-run without --label lists all objects.");
 
     private static MoveResult? Try(Func<MoveResult?> step)
     {
@@ -82,7 +67,7 @@ internal sealed class TokenMigration
             return MoveResult.Stays("this type is not supported");
         }
 
-        _copies.Compare(item);
+        Copies.Compare(item);
         return null;
     }
 
@@ -93,13 +78,13 @@ internal sealed class TokenMigration
 
         // Next to a new key with the same id, the old public key or certificate would mislead applications.
         var pairObstacle = _pairs.ObstacleOf(item.Attributes);
-        if (pairObstacle != KeyLeft && _copies.TakeCopy(item) is var (earlier, by))
+        if (pairObstacle != KeyLeft && Copies.TakeCopy(item) is { } earlier)
         {
-            copy = by is null ? null : earlier;
-            return Describe(MoveOutcome.Present, item, earlier, by);
+            copy = earlier.By is null ? null : earlier.Copy;
+            return Describe(MoveOutcome.Present, item, earlier.Copy, earlier.By);
         }
 
-        var limit = _isOut ? null : KeyLimits.ObstacleOf(item.Attributes);
+        var limit = isOut ? null : KeyLimits.ObstacleOf(item.Attributes);
         if (!item.IsSecret && (pairObstacle ?? limit) is { } reason)
         {
             return MoveResult.Stays(reason);
@@ -112,17 +97,17 @@ internal sealed class TokenMigration
 
         byte[] wrapped = [];
         var obstacle = item.IsSecret ? limit ?? Wrap(item, out wrapped) : null;
-        if (obstacle is not null && _copies.TakeReplacement(item))
+        if (obstacle is not null && Copies.TakeReplacement(item))
         {
             return new(
                 MoveOutcome.Replaced,
-                $"{obstacle}, and {_target.Label} has generated another key with its names; {KeyReplacement.Duties(item.Attributes)}"
+                $"{obstacle}, and {target.Label} has generated another key with its names; {KeyReplacement.Duties(item.Attributes)}"
             );
         }
 
-        if (hasOwnName && _copies.Namesakes(item) is not [])
+        if (hasOwnName && Copies.Namesakes(item) is not [])
         {
-            return MoveResult.Failed($"{_target.Label} has another object with this label and id; rename one of them");
+            return MoveResult.Failed($"{target.Label} has another object with this label and id; rename one of them");
         }
 
         if (obstacle is not null)
@@ -130,7 +115,7 @@ internal sealed class TokenMigration
             return Replace(item, obstacle);
         }
 
-        return _report.IsDryRun ? new(MoveOutcome.Moved, "") : Copy(item, wrapped, out copy);
+        return report.IsDryRun ? new(MoveOutcome.Moved, "") : Copy(item, wrapped, out copy);
     }
 
     /// <summary>Returns why the key can't leave its token, or null.</summary>
@@ -155,14 +140,14 @@ internal sealed class TokenMigration
 
     private MoveResult Replace(TokenObject key, string obstacle)
     {
-        if (!_replaces || !KeyReplacement.IsPossible(key.Attributes))
+        if (!replaces || !KeyReplacement.IsPossible(key.Attributes))
         {
             return MoveResult.Stays(KeyReplacement.IsPossible(key.Attributes) ? $"{obstacle}; --replace generates a new key with its names" : obstacle);
         }
 
-        if (!_report.IsDryRun)
+        if (!report.IsDryRun)
         {
-            _copies.Claim(KeyReplacement.Generate(key, _target));
+            Copies.Claim(KeyReplacement.Generate(key, target));
         }
 
         return new(MoveOutcome.Replaced, $"{obstacle}; {KeyReplacement.Duties(key.Attributes)}");
@@ -174,25 +159,25 @@ internal sealed class TokenMigration
         ulong handle;
         try
         {
-            handle = item.IsSecret ? _channel.Value.Unwrap(item, wrapped) : _target.Create(item.Template());
+            handle = item.IsSecret ? _channel.Value.Unwrap(item, wrapped) : target.Create(item.Template());
         }
         catch (Pkcs11Exception refused)
             when (refused.Result is Ck.Result.CKR_WRAPPED_KEY_INVALID or Ck.Result.CKR_KEY_SIZE_RANGE or Ck.Result.CKR_CURVE_NOT_SUPPORTED)
         {
             // The channel has already carried a test key, so the cause is in this key.
-            return MoveResult.Stays($"{_target.Label} does not accept its size, parameters or encoding ({refused.Result})");
+            return MoveResult.Stays($"{target.Label} does not accept its size, parameters or encoding ({refused.Result})");
         }
 
-        copy = TokenObject.Read(_target, handle);
+        copy = TokenObject.Read(target, handle);
         var comparison = new ObjectComparison(item, copy, _channel).Run();
         if (comparison is { IsSame: false })
         {
-            _target.Destroy(handle);
+            target.Destroy(handle);
             copy = null;
             return MoveResult.Failed($"{comparison.Value.By} showed that the copy differs, so the copy was deleted");
         }
 
-        _copies.Claim(handle);
+        Copies.Claim(handle);
         return Describe(MoveOutcome.Moved, item, copy, comparison?.By);
     }
 

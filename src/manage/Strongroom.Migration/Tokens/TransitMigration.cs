@@ -58,18 +58,32 @@ internal sealed class TransitMigration(TransitClient vault, Pkcs11Token token, M
             _ => null,
         };
 
+    private static string? ObstacleOf(JsonObject key, int latestVersion)
+    {
+        if (TemplateOf($"{key["type"]}") is null)
+        {
+            return "the HSM does not have this type";
+        }
+
+        if ($"{key["derived"]}" == "true")
+        {
+            return "Vault derives a key from it for each context";
+        }
+
+        if ($"{key["exportable"]}" != "true")
+        {
+            return "it is not exportable; Vault's setting exportable=true can't be undone";
+        }
+
+        return latestVersion < 1 ? "Vault names no version of it" : null;
+    }
+
     private async Task MoveAsync(string name)
     {
         var key = await vault.CallAsync(HttpMethod.Get, $"keys/{Uri.EscapeDataString(name)}");
         var type = $"{key["type"]}";
         int Number(string member) => int.TryParse($"{key[member]}", out var number) ? number : 0;
-        var obstacle =
-            TemplateOf(type) is null ? "the HSM does not have this type"
-            : $"{key["derived"]}" == "true" ? "Vault derives a key from it for each context"
-            : $"{key["exportable"]}" != "true" ? "it is not exportable; Vault's setting exportable=true can't be undone"
-            : Number("latest_version") < 1 ? "Vault names no version of it"
-            : null;
-        if (obstacle is not null)
+        if (ObstacleOf(key, Number("latest_version")) is { } obstacle)
         {
             report.Add($"{type} key", name, MoveResult.Stays(obstacle));
             return;

@@ -1,4 +1,3 @@
-using Strongroom.CloudHsmCli.Attributes;
 using Strongroom.CloudHsmCli.Keys;
 
 namespace Strongroom.CloudHsmCli.Attestation;
@@ -38,14 +37,8 @@ internal static class AttestCommand
     {
         var filter = KeyFilter.Parse(call.Get(Filter) is { Length: > 0 } terms ? terms : throw new CommandRefusedException("Option '--filter' is required."));
         var folder = call.Get(Path) ?? throw new CommandRefusedException("Option '--path' is required.");
-        var nonce = call.Get(Nonce) is { } hex ? AttributeValue.ParseHex("--nonce", hex) : null;
-        if (nonce is { Length: > MaxNonce })
-        {
-            throw new CommandRefusedException($"--nonce can have at most {MaxNonce} bytes");
-        }
-
-        var cluster = await call.LoggedInAsync();
-        var session = await cluster.SessionAsync(call.Cancel);
+        var nonce = AttestationChecks.ParseNonce(call.Get(Nonce), MaxNonce);
+        var session = await call.SessionAsync();
         var key = await filter.FindOneAsync(session, call.Cancel);
         var reply = await session.AttestAsync(key, nonce, call.Cancel);
         await new AttestationFiles(folder).WriteAsync(reply, call.Cancel);

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Strongroom.CloudHsmCli.Attributes;
 using Strongroom.CloudHsmCli.Audit;
 
 namespace Strongroom.CloudHsmCli.Attestation;
@@ -7,6 +8,13 @@ namespace Strongroom.CloudHsmCli.Attestation;
 /// <summary>Checks of certificates and signatures for attestations of keys and of HSMs. A check that fails ends the command.</summary>
 internal static class AttestationChecks
 {
+    /// <summary>Reads the value of --nonce. Returns null if the option is not given.</summary>
+    public static byte[]? ParseNonce(string? hex, int maxLength)
+    {
+        var nonce = hex is null ? null : AttributeValue.ParseHex("--nonce", hex);
+        return nonce?.Length > maxLength ? throw new CommandRefusedException($"--nonce can have at most {maxLength} bytes") : nonce;
+    }
+
     public static void RequireOneKey(X509Certificate2[] certificates) =>
         Require(
             certificates.All(certificate => LogCertificates.KeySha256(certificate) == LogCertificates.KeySha256(certificates[0])),

@@ -1,5 +1,4 @@
 using System.Security.Cryptography;
-using Strongroom.CloudHsmCli.Attributes;
 using Strongroom.CloudHsmCli.Clusters;
 
 namespace Strongroom.CloudHsmCli.Attestation;
@@ -21,12 +20,7 @@ internal static class QuoteCommands
         Description = "the CA certificates of the TPM's maker, PEM. Checks that this maker has certified the TPM. Needs an admin's login",
         HelpName = "PATH",
     };
-    private static readonly Option<string> Root = new("--hardware-root")
-    {
-        Description = "the root of the HSM's owner or of its manufacturer, PEM",
-        HelpName = "PATH",
-        Required = true,
-    };
+    private static readonly Option<string> Root = CommonOptions.HardwareRoot();
 
     public static Command[] CreateAll(CommandShell shell) =>
         [
@@ -81,8 +75,5 @@ internal static class QuoteCommands
             new JsonObject { ["message"] = "Quote verified successfully", ["quote"] = new QuoteFiles(call.Need(Folder)).Verify(call.Need(Root), NonceOf(call)) }
         );
 
-    private static byte[]? NonceOf(Call call) =>
-        (call.Get(Nonce) is { } hex ? AttributeValue.ParseHex("--nonce", hex) : null) is var nonce && nonce is { Length: > MaxNonceLength }
-            ? throw new CommandRefusedException($"--nonce can have at most {MaxNonceLength} bytes")
-            : nonce;
+    private static byte[]? NonceOf(Call call) => AttestationChecks.ParseNonce(call.Get(Nonce), MaxNonceLength);
 }

@@ -3,7 +3,6 @@ using System.Buffers.Binary;
 namespace Strongroom.CloudHsmCli.Attestation;
 
 /// <summary>The parts of a TPM's quote that are checked: TPMS_ATTEST in the TPM 2.0 Library, part 2, 10.12.</summary>
-/// <param name="Nonce">The verifier's nonce.</param>
 /// <param name="Pcrs">The numbers of the quoted PCRs in the SHA-256 bank, in ascending order.</param>
 /// <param name="PcrDigest">The SHA-256 of their values.</param>
 internal sealed record QuoteStatement(byte[] Nonce, int[] Pcrs, byte[] PcrDigest)

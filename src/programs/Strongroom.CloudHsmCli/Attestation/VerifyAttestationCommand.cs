@@ -17,18 +17,8 @@ internal static class VerifyAttestationCommand
     private const string Format = "strongroom-key-attestation-v1";
 
     private static readonly Option<string> Folder = CommonOptions.Path("the attestation's folder");
-    private static readonly Option<string> Root = new("--hardware-root")
-    {
-        Description = "the root of the HSM's owner or of its manufacturer, PEM",
-        HelpName = "PATH",
-        Required = true,
-    };
-    private static readonly Option<string> Ca = new("--hsm-ca-cert")
-    {
-        Description = "the customer's CA, PEM",
-        HelpName = "PATH",
-        Required = true,
-    };
+    private static readonly Option<string> Root = CommonOptions.HardwareRoot();
+    private static readonly Option<string> Ca = CommonOptions.Required<string>("--hsm-ca-cert", "the customer's CA, PEM", "PATH");
     private static readonly Option<string?> Nonce = new("--nonce") { Description = "the nonce that the statement must have, hexadecimal", HelpName = "HEX" };
 
     public static Command Create(CommandShell shell) =>

@@ -151,17 +151,10 @@ internal static class AttributeValue
     // CK_DATE has eight digits. The user may write hyphens between them.
     private static byte[] ParseDate(string name, string text)
     {
-        if (text.Length == 0)
-        {
-            return [];
-        }
-
-        if (text.Replace("-", "", StringComparison.Ordinal) is { Length: 8 } digits && digits.All(char.IsAsciiDigit))
-        {
-            return Encoding.ASCII.GetBytes(digits);
-        }
-
-        throw new CommandRefusedException($"{name} is a date, YYYY-MM-DD, not {text}");
+        var digits = text.Replace("-", "", StringComparison.Ordinal);
+        return text.Length == 0 || (digits.Length == 8 && digits.All(char.IsAsciiDigit))
+            ? Encoding.ASCII.GetBytes(digits)
+            : throw new CommandRefusedException($"{name} is a date, YYYY-MM-DD, not {text}");
     }
 
     private static Func<T, bool> Is<T>(ReadOnlySpan<byte> value, Func<T, ulong> number)

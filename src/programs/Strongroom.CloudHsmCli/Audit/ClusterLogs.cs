@@ -11,23 +11,15 @@ namespace Strongroom.CloudHsmCli.Audit;
 /// Reads the audit logs of the cluster's HSMs with one login of an admin: the logs of all HSMs, or only of the HSM in --hsm. If an HSM does
 /// not answer, the command's answer names it and the exit status is 2.
 /// </summary>
-internal sealed class ClusterLogs : IAsyncDisposable
+internal sealed class ClusterLogs(Call call, ClusterLink link) : IAsyncDisposable
 {
     // HSMs that are down have already been found before this time limit applies.
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(30);
 
-    private readonly Call _call;
-    private readonly ClusterLink _link;
     private readonly List<HsmClient> _clients = [];
     private readonly List<HsmLog> _logs = [];
     private readonly ConcurrentDictionary<string, string> _missing = new(StringComparer.Ordinal);
     private List<HsmHistory> _histories = [];
-
-    private ClusterLogs(Call call, ClusterLink link)
-    {
-        _call = call;
-        _link = link;
-    }
 
     public static Option<string?> Hsm { get; } =
         new("--hsm") { Description = "read only this HSM's log (default: the merged logs of all HSMs)", HelpName = "HSM" };
@@ -70,7 +62,7 @@ internal sealed class ClusterLogs : IAsyncDisposable
     public void Miss(string hsm, string cause)
     {
         _missing[hsm] = cause;
-        _call.IsIncomplete = true;
+        call.IsIncomplete = true;
     }
 
     /// <summary>Adds the gaps and the missing HSMs to an answer, if there are any.</summary>
@@ -83,7 +75,7 @@ internal sealed class ClusterLogs : IAsyncDisposable
 
         if (gaps.Count > 0)
         {
-            var isTable = _call.Get(CommonOptions.Output) == CommonOptions.Table;
+            var isTable = call.Get(CommonOptions.Output) == CommonOptions.Table;
             answer["uncovered"] = new JsonArray([.. gaps.Select(gap => isTable ? new JsonObject { ["gap"] = gap.Text } : gap.ToJson())]);
         }
 
@@ -100,11 +92,11 @@ internal sealed class ClusterLogs : IAsyncDisposable
     /// <summary>Asks the HSMs for their segments. Without --hsm, the reader also knows the former HSMs.</summary>
     public async Task<AuditReader> OpenReaderAsync()
     {
-        var former = await HsmHistory.ListFormerAsync(_link.Client, _call.Cancel);
-        _histories = _call.Get(Hsm) is null ? former : [];
+        var former = await HsmHistory.ListFormerAsync(link.Client, call.Cancel);
+        _histories = call.Get(Hsm) is null ? former : [];
         foreach (var log in _logs)
         {
-            _histories.Add(CauseOf(log) is { } cause ? new(log.Hsm) { Silence = cause } : await HsmHistory.AskAsync(log.Hsm, log.Source, _call.Cancel));
+            _histories.Add(CauseOf(log) is { } cause ? new(log.Hsm) { Silence = cause } : await HsmHistory.AskAsync(log.Hsm, log.Source, call.Cancel));
         }
 
         return new(_histories, AuditArchive.OfClient());
@@ -116,7 +108,7 @@ internal sealed class ClusterLogs : IAsyncDisposable
     {
         try
         {
-            var places = _call.Get(Hsm) is null ? (await _link.Client.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), cancel)).Hsms : [];
+            var places = call.Get(Hsm) is null ? (await link.Client.CallAsync<ListHsmsRequest, ListHsmsReply>(new(), cancel)).Hsms : [];
             return
             [
                 .. places
@@ -141,7 +133,7 @@ internal sealed class ClusterLogs : IAsyncDisposable
 
     private HsmLog Add(string hsm, HostAndPort address)
     {
-        var client = _link.Client.At(address.Resolve(), AnswerWithin);
+        var client = link.Client.At(address.Resolve(), AnswerWithin);
         _clients.Add(client);
         var log = new HsmLog(hsm, new AuditSource(client));
         _logs.Add(log);

@@ -14,7 +14,6 @@ internal static class EventFormat
     public static Action<TextWriter, AuditEntry> Writer(string name) =>
         name == AwsName ? AwsText.Write : static (to, entry) => to.WriteLine(JsonLines.ToText(entry));
 
-    /// <summary>Creates the option that selects the format.</summary>
     public static Option<string> Option(string description) =>
         new Option<string>("--format")
         {

@@ -54,12 +54,10 @@ internal static class EventTable
     private static async Task<Dictionary<ulong, string>> LabelsAsync(Call call, IEnumerable<ulong> handles)
     {
         var labels = new Dictionary<ulong, string>();
-        var link = await call.LoggedInAsync();
         foreach (var handle in handles)
         {
-            var (_, keys) = await KeyFilter
-                .Parse([$"key-reference={KeyReference.Text(handle)}"])
-                .FindAsync(await link.SessionAsync(call.Cancel), 0, 1, KeyView.BriefTypes, call.Cancel);
+            var filter = KeyFilter.Parse([$"key-reference={KeyReference.Text(handle)}"]);
+            var (_, keys) = await filter.FindAsync(await call.SessionAsync(), 0, 1, KeyView.BriefTypes, call.Cancel);
             if (keys is [{ Attributes: [{ Value: { IsEmpty: false } label }] }])
             {
                 labels[handle] = Encoding.UTF8.GetString(label.Span);

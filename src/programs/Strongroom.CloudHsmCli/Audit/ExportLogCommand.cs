@@ -72,13 +72,15 @@ internal static class ExportLogCommand
             };
         if (text == EventFormat.JsonLinesName)
         {
-            answer["text"] = await WriteAllAsync(directory, call.Cancel);
+            var ofHsms = ExportFolders.All(directory).Select(EventsIn);
+            answer["text"] = await WriteEventsAsync(Path.Combine(directory, "events.jsonl"), text, EventOrder.MergeAsync(ofHsms, call.Cancel));
         }
         else if (text == EventFormat.AwsName)
         {
+            // CloudHSM has a separate text stream for each HSM.
             foreach (var hsm in exported)
             {
-                hsm["text"] = await WriteAwsAsync(directory, (string)hsm["path"]!, (string)hsm["hsm"]!);
+                hsm["text"] = await WriteEventsAsync(Path.Combine(directory, (string)hsm["hsm"]! + ".log"), text, EventsIn((string)hsm["path"]!));
             }
         }
 
@@ -135,15 +137,13 @@ internal static class ExportLogCommand
 
     private static AuditHead? Earlier(string directory, AuditHead newest)
     {
-        var end = Path.Combine(directory, LogFiles.End);
-        if (!File.Exists(end))
+        if (ExportFolders.End(directory) is not { } before)
         {
             return LogFiles.Segments(directory).Count == 0
                 ? null
                 : throw new CommandRefusedException($"{directory} is not an export: it has segments of a log, but no {LogFiles.End}");
         }
 
-        var before = AuditHead.FromJson(SavedText.ReadFile(end));
         return (before.Cluster, before.Hsm) == (newest.Cluster, newest.Hsm)
             ? before
             : throw new CommandRefusedException($"{directory} already contains an export of {before.Hsm} of {before.Cluster}");
@@ -179,35 +179,17 @@ internal static class ExportLogCommand
         }
     }
 
-    // Writes the events of all HSMs, in the order of their time.
-    private static async Task<string> WriteAllAsync(string directory, CancellationToken cancel)
+    private static IAsyncEnumerable<AuditEntry> EventsIn(string folder) => SegmentEntries.Of(folder).ToAsyncEnumerable();
+
+    private static async Task<string> WriteEventsAsync(string path, string format, IAsyncEnumerable<AuditEntry> events)
     {
-        var path = Path.Combine(directory, "events.jsonl");
-        var events = EventOrder.MergeAsync(ExportFolders.All(directory).Select(folder => SegmentEntries.Of(folder).ToAsyncEnumerable()), cancel);
-        var write = EventFormat.Writer(EventFormat.JsonLinesName);
+        var write = EventFormat.Writer(format);
         await WriteAsync(path, async to =>
         {
             await foreach (var entry in events)
             {
                 write(to, entry);
             }
-        });
-        return path;
-    }
-
-    // Writes one file for each HSM, because CloudHSM has a separate text stream for each HSM.
-    private static async Task<string> WriteAwsAsync(string directory, string folder, string hsm)
-    {
-        var path = Path.Combine(directory, hsm + ".log");
-        var write = EventFormat.Writer(EventFormat.AwsName);
-        await WriteAsync(path, to =>
-        {
-            foreach (var entry in SegmentEntries.Of(folder))
-            {
-                write(to, entry);
-            }
-
-            return Task.CompletedTask;
         });
         return path;
     }

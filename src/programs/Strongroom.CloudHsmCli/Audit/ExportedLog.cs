@@ -12,7 +12,6 @@ internal sealed record ExportedLog(string Directory, string? Hsm, AuditHead? End
 {
     /// <summary>Returns the logs in a folder.</summary>
     /// <param name="hsm">The id of an HSM, to return only its log. Null: return all logs.</param>
-    /// <param name="certificateFile">See <see cref="CertificateFile"/>.</param>
     /// <exception cref="CommandRefusedException">The folder does not contain a log of this HSM.</exception>
     public static IReadOnlyList<ExportedLog> Find(string directory, string? hsm, string? certificateFile)
     {

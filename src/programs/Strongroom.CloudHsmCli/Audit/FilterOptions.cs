@@ -75,8 +75,7 @@ internal static class FilterOptions
             return new HashSet<ulong> { handle };
         }
 
-        var link = await call.LoggedInAsync();
-        var (total, keys) = await KeyFilter.Parse(["attr.label=" + key]).FindAsync(await link.SessionAsync(call.Cancel), 0, MaxKeys, [], call.Cancel);
+        var (total, keys) = await KeyFilter.Parse(["attr.label=" + key]).FindAsync(await call.SessionAsync(), 0, MaxKeys, [], call.Cancel);
         if (total > MaxKeys)
         {
             throw new CommandRefusedException($"--key: {total} keys have the label {key}. Give a key reference instead; `key list` shows them");

@@ -71,10 +71,8 @@ internal sealed class FollowedLog(HsmLog log, DateTimeOffset? since, string? tro
             Trouble = null;
             IsAtEnd = items.Count < Batch;
             var events = items.Select(item => item.Entry).OfType<AuditEntry>().ToList();
-            UpTo =
-                IsAtEnd ? _readingSince
-                : events.Count > 0 ? events[^1].Event.Time
-                : UpTo;
+            var newest = events.Count > 0 ? events[^1].Event.Time : UpTo;
+            UpTo = IsAtEnd ? _readingSince : newest;
             events.Where(entry => filter.Takes(entry) && !(entry.Event.Time < since)).ToList().ForEach(entry => _waiting.Enqueue((entry, round)));
         }
         catch (HsmUnreachableException e) when (!isOnly)

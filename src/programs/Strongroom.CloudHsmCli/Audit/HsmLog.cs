@@ -4,5 +4,4 @@ namespace Strongroom.CloudHsmCli.Audit;
 
 /// <summary>The audit log of one HSM.</summary>
 /// <param name="Hsm">The HSM's id.</param>
-/// <param name="Source">Reads the log.</param>
 internal sealed record HsmLog(string Hsm, AuditSource Source);

@@ -13,7 +13,6 @@ internal sealed class ListPosition
     private readonly SortedDictionary<string, ulong> _next = new(StringComparer.Ordinal);
 
     /// <param name="token">The token from the previous page. Null for the first page.</param>
-    /// <param name="hsms">The ids of the HSMs whose logs are listed.</param>
     /// <exception cref="CommandRefusedException">The text is not such a token.</exception>
     public ListPosition(string? token, IReadOnlyList<string> hsms)
     {

@@ -8,12 +8,7 @@ internal static class AdminZeroizeCommand
     // The HSM first completes a backup that it is writing, and then asks the other HSMs.
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromMinutes(2);
 
-    private static readonly Option<string> Hsm = new("--hsm-id")
-    {
-        Description = "the HSM to zeroize",
-        HelpName = "HSM",
-        Required = true,
-    };
+    private static readonly Option<string> Hsm = CommonOptions.Required<string>("--hsm-id", "the HSM to zeroize", "HSM");
     private static readonly Option<string?> Token = new("--token")
     {
         Description = "if the quorum service cluster needs approvals: the token file to write. The command waits until it is signed",

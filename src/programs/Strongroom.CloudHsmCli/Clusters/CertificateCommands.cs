@@ -14,18 +14,16 @@ internal static class CertificateCommands
     private const int MaxSize = 20000;
 
     private static readonly Option<string> RequestPath = CommonOptions.Path("the file for the request, PEM");
-    private static readonly Option<string> Certificate = new("--certificate")
-    {
-        Description = "the certificate that your CA issued for the request, PEM",
-        HelpName = "PATH",
-        Required = true,
-    };
-    private static readonly Option<string> Anchor = new("--trust-anchor")
-    {
-        Description = "the customer's CA, PEM: issuing CA first, root last",
-        HelpName = "PATH",
-        Required = true,
-    };
+    private static readonly Option<string> Certificate = CommonOptions.Required<string>(
+        "--certificate",
+        "the certificate that your CA issued for the request, PEM",
+        "PATH"
+    );
+    private static readonly Option<string> Anchor = CommonOptions.Required<string>(
+        "--trust-anchor",
+        "the customer's CA, PEM: issuing CA first, root last",
+        "PATH"
+    );
 
     private static readonly Option<bool> NextKey = new("--next-key")
     {
@@ -102,7 +100,7 @@ internal static class CertificateCommands
     {
         var request = new InstallCertificateRequest(Read(call.Need(Certificate)), Read(call.Need(Anchor)));
         var cluster = await LoggedInAsync(call);
-        await ApprovalFile.ShowAsync(call, cluster);
+        await ApprovalFile.ShowAsync(call);
         await cluster.Client.CallAsync<InstallCertificateRequest, InstallCertificateReply>(request, call.Cancel);
         return Call.Message("Certificate installed successfully");
     }

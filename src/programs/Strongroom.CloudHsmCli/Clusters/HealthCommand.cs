@@ -40,11 +40,8 @@ internal static class HealthCommand
         return new JsonObject
         {
             ["cluster-id"] = answers[0].Health.Cluster,
-            ["status"] =
-                hsms.Any(hsm => hsm.Value is null or { IsStoreAway: true }) ? "degraded"
-                : warnings.Length > 0 ? "warning"
-                : "ok",
-            ["hsms"] = new JsonArray([.. hsms.Select(hsm => Describe(hsm, HsmHealth.Behind(hsm.Value, answers), Trouble(hsm, hsms.Count, settings).Any()))]),
+            ["status"] = hsms.Any(hsm => hsm.Value is null or { IsStoreAway: true }) ? "degraded" : StatusOf(warnings),
+            ["hsms"] = new JsonArray([.. hsms.Select(hsm => Describe(hsm, HsmHealth.Behind(hsm.Value, answers), StatusOf(Trouble(hsm, hsms.Count, settings))))]),
             ["warnings"] = new JsonArray([.. warnings.Select(warning => JsonValue.Create(warning))]),
             ["settings"] = new JsonObject(settings.Select(setting => KeyValuePair.Create(setting.Name, (JsonNode?)setting.Value))),
             ["record-form"] = answers.Max(answer => answer.WrittenForm),
@@ -59,6 +56,8 @@ internal static class HealthCommand
             ]),
         };
     }
+
+    private static string StatusOf(IEnumerable<string> warnings) => warnings.Any() ? "warning" : "ok";
 
     // Recommendations are not faults, so they do not change the status.
     private static IEnumerable<string> Recommendations(WireSetting[] settings, int hsms)
@@ -191,7 +190,7 @@ internal static class HealthCommand
 
     private static string Day(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
 
-    private static JsonObject Describe(HsmAnswer<HsmHealth> hsm, ulong? behind, bool isInTrouble)
+    private static JsonObject Describe(HsmAnswer<HsmHealth> hsm, ulong? behind, string status)
     {
         var json = new JsonObject
         {
@@ -206,7 +205,7 @@ internal static class HealthCommand
             return json;
         }
 
-        json["status"] = isInTrouble ? "warning" : "ok";
+        json["status"] = status;
         json["state"] = ((HsmState)health.State).ToString().ToLowerInvariant();
         json["version"] = health.Version;
         json["root-of-trust"] = answer.RootOfTrust;

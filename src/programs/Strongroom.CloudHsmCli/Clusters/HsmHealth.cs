@@ -5,7 +5,6 @@ namespace Strongroom.CloudHsmCli.Clusters;
 
 /// <summary>The health of one HSM, as the HSM reports it.</summary>
 /// <param name="Health">The state, position and certificates.</param>
-/// <param name="Latency">The time that the HSM took to answer.</param>
 /// <param name="FullDisks">The names of the HSM's disks that are full.</param>
 /// <param name="IsStoreAway">Whether the HSM can't read the cluster's store.</param>
 /// <param name="Unerased">HSMs that were removed from the cluster without a proof that they were erased.</param>

@@ -1,4 +1,4 @@
-using System.Globalization;
+using Strongroom.AuditClient;
 using Strongroom.CloudHsmCli.Quorum;
 using Strongroom.Files;
 
@@ -13,18 +13,8 @@ internal static class MtlsCommands
     private const string Cluster = "cluster";
 
     private static readonly Option<string> Path = CommonOptions.Path("PEM file of the CA: issuing CA first, root last");
-    private static readonly Option<string> Reference = new("--certificate-reference")
-    {
-        Description = "the anchor's reference, 0x… or decimal",
-        HelpName = "N",
-        Required = true,
-    };
-    private static readonly Option<string> Level = new Option<string>("--level")
-    {
-        Description = "whether clients must present a certificate",
-        HelpName = "LEVEL",
-        Required = true,
-    }.AcceptOnlyFromAmong(None, Cluster);
+    private static readonly Option<string> Reference = CommonOptions.Required<string>("--certificate-reference", "the anchor's reference, 0x… or decimal", "N");
+    private static readonly Option<string> Level = CommonOptions.OneOf("--level", "whether clients must present a certificate", "LEVEL", None, Cluster);
 
     public static IEnumerable<Command> CreateAll(CommandShell shell) =>
         [
@@ -53,7 +43,7 @@ internal static class MtlsCommands
 
         var certificates = await SavedText.ReadPemFileAsync(path, call.Cancel);
         var cluster = await call.LoggedInAsync();
-        await ApprovalFile.ShowAsync(call, cluster);
+        await ApprovalFile.ShowAsync(call);
         var reference = await cluster.Client.RegisterTrustAnchorAsync(certificates, call.Cancel);
         var anchors = await cluster.Client.ListTrustAnchorsAsync(call.Cancel);
         return new JsonObject { ["trust_anchor"] = Describe(anchors.First(anchor => anchor.Reference == reference)) };
@@ -63,7 +53,7 @@ internal static class MtlsCommands
     {
         var reference = ParseReference(call.Need(Reference));
         var cluster = await call.LoggedInAsync();
-        await ApprovalFile.ShowAsync(call, cluster);
+        await ApprovalFile.ShowAsync(call);
         await cluster.Client.DeregisterTrustAnchorAsync(reference, call.Cancel);
         return Call.Message($"Trust anchor with reference {Text(reference)} deregistered successfully");
     }
@@ -81,7 +71,7 @@ internal static class MtlsCommands
     {
         var level = call.Need(Level);
         var cluster = await call.LoggedInAsync();
-        await ApprovalFile.ShowAsync(call, cluster);
+        await ApprovalFile.ShowAsync(call);
         await cluster.Client.SetMtlsEnforcementAsync(level == Cluster, call.Cancel);
         return Call.Message($"Mtls enforcement level set to {char.ToUpperInvariant(level[0])}{level[1..]} successfully");
     }
@@ -96,16 +86,8 @@ internal static class MtlsCommands
 
     private static string Text(ulong reference) => $"0x{reference:x2}";
 
-    private static ulong ParseReference(string text)
-    {
-        var hex = text.StartsWith("0x", StringComparison.OrdinalIgnoreCase);
-        return ulong.TryParse(
-            hex ? text.AsSpan(2) : text,
-            hex ? NumberStyles.AllowHexSpecifier : NumberStyles.None,
-            CultureInfo.InvariantCulture,
-            out var reference
-        )
+    private static ulong ParseReference(string text) =>
+        FilterText.TryNumber(text, out var reference)
             ? reference
             : throw new CommandRefusedException($"A certificate-reference is a number, 0x… or decimal, not {text}");
-    }
 }

@@ -17,12 +17,11 @@ internal static class ReplicateCommands
     private static readonly Option<string[]> Filter = CommonOptions.Filter();
     private static readonly Option<string> Username = CommonOptions.Username();
     private static readonly Option<string> Role = CommonOptions.Role();
-    private static readonly Option<string> Destination = new("--destination-config")
-    {
-        Description = "configuration of the other cluster, as configure-cli writes it",
-        HelpName = "PATH",
-        Required = true,
-    };
+    private static readonly Option<string> Destination = CommonOptions.Required<string>(
+        "--destination-config",
+        "configuration of the other cluster, as configure-cli writes it",
+        "PATH"
+    );
     private static readonly Option<string?> Approval = ApprovalFile.Named("--approval", "sending");
 
     // A token is valid only in the login that created it, and the command logs in to the destination itself.
@@ -77,7 +76,7 @@ internal static class ReplicateCommands
         await using (other)
         {
             var there = await other.LoggedInAsync(null, call.Cancel);
-            await ApprovalFile.ShowAsync(call, source, Approval);
+            await ApprovalFile.ShowAsync(call, Approval);
             var sent = await ExplainAsync("source", source.Client.CallAsync<SendReplicaRequest, SendReplicaReply>(wanted, call.Cancel));
             var taken = await ExplainAsync(
                 "destination",

@@ -87,7 +87,7 @@ internal static class SettingCommand
             await RequireKnownAsync(cluster, "local-socket", call.Cancel);
         }
 
-        await ApprovalFile.ShowAsync(call, cluster);
+        await ApprovalFile.ShowAsync(call);
         await cluster.Client.ChangeSettingsAsync(changes, call.Cancel);
         return await DescribeAsync(cluster, call.Cancel);
     }

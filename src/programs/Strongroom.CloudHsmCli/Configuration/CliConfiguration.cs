@@ -22,11 +22,8 @@ internal sealed class CliConfiguration(string path, IReadOnlyList<ClusterConfigu
     /// <summary>The settings of this program's log. Null if it does not write one.</summary>
     public LogSettings? Log { get; private init; }
 
-    public static CliConfiguration Load(Func<string, string?> environment)
-    {
-        var path = environment(Variable) is { Length: > 0 } given ? given : Component.Cli.DefaultPath;
-        return Load(path);
-    }
+    public static CliConfiguration Load(Func<string, string?> environment) =>
+        Load(environment(Variable) is { Length: > 0 } given ? given : Component.Cli.DefaultPath);
 
     public static CliConfiguration Load(string path)
     {
@@ -137,12 +134,9 @@ internal sealed class CliConfiguration(string path, IReadOnlyList<ClusterConfigu
             return (int?)port;
         }
 
-        if (int.TryParse((string?)port, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
-        {
-            return number;
-        }
-
-        throw new JsonException($"the port \"{port}\" is not a number");
+        return int.TryParse((string?)port, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
+            ? number
+            : throw new JsonException($"the port \"{port}\" is not a number");
     }
 
     private static string Text(JsonNode node, string name) =>

@@ -9,27 +9,17 @@ namespace Strongroom.CloudHsmCli.Configuration;
 /// The configuration file of a component, while a configure tool changes it. It is written in CloudHSM's format, with a pin for the
 /// cluster's key. Settings that the tool does not know are kept.
 /// </summary>
-internal sealed class ConfigurationFile
+internal sealed class ConfigurationFile(string path, JsonObject document, bool isNew)
 {
     private const int MaxSize = 1 << 20;
 
-    private readonly string _path;
-    private readonly JsonObject _document;
-
-    private ConfigurationFile(string path, JsonObject document, bool isNew)
-    {
-        _path = path;
-        _document = document;
-        IsNew = isNew;
-    }
-
     /// <summary>Whether the file did not exist.</summary>
-    public bool IsNew { get; }
+    public bool IsNew => isNew;
 
     /// <summary>The clusters. Each is the JSON object that contains cluster_id.</summary>
     public IReadOnlyList<JsonObject> Clusters => [.. Entries.OfType<JsonObject>().Select(Inner)];
 
-    private JsonArray Entries => (JsonArray)_document["clusters"]!;
+    private JsonArray Entries => (JsonArray)document["clusters"]!;
 
     /// <exception cref="CommandRefusedException">The file exists, but is not a configuration.</exception>
     public static ConfigurationFile Open(string path)
@@ -57,12 +47,15 @@ internal sealed class ConfigurationFile
     public static string? IdOf(JsonObject cluster) => (string?)cluster["cluster_id"] is { Length: > 0 } id ? id : null;
 
     /// <summary>Returns the cluster with this id. If the id is null, returns the only cluster.</summary>
-    public JsonObject? Find(string? clusterId) =>
-        clusterId is null
-            ? Clusters is [{ } only]
-                ? only
-                : null
-            : Clusters.FirstOrDefault(cluster => IdOf(cluster) == clusterId);
+    public JsonObject? Find(string? clusterId)
+    {
+        if (clusterId is null)
+        {
+            return Clusters is [var only] ? only : null;
+        }
+
+        return Clusters.FirstOrDefault(cluster => IdOf(cluster) == clusterId);
+    }
 
     /// <summary>Adds a new cluster to the file and returns its JSON object.</summary>
     public JsonObject Add(string clusterId)
@@ -82,27 +75,26 @@ internal sealed class ConfigurationFile
     /// <param name="changes">The settings to change, with their new values.</param>
     public void ChangeLog(Component component, IReadOnlyDictionary<string, string> changes)
     {
-        var own = _document["log"] as JsonObject;
+        var own = document["log"] as JsonObject;
         if (own is not null && changes.Count == 0)
         {
             return;
         }
 
-        if (_document["logging"] is not JsonObject logging)
+        if (document["logging"] is not JsonObject logging)
         {
-            _document["logging"] = logging = new JsonObject
+            var ownType = own?["file"] is null ? "term" : "file";
+            logging = new JsonObject
             {
-                ["log_type"] =
-                    own is null ? component.DefaultLogType
-                    : own["file"] is null ? "term"
-                    : "file",
+                ["log_type"] = own is null ? component.DefaultLogType : ownType,
                 ["log_file"] = (string?)own?["file"] ?? component.DefaultLog,
                 ["log_level"] = (string?)own?["level"] ?? "info",
                 ["log_interval"] = own is null ? "daily" : "never",
             };
+            document["logging"] = logging;
         }
 
-        _document.Remove("log");
+        document.Remove("log");
         foreach (var (setting, value) in changes)
         {
             logging[setting] = value;
@@ -113,8 +105,8 @@ internal sealed class ConfigurationFile
     public Task SaveAsync(CancellationToken cancel)
     {
         cancel.ThrowIfCancellationRequested();
-        Directory.CreateDirectory(Path.GetDirectoryName(_path)!);
-        DurableFile.Replace(_path, Encoding.UTF8.GetBytes(Envelope.Text(_document) + "\n"), mode: null);
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        DurableFile.Replace(path, Encoding.UTF8.GetBytes(Envelope.Text(document) + "\n"), mode: null);
         return Task.CompletedTask;
     }
 

@@ -8,7 +8,6 @@ namespace Strongroom.CloudHsmCli.Configuration;
 /// <param name="Id">The id that the HSM reports, cluster-….</param>
 /// <param name="KeySha256">The SHA-256 of the key in the certificate that the HSM presented. The certificate is valid under the customer's
 /// CA.</param>
-/// <param name="CaFile">The file with the customer's CA.</param>
 internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaFile, HostAndPort[] Hsms)
 {
     /// <summary>Whether the options contain an address or a cluster id.</summary>
@@ -42,7 +41,8 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
     /// <summary>Writes the cluster into its JSON object in the file.</summary>
     public void WriteTo(JsonObject cluster, Component component, ParseResult parsed)
     {
-        if (ConfiguredKeys.Of(cluster) is var keys && !keys.Accept(KeySha256))
+        var keys = ConfiguredKeys.Of(cluster);
+        if (!keys.Accept(KeySha256))
         {
             throw new CommandRefusedException(
                 $"{Id} is already configured with another key: SHA-256 {keys}; this HSM has {KeySha256}. If the cluster was created again, remove it first: {component.Tool} remove-cluster --cluster-id {Id}"
@@ -141,7 +141,8 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
 
         if (cluster["options"] is not JsonObject options)
         {
-            cluster["options"] = options = new JsonObject();
+            options = new JsonObject();
+            cluster["options"] = options;
         }
 
         foreach (var one in ConfigureOptions.Switches(component))
@@ -167,11 +168,12 @@ internal sealed record ConfiguredCluster(string Id, string KeySha256, string CaF
     // A cluster that requires mTLS shows its key only to clients that present a certificate.
     private static SslStreamCertificateContext? ClientCertificate(ParseResult parsed, JsonObject? cluster)
     {
-        var files =
-            parsed.GetValue(ConfigureOptions.ClientCertificate) is { } certificate ? new MtlsFiles(certificate, parsed.GetValue(ConfigureOptions.ClientKey))
-            : cluster is null ? null
-            : MtlsFiles.Of(cluster);
-        return files is null ? null : ClusterConfiguration.ReadClientCertificate(files);
+        if (parsed.GetValue(ConfigureOptions.ClientCertificate) is { } certificate)
+        {
+            return ClusterConfiguration.ReadClientCertificate(new MtlsFiles(certificate, parsed.GetValue(ConfigureOptions.ClientKey)));
+        }
+
+        return cluster is not null && MtlsFiles.Of(cluster) is { } files ? ClusterConfiguration.ReadClientCertificate(files) : null;
     }
 
     // All HSMs of a cluster have the same key, so the first answer is sufficient. The other addresses may belong to HSMs that are down.

@@ -66,7 +66,7 @@ internal static class WindowsDataFolder
     private static void CheckWithParents(FileSystemInfo entry, FileSystemRights rights)
     {
         var programData = new DirectoryInfo(Environment.GetFolderPath(Environment.SpecialFolder.CommonApplicationData));
-        for (; IsIn(programData, entry.FullName); (entry, rights) = (Directory.GetParent(entry.FullName)!, Replace))
+        while (IsIn(programData, entry.FullName))
         {
             if (OtherUser(entry, rights) is { } user)
             {
@@ -75,6 +75,9 @@ internal static class WindowsDataFolder
                         + $"takeown /a /f \"{entry.FullName}\" and icacls \"{entry.FullName}\" /reset"
                 );
             }
+
+            entry = Directory.GetParent(entry.FullName)!;
+            rights = Replace;
         }
     }
 

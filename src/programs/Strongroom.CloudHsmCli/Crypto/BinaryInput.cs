@@ -1,18 +1,12 @@
 namespace Strongroom.CloudHsmCli.Crypto;
 
 /// <summary>Bytes that the user gives either as base64 on the command line or as a file.</summary>
-internal sealed class BinaryInput
+internal sealed class BinaryInput(string name, string what)
 {
     private const int MaxFile = 1 << 20;
 
-    private readonly Option<string?> _text;
-    private readonly Option<string?> _path;
-
-    public BinaryInput(string name, string what)
-    {
-        _text = new Option<string?>(name) { Description = $"{what}, base64", HelpName = "BASE64" };
-        _path = new Option<string?>(name + "-path") { Description = $"{what}, a file", HelpName = "PATH" };
-    }
+    private readonly Option<string?> _text = new(name) { Description = $"{what}, base64", HelpName = "BASE64" };
+    private readonly Option<string?> _path = new(name + "-path") { Description = $"{what}, a file", HelpName = "PATH" };
 
     public Option[] Options => [_text, _path];
 

@@ -25,21 +25,9 @@ internal sealed record HashFunction(string Name, ulong Mechanism, ulong Mgf, int
 
     public static HashFunction Sha512 => All[^1];
 
-    public static Option<string> Option { get; } =
-        new Option<string>("--hash-function")
-        {
-            Description = "the hash",
-            HelpName = "HASH",
-            Required = true,
-        }.AcceptOnlyFromAmong([.. All.Select(hash => hash.Name)]);
+    public static Option<string> Option { get; } = CommonOptions.OneOf("--hash-function", "the hash", "HASH", [.. All.Select(hash => hash.Name)]);
 
-    public static Option<string> MgfOption { get; } =
-        new Option<string>("--mgf")
-        {
-            Description = "mask generation function",
-            HelpName = "MGF",
-            Required = true,
-        }.AcceptOnlyFromAmong([.. All.Select(hash => hash.MgfName)]);
+    public static Option<string> MgfOption { get; } = CommonOptions.OneOf("--mgf", "mask generation function", "MGF", [.. All.Select(hash => hash.MgfName)]);
 
     /// <summary>The name of the mask generation function with this hash.</summary>
     public string MgfName => $"mgf1-{Name}";
@@ -51,23 +39,11 @@ internal sealed record HashFunction(string Name, ulong Mechanism, ulong Mgf, int
 
     /// <summary>Computes the digest of a stream. The data is read in pieces, so it may have any length.</summary>
     public async Task<byte[]> ComputeAsync(Stream data, HsmSession session, HsmClient client, CancellationToken cancel) =>
-        Local is { } local ? await ComputeLocallyAsync(data, local, cancel) : await ComputeRemotelyAsync(data, session, client, cancel);
+        Local is { } local ? await CryptographicOperations.HashDataAsync(local, data, cancel) : await ComputeRemotelyAsync(data, session, client, cancel);
 
     /// <summary>Refuses a digest whose length is wrong for this hash.</summary>
     public byte[] Check(byte[] digest) =>
         digest.Length == Size ? digest : throw new CommandRefusedException($"A {Name} digest has {Size} bytes; {digest.Length} were given");
-
-    private static async Task<byte[]> ComputeLocallyAsync(Stream data, HashAlgorithmName name, CancellationToken cancel)
-    {
-        using var hash = IncrementalHash.CreateHash(name);
-        var buffer = new byte[Chunk];
-        for (int read; (read = await data.ReadAsync(buffer, cancel)) > 0; )
-        {
-            hash.AppendData(buffer, 0, read);
-        }
-
-        return hash.GetHashAndReset();
-    }
 
     private async Task<byte[]> ComputeRemotelyAsync(Stream data, HsmSession session, HsmClient client, CancellationToken cancel)
     {

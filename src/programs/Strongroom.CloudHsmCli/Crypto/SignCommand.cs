@@ -19,7 +19,7 @@ internal static class SignCommand
     private static async Task<JsonNode> RunAsync(Call call, SignatureAlgorithm algorithm)
     {
         var (session, key, mechanism, input) = await SignatureInput.ReadAsync(call, algorithm);
-        await ApprovalFile.ShowAsync(call, await call.LoggedInAsync());
+        await ApprovalFile.ShowAsync(call);
         var signature = await session.SignAsync(mechanism, key, input, call.Cancel);
         return new JsonObject { ["key-reference"] = KeyReference.Text(key), ["signature"] = Convert.ToBase64String(signature.Span) };
     }

@@ -1,3 +1,5 @@
+using Strongroom.Pkcs11;
+
 namespace Strongroom.CloudHsmCli.Crypto;
 
 /// <summary>A signature algorithm of `crypto sign` and `crypto verify`.</summary>
@@ -11,12 +13,7 @@ internal sealed record SignatureAlgorithm(string Name, string Description, Optio
     private const string ExternalMu = "external-mu";
     private const int MuSize = 64; // FIPS 204 6.2
 
-    private static readonly Option<ulong> SaltLength = new("--salt-length")
-    {
-        Description = "bytes of salt",
-        HelpName = "N",
-        Required = true,
-    };
+    private static readonly Option<ulong> SaltLength = CommonOptions.Required<ulong>("--salt-length", "bytes of salt", "N");
     private static readonly Option<string> DataType = new Option<string>("--data-type")
     {
         Description = "whether the data is hashed here, or is already a digest",
@@ -24,12 +21,7 @@ internal sealed record SignatureAlgorithm(string Name, string Description, Optio
         DefaultValueFactory = _ => Raw,
     }.AcceptOnlyFromAmong(Raw, Digest);
 
-    private static readonly Option<string> OnlySha512 = new Option<string>("--hash-function")
-    {
-        Description = "the hash",
-        HelpName = "HASH",
-        Required = true,
-    }.AcceptOnlyFromAmong(HashFunction.Sha512.Name);
+    private static readonly Option<string> OnlySha512 = CommonOptions.OneOf("--hash-function", "the hash", "HASH", HashFunction.Sha512.Name);
 
     // ML-DSA contains its own hash (FIPS 204), but CloudHSM's tool still has this option.
     private static readonly Option<string> OnlyShake256 = new Option<string>("--hash-function")
@@ -49,7 +41,7 @@ internal sealed record SignatureAlgorithm(string Name, string Description, Optio
     public static IReadOnlyList<SignatureAlgorithm> All { get; } =
     [
         new("ecdsa", "ECDSA; the signature is r and s, one after the other", [HashFunction.Option, DataType], call =>
-            Hashed(call, Chosen(call), Mechanisms.Plain(Mechanisms.Ecdsa))
+            Hashed(call, Chosen(call), Mechanisms.Plain(Ckm.Ecdsa))
         ),
         new("ed25519", "Ed25519", [], _ => new SignaturePlan(Mechanisms.Ed25519(), null, false)),
         new("ed25519ph", "Ed25519ph, which signs a digest; outside FIPS mode", [OnlySha512, DataType], call =>
@@ -57,7 +49,7 @@ internal sealed record SignatureAlgorithm(string Name, string Description, Optio
         ),
         new("ml-dsa", "ML-DSA of data of at most 1 MiB", [RawOrMu, OnlyShake256], MlDsa),
         new("rsa-pkcs", "RSASSA-PKCS1-v1_5", [HashFunction.Option, DataType], call =>
-            Hashed(call, Chosen(call), Mechanisms.Plain(Mechanisms.RsaPkcs)) with
+            Hashed(call, Chosen(call), Mechanisms.Plain(Ckm.RsaPkcs)) with
             {
                 Prefix = Chosen(call).DigestInfo,
             }

@@ -4,7 +4,6 @@ namespace Strongroom.CloudHsmCli.Crypto;
 /// How a command signs or verifies. If the data must be hashed, this program does it and sends the digest to the HSM. So the data may have
 /// any length.
 /// </summary>
-/// <param name="Mechanism">The mechanism that the HSM uses.</param>
 /// <param name="Hash">The hash of the data. Null if the HSM needs the data itself.</param>
 /// <param name="IsDigest">Whether the user's data is already a digest.</param>
 internal sealed record SignaturePlan(WireMechanism Mechanism, HashFunction? Hash, bool IsDigest)
@@ -15,7 +14,16 @@ internal sealed record SignaturePlan(WireMechanism Mechanism, HashFunction? Hash
     /// <summary>The bytes before the digest.</summary>
     public byte[] Prefix { get; init; } = [];
 
-    /// <summary>Refuses data whose length the mechanism does not accept.</summary>
-    public byte[] Check(byte[] data) =>
-        Size is { } size && data.Length != size ? throw new CommandRefusedException($"The data must have {size} bytes; {data.Length} were given") : data;
+    /// <summary>Refuses a digest, or data that needs no hash, if the mechanism does not accept its length.</summary>
+    public byte[] Check(byte[] data)
+    {
+        if (Hash is not null)
+        {
+            return Hash.Check(data);
+        }
+
+        return Size is { } size && data.Length != size
+            ? throw new CommandRefusedException($"The data must have {size} bytes; {data.Length} were given")
+            : data;
+    }
 }

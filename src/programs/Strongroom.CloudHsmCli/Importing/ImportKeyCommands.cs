@@ -35,12 +35,12 @@ internal static class ImportKeyCommands
     };
     private static readonly Option<string[]> Attributes = CommonOptions.Attributes();
     private static readonly Option<string[]> PublicAttributes = CommonOptions.Attributes("--public-attributes");
-    private static readonly Option<string> SecretClass = new Option<string>("--key-type-class")
-    {
-        Description = "the type of the key in the file",
-        HelpName = "CLASS",
-        Required = true,
-    }.AcceptOnlyFromAmong([.. SecretClasses.Keys]);
+    private static readonly Option<string> SecretClass = CommonOptions.OneOf(
+        "--key-type-class",
+        "the type of the key in the file",
+        "CLASS",
+        [.. SecretClasses.Keys]
+    );
 
     private static readonly Option<string> OctClass = new Option<string>("--key-type-class")
     {

@@ -25,7 +25,7 @@ internal static class SecureImport
     public static async Task<ulong> RunAsync(HsmSession session, ClearKey key, WireAttribute[] template, CancellationToken cancel)
     {
         var pair = await session.GenerateKeyPairAsync(
-            Mechanisms.Plain(Mechanisms.EcKeyPairGen),
+            Mechanisms.Plain(Ckm.EcKeyPairGen),
             new AttributeList().Set(Cka.Token, false).Set(AttributeValue.Bytes(Cka.EcParams, Curve.Named("secp256r1").Parameters)).ToArray(),
             new AttributeList().Set(Cka.Token, false).Set(Cka.Derive, true).Set(Cka.Extractable, false).ToArray(),
             cancel
@@ -37,7 +37,7 @@ internal static class SecureImport
             var (mine, wrapped) = Wrap(AttributeValue.WithoutOctetString((read[0].Value ?? default).Span), key.Bytes);
             var agreed = await session.DeriveKeyAsync(Mechanisms.EcdhX963Sha256(mine, SharedInfo), pair.PrivateHandle, AgreedKey().ToArray(), cancel);
             temporary.Add(agreed);
-            return await session.UnwrapKeyAsync(Mechanisms.Plain(Mechanisms.AesKeyWrapKwp), agreed, wrapped, template, cancel);
+            return await session.UnwrapKeyAsync(Mechanisms.Plain(Ckm.AesKeyWrapKwp), agreed, wrapped, template, cancel);
         }
         finally
         {

@@ -27,7 +27,7 @@ internal static class InteractiveCommand
         while (!cancel.IsCancellationRequested && ReadLine(shell, editor) is { } line)
         {
             history.Add(line);
-            switch (Words(shell, root, line))
+            switch (Words(shell, line))
             {
                 case null:
                     status = 1;
@@ -51,7 +51,7 @@ internal static class InteractiveCommand
         return status;
     }
 
-    private static string[]? Words(CommandShell shell, RootCommand root, string line)
+    private static string[]? Words(CommandShell shell, string line)
     {
         try
         {

@@ -12,10 +12,9 @@ internal static class DeleteKeyCommand
     private static async Task<JsonNode> RunAsync(Call call)
     {
         var filter = KeyFilter.Parse(call.Need(Filter));
-        var cluster = await call.LoggedInAsync();
-        var session = await cluster.SessionAsync(call.Cancel);
+        var session = await call.SessionAsync();
         var key = await filter.FindOneAsync(session, call.Cancel);
-        await ApprovalFile.ShowAsync(call, cluster);
+        await ApprovalFile.ShowAsync(call);
         await session.DestroyObjectAsync(key, call.Cancel);
         return Call.Message("Key deleted successfully");
     }

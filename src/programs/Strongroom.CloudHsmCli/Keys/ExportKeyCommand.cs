@@ -52,8 +52,7 @@ internal static class ExportKeyCommand
         }
 
         var components = recipient is null ? null : SecretFile.ReadPublicKey(recipient, [Ckk.Rsa]);
-        var cluster = await call.LoggedInAsync();
-        var session = await cluster.SessionAsync(call.Cancel);
+        var session = await call.SessionAsync();
         var key = await filter.FindOneAsync(session, call.Cancel);
         var wrapping = components is null
             ? await KeyFilter.Parse(wrappingTerms!).FindOneAsync(session, call.Cancel)
@@ -61,8 +60,8 @@ internal static class ExportKeyCommand
         try
         {
             var (name, mechanism) = await ChooseAsync(session, wrapping, HashFunction.Named(call.Need(Hash)), call.Cancel);
-            await ApprovalFile.ShowAsync(call, cluster, WrappingApproval);
-            await ApprovalFile.ShowAsync(call, cluster);
+            await ApprovalFile.ShowAsync(call, WrappingApproval);
+            await ApprovalFile.ShowAsync(call);
             var reply = await session.WrapKeyAsync(mechanism, wrapping, key, call.Cancel);
             DurableFile.WriteOutput(call.Need(Path), reply.Wrapped.Span); // The user may delete the key next, so the file must be safely on disk.
             return new JsonObject
@@ -90,18 +89,12 @@ internal static class ExportKeyCommand
     )
     {
         var read = await session.GetAttributesAsync(wrapping, [Cka.KeyType], cancel);
-        var type = AttributeValue.ReadNumber((read[0].Value ?? default).Span);
-        if (type == KeyKind.Rsa.Number)
+        return AttributeValue.ReadNumber((read[0].Value ?? default).Span) switch
         {
-            return ("rsa-aes", Mechanisms.RsaAes(hash.Mechanism, hash.Mgf));
-        }
-
-        if (type == KeyKind.Aes.Number)
-        {
-            return ("aes-zero-pad", Mechanisms.Plain(Mechanisms.AesKeyWrapKwp));
-        }
-
-        throw new CommandRefusedException("The wrapping key is neither AES nor RSA");
+            Ckk.Rsa => ("rsa-aes", Mechanisms.RsaAes(hash.Mechanism, hash.Mgf)),
+            Ckk.Aes => ("aes-zero-pad", Mechanisms.Plain(Ckm.AesKeyWrapKwp)),
+            _ => throw new CommandRefusedException("The wrapping key is neither AES nor RSA"),
+        };
     }
 
     private static WireAttribute[] Temporary(WireAttribute[] components) =>

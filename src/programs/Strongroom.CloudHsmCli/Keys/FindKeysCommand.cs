@@ -5,12 +5,11 @@ namespace Strongroom.CloudHsmCli.Keys;
 /// </summary>
 internal static class FindKeysCommand
 {
-    private static readonly Option<string> Where = new("--where")
-    {
-        Description = "comparisons NAME = VALUE, !=, <, >, <=, >=, like PATTERN, in (VALUE, …), or just a NAME; join them with and, or, not and parentheses",
-        HelpName = "CONDITION",
-        Required = true,
-    };
+    private static readonly Option<string> Where = CommonOptions.Required<string>(
+        "--where",
+        "comparisons NAME = VALUE, !=, <, >, <=, >=, like PATTERN, in (VALUE, …), or just a NAME; join them with and, or, not and parentheses",
+        "CONDITION"
+    );
 
     public static Command Create(CommandShell shell) =>
         shell.Define(

@@ -22,13 +22,12 @@ internal static class GenerateFileCommand
     private const string CloudHsmReference = "cloudhsm-reference-pem";
     private const string KspReference = "ksp-key-reference";
 
-    private static readonly Option<string> Encoding = new Option<string>("--encoding")
-    {
-        Description =
-            "pem: the public key; reference-pem: a reference to an RSA or EC private key, for the OpenSSL engine and provider; cloudhsm-reference-pem: a reference to a key of any type, with its PKCS#11 URI, recommended for the OpenSSL provider; legacy-reference-pem: reference-pem for older engines. Without engine or provider, a legacy EC file creates invalid signatures",
-        HelpName = "ENCODING",
-        Required = true,
-    }.AcceptOnlyFromAmong(Pem, Reference, CloudHsmReference, LegacyReference, KspReference);
+    private static readonly Option<string> Encoding = CommonOptions.OneOf(
+        "--encoding",
+        "pem: the public key; reference-pem: a reference to an RSA or EC private key, for the OpenSSL engine and provider; cloudhsm-reference-pem: a reference to a key of any type, with its PKCS#11 URI, recommended for the OpenSSL provider; legacy-reference-pem: reference-pem for older engines. Without engine or provider, a legacy EC file creates invalid signatures",
+        "ENCODING",
+        Pem, Reference, CloudHsmReference, LegacyReference, KspReference
+    );
 
     private static readonly Option<string> Path = CommonOptions.Path("the file to write");
     private static readonly Option<string[]> Filter = CommonOptions.Filter();
@@ -47,8 +46,7 @@ internal static class GenerateFileCommand
             );
         }
 
-        var cluster = await call.LoggedInAsync();
-        var session = await cluster.SessionAsync(call.Cancel);
+        var session = await call.SessionAsync();
         var key = await filter.FindOneAsync(session, call.Cancel);
         var text = encoding switch
         {

@@ -14,25 +14,15 @@ internal static class GeneratePairCommand
     private static readonly Option<string> PrivateLabel = NewKey.Label("--private-label");
     private static readonly Option<string[]> PublicAttributes = CommonOptions.Attributes("--public-attributes");
     private static readonly Option<string[]> PrivateAttributes = CommonOptions.Attributes("--private-attributes");
-    private static readonly Option<ulong> ModulusBits = new("--modulus-size-bits")
-    {
-        Description = "2048 to 4096, a multiple of 256",
-        HelpName = "N",
-        Required = true,
-    };
-    private static readonly Option<string> Exponent = new("--public-exponent")
-    {
-        Description = "odd, at least 65537",
-        HelpName = "N",
-        Required = true,
-    };
-    private static readonly Option<string> CurveName = CurveOption();
-    private static readonly Option<string> MlDsaAlgorithm = new Option<string>("--mldsa-algorithm")
-    {
-        Description = "the parameter set",
-        HelpName = "ALGORITHM",
-        Required = true,
-    }.AcceptOnlyFromAmong([.. MlDsaParameters.All.Select(set => set.Name)]);
+    private static readonly Option<ulong> ModulusBits = CommonOptions.Required<ulong>("--modulus-size-bits", "2048 to 4096, a multiple of 256", "N");
+    private static readonly Option<string> Exponent = CommonOptions.Required<string>("--public-exponent", "odd, at least 65537", "N");
+    private static readonly Option<string> CurveName = CommonOptions.OneOf("--curve", "the curve", "CURVE", [.. Curve.AllNames]);
+    private static readonly Option<string> MlDsaAlgorithm = CommonOptions.OneOf(
+        "--mldsa-algorithm",
+        "the parameter set",
+        "ALGORITHM",
+        [.. MlDsaParameters.All.Select(set => set.Name)]
+    );
 
     public static IEnumerable<Command> CreateAll(CommandShell shell)
     {
@@ -45,7 +35,7 @@ internal static class GeneratePairCommand
     private static Task<JsonNode> RsaAsync(Call call) =>
         GenerateAsync(
             call,
-            Mechanisms.Plain(Mechanisms.RsaKeyPairGen),
+            Mechanisms.Plain(Ckm.RsaPkcsKeyPairGen),
             AttributeValue.Number(Cka.ModulusBits, call.Need(ModulusBits)),
             AttributeValue.Bytes(Cka.PublicExponent, ParseExponent(call.Need(Exponent)))
         );
@@ -55,7 +45,7 @@ internal static class GeneratePairCommand
         var curve = Curve.Named(call.Need(CurveName));
         return GenerateAsync(
             call,
-            Mechanisms.Plain(curve.IsEdwards ? Mechanisms.EcEdwardsKeyPairGen : Mechanisms.EcKeyPairGen),
+            Mechanisms.Plain(curve.IsEdwards ? Ckm.EcEdwardsKeyPairGen : Ckm.EcKeyPairGen),
             AttributeValue.Bytes(Cka.EcParams, curve.Parameters)
         );
     }
@@ -63,7 +53,7 @@ internal static class GeneratePairCommand
     private static Task<JsonNode> MlDsaAsync(Call call) =>
         GenerateAsync(
             call,
-            Mechanisms.Plain(Mechanisms.MlDsaKeyPairGen),
+            Mechanisms.Plain(Ckm.MlDsaKeyPairGen),
             AttributeValue.Number(Cka.ParameterSet, MlDsaParameters.All.First(set => set.Name == call.Need(MlDsaAlgorithm)).Number)
         );
 
@@ -72,13 +62,8 @@ internal static class GeneratePairCommand
         var isSession = call.Get(NewKey.Session);
         var publicTemplate = NewKey.Public(call.Need(PublicLabel), isSession).Set(call.Get(PublicAttributes) ?? []);
         var privateTemplate = NewKey.Private(call.Need(PrivateLabel), isSession).Set(call.Get(PrivateAttributes) ?? []);
-        foreach (var parameter in parameters)
-        {
-            publicTemplate.Set(parameter);
-        }
-
-        var cluster = await call.LoggedInAsync();
-        var session = await cluster.SessionAsync(call.Cancel);
+        publicTemplate.Set(parameters);
+        var session = await call.SessionAsync();
         var pair = await session.GenerateKeyPairAsync(
             mechanism,
             publicTemplate.ToArray(),
@@ -103,12 +88,4 @@ internal static class GeneratePairCommand
 
         return new System.Numerics.BigInteger(exponent).ToByteArray(isUnsigned: true, isBigEndian: true);
     }
-
-    private static Option<string> CurveOption() =>
-        new Option<string>("--curve")
-        {
-            Description = "the curve",
-            HelpName = "CURVE",
-            Required = true,
-        }.AcceptOnlyFromAmong([.. Curve.AllNames]);
 }

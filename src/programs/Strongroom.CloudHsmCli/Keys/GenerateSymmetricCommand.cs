@@ -7,18 +7,13 @@ namespace Strongroom.CloudHsmCli.Keys;
 internal static class GenerateSymmetricCommand
 {
     private static readonly Option<string> Label = NewKey.Label();
-    private static readonly Option<ulong> Length = new("--key-length-bytes")
-    {
-        Description = "length of the key in bytes",
-        HelpName = "N",
-        Required = true,
-    };
+    private static readonly Option<ulong> Length = CommonOptions.Required<ulong>("--key-length-bytes", "length of the key in bytes", "N");
     private static readonly Option<string[]> Attributes = CommonOptions.Attributes();
 
     public static IEnumerable<Command> CreateAll(CommandShell shell)
     {
-        yield return Create(shell, "aes", "Generate an AES key (16, 24 or 32 bytes)", Mechanisms.AesKeyGen);
-        yield return Create(shell, "generic-secret", "Generate a secret of 1 to 800 bytes, for HMAC", Mechanisms.GenericSecretKeyGen);
+        yield return Create(shell, "aes", "Generate an AES key (16, 24 or 32 bytes)", Ckm.AesKeyGen);
+        yield return Create(shell, "generic-secret", "Generate a secret of 1 to 800 bytes, for HMAC", Ckm.GenericSecretKeyGen);
     }
 
     private static Command Create(CommandShell shell, string name, string description, ulong mechanism) =>
@@ -27,8 +22,7 @@ internal static class GenerateSymmetricCommand
     private static async Task<JsonNode> RunAsync(Call call, ulong mechanism)
     {
         var template = NewKey.Secret(call.Need(Label), call.Get(NewKey.Session)).Set(Cka.ValueLen, call.Need(Length)).Set(call.Get(Attributes) ?? []);
-        var cluster = await call.LoggedInAsync();
-        var session = await cluster.SessionAsync(call.Cancel);
+        var session = await call.SessionAsync();
         var key = await session.GenerateKeyAsync(Mechanisms.Plain(mechanism), template.ToArray(), NewKey.Terms(call), call.Cancel);
         return new JsonObject { ["key"] = await KeyView.ReadAsync(session, key, call.Cancel) };
     }

@@ -12,12 +12,12 @@ internal static class ImportPemCommand
 
     private static readonly Option<string> Path = CommonOptions.Path("the PEM file");
     private static readonly Option<string> Label = NewKey.Label();
-    private static readonly Option<string> KeyTypeClass = new Option<string>("--key-type-class")
-    {
-        Description = "the type of the key in the file",
-        HelpName = "CLASS",
-        Required = true,
-    }.AcceptOnlyFromAmong(EcPublic, RsaPublic);
+    private static readonly Option<string> KeyTypeClass = CommonOptions.OneOf(
+        "--key-type-class",
+        "the type of the key in the file",
+        "CLASS",
+        EcPublic, RsaPublic
+    );
 
     private static readonly Option<string[]> Attributes = CommonOptions.Attributes();
 
@@ -30,8 +30,7 @@ internal static class ImportPemCommand
         var template = NewKey.Public(call.Need(Label), call.Get(NewKey.Session)).Set(Cka.Class, KeyClass.Public.Number);
         ulong[] wanted = call.Need(KeyTypeClass) == RsaPublic ? [Ckk.Rsa] : [Ckk.Ec, Ckk.EcEdwards, Ckk.EcMontgomery];
         template.Set(SecretFile.ReadPublicKey(path, wanted)).Set(call.Get(Attributes) ?? []);
-        var cluster = await call.LoggedInAsync();
-        var session = await cluster.SessionAsync(call.Cancel);
+        var session = await call.SessionAsync();
         var key = await session.CreateObjectAsync(template.ToArray(), call.Cancel);
         return new JsonObject { ["key"] = await KeyView.ReadAsync(session, key, call.Cancel), ["message"] = "Successfully imported key" };
     }

@@ -1,4 +1,4 @@
-using System.Globalization;
+using Strongroom.AuditClient;
 using Strongroom.CloudHsmCli.Attributes;
 using Strongroom.Files;
 
@@ -8,24 +8,14 @@ namespace Strongroom.CloudHsmCli.Keys;
 /// Selects the keys for a command: one key by its reference (key-reference=0x…, or decimal), or all keys that have all given attributes
 /// (attr.NAME=VALUE). The HSM searches. It finds the user's own keys, keys shared with the user, and public keys.
 /// </summary>
-internal sealed class KeyFilter
+internal sealed class KeyFilter(ulong? handle, WireQueryTerm[] query)
 {
     private const string ReferencePrefix = "key-reference=";
     private const string AttributePrefix = "attr.";
 
-    private readonly ulong? _reference;
-    private readonly WireQueryTerm[] _query;
-
-    private KeyFilter(ulong? reference, WireQueryTerm[] query)
-    {
-        _reference = reference;
-        _query = query;
-    }
-
     /// <summary>Selects all keys that the user can see.</summary>
     public static KeyFilter Everything { get; } = new(null, []);
 
-    /// <summary>Selects the keys that match a query.</summary>
     public static KeyFilter Where(QueryBuilder query) => new(null, query.ToArray());
 
     public static KeyFilter Parse(IReadOnlyList<string> terms)
@@ -58,7 +48,6 @@ internal sealed class KeyFilter
     }
 
     /// <summary>Returns the keys that match, in the order of their references.</summary>
-    /// <param name="session">The session of the user who searches.</param>
     /// <param name="types">The attributes to read from each key.</param>
     /// <returns>How many keys match in total, and the requested keys.</returns>
     public async Task<(long Total, IReadOnlyList<WireFoundKey> Keys)> FindAsync(
@@ -70,7 +59,7 @@ internal sealed class KeyFilter
     )
     {
         var found = await (
-            _reference is { } reference ? FindReferenceAsync(session, reference, skip, count, types, cancel) : SearchAsync(session, skip, count, types, cancel)
+            handle is { } reference ? FindReferenceAsync(session, reference, skip, count, types, cancel) : SearchAsync(session, skip, count, types, cancel)
         );
         return await session.IsLoggedInAsync(cancel) ? found : throw new CommandRefusedException("Your login has ended. Run logout, and log in again.");
     }
@@ -93,12 +82,12 @@ internal sealed class KeyFilter
         CancellationToken cancel
     )
     {
-        var page = await session.SearchAsync(_query, 0, (ulong)skip, Page(count), count: true, types, cancel);
+        var page = await session.SearchAsync(query, 0, (ulong)skip, Page(count), count: true, types, cancel);
         var total = (long)page.Total;
         var keys = page.Keys.ToList();
         while (page.More && keys.Count < count && page.Keys.Length > 0)
         {
-            page = await session.SearchAsync(_query, keys[^1].Handle, 0, Page(count - keys.Count), count: false, types, cancel);
+            page = await session.SearchAsync(query, keys[^1].Handle, 0, Page(count - keys.Count), count: false, types, cancel);
             keys.AddRange(page.Keys);
         }
 
@@ -127,16 +116,6 @@ internal sealed class KeyFilter
             ? term[AttributePrefix.Length..]
             : throw new CommandRefusedException($"A filter is key-reference=0x… or attr.NAME=VALUE, not {term}");
 
-    private static ulong ParseReference(string text)
-    {
-        var hex = text.StartsWith("0x", StringComparison.OrdinalIgnoreCase);
-        return ulong.TryParse(
-            hex ? text.AsSpan(2) : text,
-            hex ? NumberStyles.AllowHexSpecifier : NumberStyles.None,
-            CultureInfo.InvariantCulture,
-            out var handle
-        )
-            ? handle
-            : throw new CommandRefusedException($"A key-reference is a number, 0x… or decimal, not {text}");
-    }
+    private static ulong ParseReference(string text) =>
+        FilterText.TryNumber(text, out var number) ? number : throw new CommandRefusedException($"A key-reference is a number, 0x… or decimal, not {text}");
 }

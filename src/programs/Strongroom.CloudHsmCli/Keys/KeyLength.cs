@@ -45,11 +45,12 @@ internal static class KeyLength
             return Curve.Of(curve.Span) is { IsEdwards: true } ? Pkcs8OfEd25519 : Pkcs8OfEc(curve.Span, point);
         }
 
-        return read(Cka.ParameterSet) is { Length: > 0 } set && MlDsa.TryGetValue(AttributeValue.ReadNumber(set.Span), out var sizes)
-            ? isPrivate
-                ? sizes.Private
-                : sizes.Public
-            : null;
+        if (read(Cka.ParameterSet) is { Length: > 0 } set && MlDsa.TryGetValue(AttributeValue.ReadNumber(set.Span), out var sizes))
+        {
+            return isPrivate ? sizes.Private : sizes.Public;
+        }
+
+        return null;
     }
 
     private const int Pkcs8OfEd25519 = 48; // RFC 8410, section 7

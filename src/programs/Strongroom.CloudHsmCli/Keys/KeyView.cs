@@ -100,12 +100,8 @@ internal static class KeyView
                 return AttributeValue.PrintTemplate(members);
             }
 
-            if (attribute.MayBeAbsent && result.Value!.Value.IsEmpty)
-            {
-                return null;
-            }
-
-            return AttributeValue.Print(attribute, result.Value!.Value.Span);
+            var bytes = result.Value!.Value;
+            return attribute.MayBeAbsent && bytes.IsEmpty ? null : AttributeValue.Print(attribute, bytes.Span);
         }
 
         return attribute.Type switch

@@ -30,15 +30,14 @@ internal static class ListKeysCommand
     /// <summary>Returns the page that the options select.</summary>
     public static async Task<JsonNode> PageAsync(Call call, KeyFilter filter)
     {
-        var start = ParseToken(call.Get(StartingToken));
+        var start = ParseToken(call.Get(StartingToken) ?? "0");
         var count = call.Get(MaxItems);
         if (count < 1)
         {
             throw new CommandRefusedException("--max-items must be at least 1");
         }
 
-        var cluster = await call.LoggedInAsync();
-        var session = await cluster.SessionAsync(call.Cancel);
+        var session = await call.SessionAsync();
         var isWhole = call.Get(Verbose);
         var (total, keys) = await filter.FindAsync(session, start, count, isWhole ? KeyView.Types : KeyView.BriefTypes, call.Cancel);
 
@@ -59,18 +58,8 @@ internal static class ListKeysCommand
         return answer;
     }
 
-    private static int ParseToken(string? token)
-    {
-        if (token is null)
-        {
-            return 0;
-        }
-
-        if (int.TryParse(token, NumberStyles.None, CultureInfo.InvariantCulture, out var start))
-        {
-            return start;
-        }
-
-        throw new CommandRefusedException($"--starting-token must be the next_token of the previous page, not {token}");
-    }
+    private static int ParseToken(string token) =>
+        int.TryParse(token, NumberStyles.None, CultureInfo.InvariantCulture, out var start)
+            ? start
+            : throw new CommandRefusedException($"--starting-token must be the next_token of the previous page, not {token}");
 }

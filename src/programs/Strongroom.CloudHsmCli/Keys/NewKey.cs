@@ -9,13 +9,7 @@ namespace Strongroom.CloudHsmCli.Keys;
 /// </summary>
 internal static class NewKey
 {
-    public static Option<string> Label(string name = "--label") =>
-        new(name)
-        {
-            Description = "the key's label",
-            HelpName = "LABEL",
-            Required = true,
-        };
+    public static Option<string> Label(string name = "--label") => CommonOptions.Required<string>(name, "the key's label", "LABEL");
 
     public static Option<bool> Session { get; } = new("--session") { Description = "create a session key, which exists on one HSM and ends with this login" };
 

@@ -7,31 +7,24 @@ namespace Strongroom.CloudHsmCli.Keys;
 /// <c>label like 'web-*' and (key-type = rsa or curve in (secp256r1, secp384r1)) and not extractable and end-date &lt; 2027-01-01</c>.
 /// A name without a comparison is true if the attribute is a flag that is set, or another attribute that is not empty.
 /// </summary>
-internal sealed class SearchCondition
+internal sealed class SearchCondition(IReadOnlyList<string> tokens)
 {
     private const int MaxDepth = 32;
 
-    private readonly IReadOnlyList<string> _tokens;
     private readonly QueryBuilder _query = new();
     private int _next;
     private int _depth;
-
-    private SearchCondition(IReadOnlyList<string> tokens) => _tokens = tokens;
 
     public static QueryBuilder Parse(string text)
     {
         var condition = new SearchCondition(ConditionTokens.Split(text));
         condition.Or();
-        return condition._next == condition._tokens.Count ? condition._query : throw condition.Unexpected("and, or, or the end");
+        return condition.Peek() is null ? condition._query : throw condition.Unexpected("and, or, or the end");
     }
 
     private void Or()
     {
-        if (++_depth > MaxDepth)
-        {
-            throw new CommandRefusedException("The condition is nested too deeply");
-        }
-
+        Descend();
         And();
         while (Take("or"))
         {
@@ -56,11 +49,7 @@ internal sealed class SearchCondition
     {
         if (Take("not"))
         {
-            if (++_depth > MaxDepth)
-            {
-                throw new CommandRefusedException("The condition is nested too deeply");
-            }
-
+            Descend();
             Not();
             _query.Not();
             _depth--;
@@ -73,6 +62,14 @@ internal sealed class SearchCondition
         else
         {
             Comparison();
+        }
+    }
+
+    private void Descend()
+    {
+        if (++_depth > MaxDepth)
+        {
+            throw new CommandRefusedException("The condition is nested too deeply");
         }
     }
 
@@ -141,7 +138,7 @@ internal sealed class SearchCondition
             ? attribute
             : throw new CommandRefusedException($"{attribute.Name} has no order. Only numbers and dates can be compared with < and >");
 
-    private string? Peek() => _next < _tokens.Count ? _tokens[_next] : null;
+    private string? Peek() => _next < tokens.Count ? tokens[_next] : null;
 
     private bool Take(string token)
     {
@@ -159,7 +156,7 @@ internal sealed class SearchCondition
     }
 
     private string Word(string what) =>
-        Peek() is { } word && !ConditionTokens.IsSign(word) ? _tokens[_next++].TrimStart(ConditionTokens.Quoted) : throw Unexpected(what);
+        Peek() is { } word && !ConditionTokens.IsSign(word) ? tokens[_next++].TrimStart(ConditionTokens.Quoted) : throw Unexpected(what);
 
     private string Value() => Word("a value");
 

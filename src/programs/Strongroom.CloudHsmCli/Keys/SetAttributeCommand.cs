@@ -7,18 +7,8 @@ namespace Strongroom.CloudHsmCli.Keys;
 internal static class SetAttributeCommand
 {
     private static readonly Option<string[]> Filter = CommonOptions.Filter();
-    private static readonly Option<string> Name = new("--name")
-    {
-        Description = "the attribute",
-        HelpName = "NAME",
-        Required = true,
-    };
-    private static readonly Option<string> Value = new("--value")
-    {
-        Description = "its new value",
-        HelpName = "VALUE",
-        Required = true,
-    };
+    private static readonly Option<string> Name = CommonOptions.Required<string>("--name", "the attribute", "NAME");
+    private static readonly Option<string> Value = CommonOptions.Required<string>("--value", "its new value", "VALUE");
 
     public static Command Create(CommandShell shell) =>
         shell.Define("set-attribute", "Change an attribute of a key", RunAsync, Filter, Name, Value, ApprovalFile.Option);
@@ -27,10 +17,9 @@ internal static class SetAttributeCommand
     {
         var filter = KeyFilter.Parse(call.Need(Filter));
         var attribute = AttributeValue.Parse(AttributeList.Named(call.Need(Name)), call.Need(Value));
-        var cluster = await call.LoggedInAsync();
-        var session = await cluster.SessionAsync(call.Cancel);
+        var session = await call.SessionAsync();
         var key = await filter.FindOneAsync(session, call.Cancel);
-        await ApprovalFile.ShowAsync(call, cluster);
+        await ApprovalFile.ShowAsync(call);
         await session.SetAttributesAsync(key, [attribute], call.Cancel);
         return Call.Message("Attribute set successfully");
     }

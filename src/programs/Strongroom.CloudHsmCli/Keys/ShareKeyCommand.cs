@@ -10,12 +10,7 @@ internal static class ShareKeyCommand
 {
     private static readonly Option<string[]> Filter = CommonOptions.Filter();
     private static readonly Option<string> Username = CommonOptions.Username();
-    private static readonly Option<string> Role = new Option<string>("--role")
-    {
-        Description = "the user's role",
-        HelpName = "ROLE",
-        Required = true,
-    }.AcceptOnlyFromAmong(CommonOptions.CryptoUserRole);
+    private static readonly Option<string> Role = CommonOptions.OneOf("--role", "the user's role", "ROLE", CommonOptions.CryptoUserRole);
 
     public static Command Share(CommandShell shell) =>
         shell.Define(
@@ -45,7 +40,7 @@ internal static class ShareKeyCommand
         var cluster = await call.LoggedInAsync();
         var session = await cluster.SessionAsync(call.Cancel);
         var key = await filter.FindOneAsync(session, call.Cancel);
-        await ApprovalFile.ShowAsync(call, cluster);
+        await ApprovalFile.ShowAsync(call);
         await change(cluster.Client, key, call.Need(Username));
         return Call.Message($"Key {done} successfully");
     }

@@ -19,13 +19,7 @@ internal static class UnwrapCommand
 
     private static readonly Option<string[]> Filter = CommonOptions.Filter();
     private static readonly BinaryInput Data = new("--data", "the wrapped key");
-    private static readonly Option<string> KeyTypeClass = new Option<string>("--key-type-class")
-    {
-        Description = "the type of the wrapped key",
-        HelpName = "CLASS",
-        Required = true,
-    }.AcceptOnlyFromAmong([.. Classes.Keys]);
-
+    private static readonly Option<string> KeyTypeClass = CommonOptions.OneOf("--key-type-class", "the type of the wrapped key", "CLASS", [.. Classes.Keys]);
     private static readonly Option<string> Label = NewKey.Label();
     private static readonly Option<string[]> Attributes = CommonOptions.Attributes();
 
@@ -59,8 +53,7 @@ internal static class UnwrapCommand
         var defaults = keyClass == KeyClass.Private ? NewKey.Private(label, isSession) : NewKey.Secret(label, isSession);
         var mechanism = method.Mechanism(call);
         var wrapped = method.Join(call, Data.Read(call));
-        var cluster = await call.LoggedInAsync();
-        var session = await cluster.SessionAsync(call.Cancel);
+        var session = await call.SessionAsync();
         var unwrapping = await filter.FindOneAsync(session, call.Cancel);
         foreach (var type in await PrescribedAsync(session, unwrapping, call.Cancel))
         {
@@ -68,7 +61,7 @@ internal static class UnwrapCommand
         }
 
         var template = defaults.Set(Cka.Class, keyClass.Number).Set(given);
-        await ApprovalFile.ShowAsync(call, cluster);
+        await ApprovalFile.ShowAsync(call);
         var key = await UnwrapAsync(kind.Numbers, number =>
             session.UnwrapKeyAsync(mechanism, unwrapping, wrapped, template.Set(Cka.KeyType, number).ToArray(), NewKey.Terms(call), call.Cancel)
         );

@@ -33,12 +33,11 @@ internal static class WrapCommand
         var payloadFilter = KeyFilter.Parse(call.Need(Payload));
         var wrappingFilter = KeyFilter.Parse(call.Need(Wrapping));
         var mechanism = method.Mechanism(call);
-        var cluster = await call.LoggedInAsync();
-        var session = await cluster.SessionAsync(call.Cancel);
+        var session = await call.SessionAsync();
         var payload = await payloadFilter.FindOneAsync(session, call.Cancel);
         var wrapping = await wrappingFilter.FindOneAsync(session, call.Cancel);
-        await ApprovalFile.ShowAsync(call, cluster, WrappingApproval);
-        await ApprovalFile.ShowAsync(call, cluster, PayloadApproval);
+        await ApprovalFile.ShowAsync(call, WrappingApproval);
+        await ApprovalFile.ShowAsync(call, PayloadApproval);
         var reply = await session.WrapKeyAsync(mechanism, wrapping, payload, call.Cancel);
         var (iv, wrapped) = method.Part(reply.Wrapped.ToArray());
         string Name(string words) => words.Replace(' ', method.Separator);

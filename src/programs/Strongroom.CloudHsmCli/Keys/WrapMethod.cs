@@ -1,5 +1,6 @@
 using Strongroom.CloudHsmCli.Attributes;
 using Strongroom.CloudHsmCli.Crypto;
+using Strongroom.Pkcs11;
 
 namespace Strongroom.CloudHsmCli.Keys;
 
@@ -20,28 +21,18 @@ internal sealed record WrapMethod(
 {
     private const int IvSize = 12; // SP 800-38D, section 8.2.2
 
-    private static readonly Option<ulong> TagBits = new("--tag-length-bits")
-    {
-        Description = "length of the tag in bits",
-        HelpName = "N",
-        Required = true,
-    };
+    private static readonly Option<ulong> TagBits = CommonOptions.Required<ulong>("--tag-length-bits", "length of the tag in bits", "N");
     private static readonly Option<string?> Aad = new("--aad") { Description = "associated data, hexadecimal", HelpName = "HEX" };
-    private static readonly Option<string> Iv = new("--iv")
-    {
-        Description = "the IV that wrapping returned, hexadecimal",
-        HelpName = "HEX",
-        Required = true,
-    };
+    private static readonly Option<string> Iv = CommonOptions.Required<string>("--iv", "the IV that wrapping returned, hexadecimal", "HEX");
 
     public static IReadOnlyList<WrapMethod> All { get; } =
     [
         new("aes-gcm", "AES-GCM; the IV is returned beside the wrapped key", [TagBits, Aad], Gcm, IvIsApart: true),
         new("cloudhsm-aes-gcm", "AES-GCM; the IV is prepended to the wrapped key", [TagBits, Aad], Gcm),
-        new("aes-no-pad", "AES key wrap (RFC 3394)", [], _ => Mechanisms.Plain(Mechanisms.AesKeyWrap)),
-        new("aes-pkcs5-pad", "AES key wrap of a key that is padded to a multiple of 8 bytes", [], _ => Mechanisms.Plain(Mechanisms.CloudHsmAesKeyWrapPkcs5Pad)),
-        new("aes-zero-pad", "AES key wrap with padding (RFC 5649)", [], _ => Mechanisms.Plain(Mechanisms.AesKeyWrapKwp)),
-        new("rsa-pkcs", "RSAES-PKCS1-v1_5, outside FIPS mode", [], _ => Mechanisms.Plain(Mechanisms.RsaPkcs)),
+        new("aes-no-pad", "AES key wrap (RFC 3394)", [], _ => Mechanisms.Plain(Ckm.AesKeyWrap)),
+        new("aes-pkcs5-pad", "AES key wrap of a key that is padded to a multiple of 8 bytes", [], _ => Mechanisms.Plain(Ckm.CloudhsmAesKeyWrapPkcs5Pad)),
+        new("aes-zero-pad", "AES key wrap with padding (RFC 5649)", [], _ => Mechanisms.Plain(Ckm.AesKeyWrapKwp)),
+        new("rsa-pkcs", "RSAES-PKCS1-v1_5, outside FIPS mode", [], _ => Mechanisms.Plain(Ckm.RsaPkcs)),
         new("rsa-oaep", "RSAES-OAEP", [HashFunction.Option, HashFunction.MgfOption], call => Oaep(call, Mechanisms.Oaep)),
         new(
             "rsa-aes",

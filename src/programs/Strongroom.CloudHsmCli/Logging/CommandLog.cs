@@ -12,9 +12,7 @@ internal static class CommandLog
 {
     private const int Incomplete = 2;
 
-    /// <param name="settings">The file and the level of the log.</param>
     /// <param name="refusal">Why the command failed, or null.</param>
-    /// <param name="took">How long the command ran.</param>
     public static void Write(LogSettings settings, ParseResult command, int status, string? refusal, TimeSpan took)
     {
         var (level, result) = status switch

@@ -15,14 +15,13 @@ internal static class LogFile
     /// <exception cref="UnauthorizedAccessException">The file can't be written.</exception>
     public static void Append(string path, LogInterval interval, string line, DateTime now)
     {
-        if (
-            interval != LogInterval.Never
-            && new FileInfo(path) is { Exists: true, Length: > 0 } file
-            && Beginning(interval, file.LastWriteTimeUtc) is var old
-            && old != Beginning(interval, now)
-        )
+        if (interval != LogInterval.Never && new FileInfo(path) is { Exists: true, Length: > 0 } file)
         {
-            Rename(path, $"{path}.{old.ToString(interval == LogInterval.Hourly ? "yyyy-MM-dd-HH" : "yyyy-MM-dd", CultureInfo.InvariantCulture)}");
+            var old = Beginning(interval, file.LastWriteTimeUtc);
+            if (old != Beginning(interval, now))
+            {
+                Rename(path, $"{path}.{old.ToString(interval == LogInterval.Hourly ? "yyyy-MM-dd-HH" : "yyyy-MM-dd", CultureInfo.InvariantCulture)}");
+            }
         }
 
         Directory.CreateDirectory(Path.GetDirectoryName(Path.GetFullPath(path))!);

@@ -2,7 +2,6 @@ namespace Strongroom.CloudHsmCli.Logging;
 
 /// <summary>The settings of this program's log, under "logging" in a configuration file.</summary>
 /// <param name="File">The log file. Null: log to standard error.</param>
-/// <param name="Interval">How often a new file is started.</param>
 internal sealed record LogSettings(string? File, LogLevel Level, LogInterval Interval)
 {
     /// <summary>Reads the settings. Returns null if the file has none. Then nothing is logged.</summary>

@@ -2,7 +2,6 @@ namespace Strongroom.CloudHsmCli.Logins;
 
 /// <summary>A user name and its role, with the names that CloudHSM uses.</summary>
 /// <param name="Name">The name in lower case. Names are not case-sensitive.</param>
-/// <param name="Role">The role: admin, crypto-user or auditor.</param>
 internal sealed record Identity(string Name, Role Role)
 {
     public UserType UserType => Role == Role.CryptoUser ? UserType.User : UserType.So;

@@ -11,12 +11,7 @@ internal static class LoginCommand
     private static readonly Option<string> Username = CommonOptions.Username();
     private static readonly Option<string> Role = CommonOptions.Role();
     private static readonly Option<string?> Password = CommonOptions.Password();
-    private static readonly Option<string> Token = new("--token")
-    {
-        Description = "the token file to write, for you to sign",
-        HelpName = "PATH",
-        Required = true,
-    };
+    private static readonly Option<string> Token = CommonOptions.Required<string>("--token", "the token file to write, for you to sign", "PATH");
 
     public static Command Create(CommandShell shell)
     {

@@ -11,7 +11,7 @@ internal static class ApprovalFile
     public static Option<string?> Named(string name, string what) => new(name) { Description = $"signed quorum token file for {what}", HelpName = "PATH" };
 
     /// <summary>Sends the token file to the HSM, if the user has given one.</summary>
-    public static async Task ShowAsync(Call call, ClusterLink cluster, Option<string?>? option = null)
+    public static async Task ShowAsync(Call call, Option<string?>? option = null)
     {
         if (call.Get(option ?? Option) is not { } path)
         {
@@ -19,6 +19,7 @@ internal static class ApprovalFile
         }
 
         var (approvalData, approvals) = QuorumTokenFile.ReadApproved(path);
+        var cluster = await call.LoggedInAsync();
         await cluster.Client.ApproveQuorumTokenAsync(approvalData, approvals, call.Cancel);
     }
 }

@@ -38,6 +38,4 @@ internal static class ChallengeFiles
     /// <returns>The path of the signed file.</returns>
     public static string AskForSignedFile(Terminal.Prompt prompt, string path) =>
         prompt.Line("Enter signed token file path (press enter if same as the unsigned token file)") is { Length: > 0 } answer ? answer : path;
-
-    public static byte[] Hash(ReadOnlySpan<byte> data) => SHA256.HashData(data);
 }

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using Strongroom.CloudHsmCli.Keys;
 
 namespace Strongroom.CloudHsmCli.Quorum;
@@ -8,19 +9,14 @@ namespace Strongroom.CloudHsmCli.Quorum;
 /// </summary>
 internal static class GenerateTokenCommand
 {
-    private static readonly Option<string> ServiceName = new Option<string>("--service")
-    {
-        Description = "what the token is for",
-        HelpName = "SERVICE",
-        Required = true,
-    }.AcceptOnlyFromAmong([.. Service.All.Select(service => service.Name), Service.Registration]);
+    private static readonly Option<string> ServiceName = CommonOptions.OneOf(
+        "--service",
+        "what the token is for",
+        "SERVICE",
+        [.. Service.All.Select(service => service.Name), Service.Registration]
+    );
 
-    private static readonly Option<string> Token = new("--token")
-    {
-        Description = "the token file to write",
-        HelpName = "PATH",
-        Required = true,
-    };
+    private static readonly Option<string> Token = CommonOptions.Required<string>("--token", "the token file to write", "PATH");
     private static readonly Option<string[]> Filter = CommonOptions.Filter(required: false);
 
     public static Command Create(CommandShell shell) => shell.Define("generate", "Generate a quorum token", RunAsync, ServiceName, Token, Filter);
@@ -41,7 +37,7 @@ internal static class GenerateTokenCommand
     private static async Task<JsonObject> RegistrationAsync(Call call, ClusterLink cluster)
     {
         var challenge = (await cluster.Client.BeginQuorumRegistrationAsync(call.Cancel)).ToArray();
-        return QuorumTokenFile.Unsigned(ChallengeFiles.Hash(challenge), challenge);
+        return QuorumTokenFile.Unsigned(SHA256.HashData(challenge), challenge);
     }
 
     private static async Task<JsonObject> TokenAsync(Call call, ClusterLink cluster, Service service)

@@ -8,12 +8,7 @@ internal static class QuorumTokenCommands
     private const string Own = "user";
     private const string All = "all";
 
-    private static readonly Option<string> Scope = new Option<string>("--scope")
-    {
-        Description = "your own tokens, or everybody's",
-        HelpName = "SCOPE",
-        Required = true,
-    }.AcceptOnlyFromAmong(Own, All);
+    private static readonly Option<string> Scope = CommonOptions.OneOf("--scope", "your own tokens, or everybody's", "SCOPE", Own, All);
 
     public static Command List(CommandShell shell) => shell.Define("list", "List the valid quorum tokens", ListAsync);
 

@@ -6,19 +6,14 @@ namespace Strongroom.CloudHsmCli.Quorum;
 /// </summary>
 internal static class SettingsCommands
 {
-    private static readonly Option<string> ServiceName = new Option<string>("--service")
-    {
-        Description = "the service",
-        HelpName = "SERVICE",
-        Required = true,
-    }.AcceptOnlyFromAmong([.. Service.OfAdmins.Select(service => service.Name)]);
+    private static readonly Option<string> ServiceName = CommonOptions.OneOf(
+        "--service",
+        "the service",
+        "SERVICE",
+        [.. Service.OfAdmins.Select(service => service.Name)]
+    );
 
-    private static readonly Option<ulong> Value = new("--value")
-    {
-        Description = "approvals, 1 to 8; 1 means none",
-        HelpName = "N",
-        Required = true,
-    };
+    private static readonly Option<ulong> Value = CommonOptions.Required<ulong>("--value", "approvals, 1 to 8; 1 means none", "N");
     private static readonly Option<ulong?> Generated = new("--generated")
     {
         Description = "seconds that a token may wait for its approvals",
@@ -54,7 +49,7 @@ internal static class SettingsCommands
         var service = Service.Named(call.Need(ServiceName));
         var value = call.Need(Value);
         var cluster = await call.LoggedInAsync();
-        await ApprovalFile.ShowAsync(call, cluster);
+        await ApprovalFile.ShowAsync(call);
         await cluster.Client.SetQuorumValueAsync(service.Number, value, call.Cancel);
         return JsonValue.Create("Set Quorum Value successful");
     }

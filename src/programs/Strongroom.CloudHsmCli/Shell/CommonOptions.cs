@@ -37,13 +37,7 @@ internal static class CommonOptions
             Required = true,
         };
 
-    public static Option<string> Role() =>
-        new Option<string>("--role")
-        {
-            Description = "the user's role",
-            HelpName = "ROLE",
-            Required = true,
-        }.AcceptOnlyFromAmong(AdminRole, CryptoUserRole, AuditorRole);
+    public static Option<string> Role() => OneOf("--role", "the user's role", "ROLE", AdminRole, CryptoUserRole, AuditorRole);
 
     public static Option<string?> Password(string description = "the password (default: ask)") =>
         new("--password") { Description = description, HelpName = "PASSWORD" };
@@ -67,12 +61,19 @@ internal static class CommonOptions
             Arity = ArgumentArity.OneOrMore,
         };
 
-    /// <summary>Creates an option for a path in the file system.</summary>
-    public static Option<string> Path(string description) =>
-        new("--path")
+    public static Option<string> Path(string description) => Required<string>("--path", description, "PATH");
+
+    public static Option<string> HardwareRoot() => Required<string>("--hardware-root", "the root of the HSM's owner or of its manufacturer, PEM", "PATH");
+
+    public static Option<T> Required<T>(string name, string description, string helpName) =>
+        new(name)
         {
             Description = description,
-            HelpName = "PATH",
+            HelpName = helpName,
             Required = true,
         };
+
+    /// <summary>Creates a required option that accepts only these values.</summary>
+    public static Option<string> OneOf(string name, string description, string helpName, params string[] values) =>
+        Required<string>(name, description, helpName).AcceptOnlyFromAmong(values);
 }

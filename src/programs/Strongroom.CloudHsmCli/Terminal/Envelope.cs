@@ -47,24 +47,21 @@ internal static class Envelope
     /// <returns>The exit status, 1.</returns>
     public static int Fail(CommandShell shell, Exception e)
     {
-        var cause = Explain(e);
-        if (
-            (
-                cause is null ? e.ToString()
-                : e is HsmRefusedException refused ? RefusalText.Detail(refused)
-                : null
-            ) is
-            { } detail
-        )
+        if (Explain(e) is not { } cause)
+        {
+            Console.Error.WriteLine(e.ToString());
+            return Refuse(
+                shell,
+                $"This is a bug in cloudhsm-cli, not a mistake in your input. The command may or may not have taken effect: {e.GetType().Name}: {e.Message}"
+            );
+        }
+
+        if (e is HsmRefusedException refused && RefusalText.Detail(refused) is { } detail)
         {
             Console.Error.WriteLine(detail);
         }
 
-        return Refuse(
-            shell,
-            cause
-                ?? $"This is a bug in cloudhsm-cli, not a mistake in your input. The command may or may not have taken effect: {e.GetType().Name}: {e.Message}"
-        );
+        return Refuse(shell, cause);
     }
 
     /// <summary>Prints a refusal.</summary>

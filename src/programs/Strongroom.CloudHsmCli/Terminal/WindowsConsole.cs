@@ -14,7 +14,8 @@ internal static partial class WindowsConsole
     public static void Prepare()
     {
         // UTF-16 is the only encoding that leaves the code page of the user's console unchanged. Files and pipes get UTF-8.
-        Console.InputEncoding = Console.OutputEncoding = Encoding.Unicode;
+        Console.OutputEncoding = Encoding.Unicode;
+        Console.InputEncoding = Encoding.Unicode;
         if (Console.IsErrorRedirected)
         {
             Console.SetError(new StreamWriter(Console.OpenStandardError()) { AutoFlush = true });

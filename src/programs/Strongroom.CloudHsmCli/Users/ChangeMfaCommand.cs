@@ -45,7 +45,7 @@ internal static class ChangeMfaCommand
                 change = await SignAsync(call, cluster, token, change);
             }
 
-            await ApprovalFile.ShowAsync(call, cluster);
+            await ApprovalFile.ShowAsync(call);
             await cluster.Client.ChangeMfaAsync(change, call.Cancel);
             return identity.ToJson();
         }

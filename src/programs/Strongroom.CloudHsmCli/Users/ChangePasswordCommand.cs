@@ -27,7 +27,7 @@ internal static class ChangePasswordCommand
         var password = PasswordChoice.New(call.Prompt, call.Get(Password));
         try
         {
-            await ApprovalFile.ShowAsync(call, cluster);
+            await ApprovalFile.ShowAsync(call);
             await cluster.Client.ChangePasswordAsync(identity.Name, identity.Role, password, call.Get(DeregisterQuorum), call.Get(DeregisterMfa), call.Cancel);
             return identity.ToJson();
         }

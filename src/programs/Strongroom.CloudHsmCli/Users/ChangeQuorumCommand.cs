@@ -8,18 +8,16 @@ namespace Strongroom.CloudHsmCli.Users;
 /// </summary>
 internal static class ChangeQuorumCommand
 {
-    private static readonly Option<string> PublicKey = new("--public-key")
-    {
-        Description = "PEM file of the public key (RSA 2048 to 4096, P-256 or Ed25519)",
-        HelpName = "PATH",
-        Required = true,
-    };
-    private static readonly Option<string> SignedToken = new("--signed-token")
-    {
-        Description = "registration token file, signed with the key",
-        HelpName = "PATH",
-        Required = true,
-    };
+    private static readonly Option<string> PublicKey = CommonOptions.Required<string>(
+        "--public-key",
+        "PEM file of the public key (RSA 2048 to 4096, P-256 or Ed25519)",
+        "PATH"
+    );
+    private static readonly Option<string> SignedToken = CommonOptions.Required<string>(
+        "--signed-token",
+        "registration token file, signed with the key",
+        "PATH"
+    );
 
     public static Command Create(CommandShell shell) => shell.Define("register", "Register your public key for approvals", RunAsync, PublicKey, SignedToken);
 

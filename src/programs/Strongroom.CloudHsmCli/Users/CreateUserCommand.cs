@@ -20,7 +20,7 @@ internal static class CreateUserCommand
         var password = PasswordChoice.New(call.Prompt, call.Get(Password));
         try
         {
-            await ApprovalFile.ShowAsync(call, cluster);
+            await ApprovalFile.ShowAsync(call);
             await cluster.Client.CreateUserAsync(identity.Name, identity.Role, password, call.Cancel);
             return identity.ToJson();
         }

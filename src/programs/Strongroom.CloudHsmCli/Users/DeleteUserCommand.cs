@@ -31,7 +31,7 @@ internal static class DeleteUserCommand
             throw new CommandRefusedException("--new-owner: only crypto-users own keys");
         }
 
-        await ApprovalFile.ShowAsync(call, cluster);
+        await ApprovalFile.ShowAsync(call);
         var answer = identity.ToJson();
         if (newOwner is null)
         {

@@ -182,11 +182,7 @@ internal static class ActivityPage
         var keys = new List<string>();
         var isHidden = false;
         var alias = KeySelection.AsAlias(text);
-        var regions =
-            alias.Split(':') is ["arn", _, _, var named, _, _] ? [named]
-            : text is "" || text.Contains(':', StringComparison.Ordinal) || text.EndsWith('/') ? []
-            : (await visit.TryAsync("strongroom", "ListRegions", [])).Texts("Regions").Union([visit.Region]);
-        foreach (var region in regions)
+        foreach (var region in await RegionsToSearchAsync(visit, text))
         {
             var refusal = await visit.Calls.ForecastAsync("kms:DescribeKey", new() { ["KeyId"] = alias }, region, visit.Cancel);
             var found = refusal is null ? await visit.TryAsync("kms", "DescribeKey", new() { ["KeyId"] = alias }, region) : null;
@@ -206,6 +202,21 @@ internal static class ActivityPage
         }
 
         return timeline;
+    }
+
+    private static async Task<IEnumerable<string>> RegionsToSearchAsync(Visit visit, string text)
+    {
+        if (KeySelection.AsAlias(text).Split(':') is ["arn", _, _, var named, _, _])
+        {
+            return [named];
+        }
+
+        if (text is "" || text.Contains(':', StringComparison.Ordinal) || text.EndsWith('/'))
+        {
+            return [];
+        }
+
+        return (await visit.TryAsync("strongroom", "ListRegions", [])).Texts("Regions").Union([visit.Region]);
     }
 
     private static string Address(Visit visit, string path, params (string Name, string? Value)[] changed) =>

@@ -39,13 +39,13 @@ internal static class EventTable
             var first = await visit.TryAsync("kms", "ListAliases", new() { ["Limit"] = 100 }, keys.Key);
             foreach (var arn in keys)
             {
-                if (
-                    (
-                        Find(first, arn)
-                        ?? (first.Flag("Truncated") ? Find(await visit.TryAsync("kms", "ListAliases", new() { ["KeyId"] = arn }, keys.Key), arn) : null)
-                    ) is
-                    { } alias
-                )
+                var alias = Find(first, arn);
+                if (alias is null && first.Flag("Truncated"))
+                {
+                    alias = Find(await visit.TryAsync("kms", "ListAliases", new() { ["KeyId"] = arn }, keys.Key), arn);
+                }
+
+                if (alias is not null)
                 {
                     aliases[arn] = alias.Text("AliasName").ShortName();
                 }
@@ -59,16 +59,7 @@ internal static class EventTable
 
     private static Html Rows(TimelineEvent one, Dictionary<string, string> aliases, string account, Html? difference)
     {
-        var kind =
-            one.IsOfCluster ? "cluster"
-            : one.User.StartsWith("arn:", StringComparison.Ordinal) ? "IAM"
-            : "";
-        var target =
-            RegionOfKey(one.Target) is { } region
-                ? Link(To("key", ("id", one.Target), ("region", region)), aliases.GetValueOrDefault(one.Target) ?? one.Target.ShortName())
-            : one.Target.Split(':', '/') is ["arn", _, "kmip", var place, _, "object", var scope, _]
-                ? Link(To("kmip/objects", ("scope", scope), ("region", place)), one.Target.ShortName())
-            : one.Target;
+        var target = TargetOf(one.Target, aliases);
         var facts = Facts(
             ("Request id", Id(one.Request)),
             ("User", Id(one.User)),
@@ -80,7 +71,7 @@ internal static class EventTable
         var whole = Code(one.Logged.Indented());
         var content = difference is null ? whole : H($"""{difference}<details class="whole"><summary>The whole event</summary>{whole}</details>""");
         return $"""
-            <tr class="event"><td>{Time(one.Time, "seconds")}</td><td title="{one.User}">{Quiet(kind)} {one.Caller.NameFor(account)}</td>
+            <tr class="event"><td>{Time(one.Time, "seconds")}</td><td title="{one.User}">{Quiet(KindOfUser(one))} {one.Caller.NameFor(account)}</td>
             <td class="operation"><button type="button" class="expands" aria-expanded="false">{one.Action}</button></td>
             <td class="target" title="{one.Target}">{target}</td><td class="address" title="{one.Address}">{one.Address}</td>
             <td class="outcome" title="{one.Error}">{ResultOf(one.Error)}</td></tr>
@@ -88,18 +79,33 @@ internal static class EventTable
             """;
     }
 
-    private static Html ResultOf(string error)
+    private static string KindOfUser(TimelineEvent one)
     {
-        if (error.Length == 0)
+        if (one.IsOfCluster)
         {
-            return Badge("OK");
+            return "cluster";
         }
 
-        if (error == Aws.Delegation.ActOutcome.Unknown)
-        {
-            return Badge("Unknown", "warn");
-        }
-
-        return Badge(error.StartsWith("AccessDenied", StringComparison.Ordinal) ? "Denied" : "Refused", "bad");
+        return one.User.StartsWith("arn:", StringComparison.Ordinal) ? "IAM" : "";
     }
+
+    private static Html TargetOf(string target, Dictionary<string, string> aliases)
+    {
+        if (RegionOfKey(target) is { } region)
+        {
+            return Link(To("key", ("id", target), ("region", region)), aliases.GetValueOrDefault(target) ?? target.ShortName());
+        }
+
+        return target.Split(':', '/') is ["arn", _, "kmip", var place, _, "object", var scope, _]
+            ? Link(To("kmip/objects", ("scope", scope), ("region", place)), target.ShortName())
+            : target;
+    }
+
+    private static Html ResultOf(string error) =>
+        error switch
+        {
+            "" => Badge("OK"),
+            Aws.Delegation.ActOutcome.Unknown => Badge("Unknown", "warn"),
+            _ => Badge(error.StartsWith("AccessDenied", StringComparison.Ordinal) ? "Denied" : "Refused", "bad"),
+        };
 }

@@ -8,7 +8,12 @@ internal static class ClusterChanges
     /// <summary>Creates a new cluster, or one from a backup.</summary>
     public static async Task<Reply> CreateAsync(Visit visit)
     {
-        var zones = visit.Number("zones") is >= 1 and <= MaxZones and var wanted ? wanted : throw new RefusedException($"A cluster has 1 to {MaxZones} zones.");
+        var zones = visit.Number("zones");
+        if (zones is < 1 or > MaxZones)
+        {
+            throw new RefusedException($"A cluster has 1 to {MaxZones} zones.");
+        }
+
         var made = await visit.CloudHsmAsync(
             "CreateCluster",
             new()

@@ -16,22 +16,21 @@ internal sealed record ShownCluster(JsonNode Details)
     public bool IsNew => State is "CREATE_IN_PROGRESS" or "UNINITIALIZED" or "INITIALIZE_IN_PROGRESS" or "INITIALIZED";
 
     /// <summary>The states of the cluster and its HSMs while one of them is changing. Otherwise empty.</summary>
-    public string Watch =>
-        string.Join(' ', Hsms.Select(hsm => hsm.Text("State")).Prepend(State)) is var states && states.Contains("IN_PROGRESS", StringComparison.Ordinal)
-            ? states
-            : "";
+    public string Watch => States.Contains("IN_PROGRESS", StringComparison.Ordinal) ? States : "";
+
+    private string States => string.Join(' ', Hsms.Select(hsm => hsm.Text("State")).Prepend(State));
 
     public static string AddressOf(string id, string tab = "") => To("cluster", ("id", id), ("tab", tab));
 
     /// <summary>Returns the cluster that the request names. So people reach only clusters that the API shows them.</summary>
-    public static async Task<ShownCluster> ReadAsync(Visit visit) =>
-        (await visit.CloudHsmAsync("DescribeClusters", new() { ["Filters"] = new JsonObject { ["clusterIds"] = new[] { visit.Id }.ToJson() } })).Items(
-            "Clusters"
-        )
-            is [var found]
-        && found.Text("ClusterId") == visit.Id
+    public static async Task<ShownCluster> ReadAsync(Visit visit)
+    {
+        var filters = new JsonObject { ["clusterIds"] = new[] { visit.Id }.ToJson() };
+        var described = await visit.CloudHsmAsync("DescribeClusters", new() { ["Filters"] = filters });
+        return described.Items("Clusters") is [var found] && found.Text("ClusterId") == visit.Id
             ? new ShownCluster(found)
             : throw new RefusedException($"Your account has no cluster '{visit.Id}' in {visit.Region}.");
+    }
 
     public static async Task<ShownCluster[]> ListAsync(Visit visit) =>
         [.. (await ListAllAsync(visit, "Clusters", null)).Select(found => new ShownCluster(found)).Where(cluster => cluster.State != "DELETED")];

@@ -34,16 +34,12 @@ internal static class KeyListPage
         input["Offset"] = page.Offset;
         input["OnlyUsable"] = !mayList;
         var count = 0;
-        var list = (Html?)null;
+        Html list;
         try
         {
             var found = await visit.KmsAsync("ListKeyDetails", input);
             count = (int)found.Number("Count");
-            var empty =
-                count > 0 ? "This page has no keys."
-                : text.Length > 0 || visit.IsSet("state") ? "No key matches."
-                : mayList ? "There are no keys yet."
-                : UseKeyPage.NoKeys;
+            var empty = count > 0 ? "This page has no keys." : WhyNoKeys(visit, mayList);
             list = Join(
                 KeyTable.Of(found.Items("Keys"), visit.Site.Time.GetUtcNow(), sort, order => Address(visit, "keys", order), empty),
                 await UseKeyPage.MissingAliasesAsync(visit),
@@ -101,6 +97,16 @@ internal static class KeyListPage
         return new Download("keys.csv", "text/csv", Csv.Of(headings, rows));
 
         static string Utc(DateTimeOffset? time) => time?.UtcDateTime.ToString("yyyy-MM-ddTHH:mm:ssZ", CultureInfo.InvariantCulture) ?? "";
+    }
+
+    private static string WhyNoKeys(Visit visit, bool mayList)
+    {
+        if (visit["text"].Length > 0 || visit.IsSet("state"))
+        {
+            return "No key matches.";
+        }
+
+        return mayList ? "There are no keys yet." : UseKeyPage.NoKeys;
     }
 
     private static string Address(Visit visit, string path, string? sort = null, string? page = null) =>

@@ -16,7 +16,7 @@ internal static class KeyTable
             ("State", "State", "KeyMetadata", key => Badge(key["KeyMetadata"].Text("KeyState"))),
             ("Type", "Type", "KeyMetadata", key => Kind(key["KeyMetadata"])),
             ("Tags", null, "Tags", Tags),
-            ("Rotation", "Rotation", "RotationDays", key => key.Number("RotationDays") is > 0 and var days ? Count(days, "day") : Quiet("Off")),
+            ("Rotation", "Rotation", "RotationDays", key => Rotation(key.Number("RotationDays"))),
             ("Last used", "LastUsed", "KeyLastUsage", key => key["KeyLastUsage"].Moment("Timestamp") is { } time ? Ago(time, now) : Quiet("Never")),
         ];
         var columns = Array.FindAll(all, column => keys.Any(key => key[column.Member] is not null));
@@ -26,18 +26,21 @@ internal static class KeyTable
 
         Html Sortable(string heading)
         {
-            var order = Array.Find(columns, column => column.Heading == heading).Sort;
-            var direction =
-                sort == order ? "ascending"
-                : sort == "-" + order ? "descending"
-                : "none";
-            return order is null
-                ? Header(heading)
-                : H($"""<th scope="col" aria-sort="{direction}">{Link(addressOf(sort == order ? "-" + order : order), heading)}</th>""");
+            if (Array.Find(columns, column => column.Heading == heading).Sort is not { } order)
+            {
+                return Header(heading);
+            }
+
+            var direction = sort.StartsWith('-') ? "descending" : "ascending";
+            var isSorted = sort == order || sort == "-" + order;
+            var link = Link(addressOf(sort == order ? "-" + order : order), heading);
+            return H($"""<th scope="col" aria-sort="{(isSorted ? direction : "none")}">{link}</th>""");
         }
     }
 
     public static string[] TagsOf(JsonNode key) => [.. key.Items("Tags").Select(tag => $"{tag.Text("TagKey")}={tag.Text("TagValue")}")];
+
+    private static Html Rotation(double days) => days > 0 ? Count(days, "day") : Quiet("Off");
 
     private static Html Kind(JsonNode? details)
     {

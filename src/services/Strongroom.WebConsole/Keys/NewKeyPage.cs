@@ -72,6 +72,7 @@ internal static class NewKeyPage
             throw new RefusedException($"No key was created. {hopeless.Message}");
         }
 
+        // The KMS previews only keys that exist. A new key has no data yet, so only access from outside needs a question.
         if (KeyUsers.AskAboutOutsiders(visit, "keys/new", "No key is created yet.") is { } question)
         {
             return question;
@@ -89,10 +90,7 @@ internal static class NewKeyPage
                 ["Tags"] = visit.IsSet("tags") ? KeyChanges.Tags(visit) : null,
                 ["CustomKeyStoreId"] = visit["store"].OrNull(),
                 ["XksKeyId"] = visit["external"].OrNull(),
-                ["Origin"] =
-                    visit.IsSet("external") ? "EXTERNAL_KEY_STORE"
-                    : visit.IsSet("store") ? "AWS_CLOUDHSM"
-                    : null,
+                ["Origin"] = OriginOf(visit),
             }
         );
         var id = made["KeyMetadata"].Text("KeyId");
@@ -116,9 +114,18 @@ internal static class NewKeyPage
         }
     }
 
-    // The KMS previews only keys that exist. A new key has no data yet, so only access from outside needs a question.
     private static (string Spec, string Usage) KindOf(Visit visit) =>
         visit["kind"].Split(' ') is [var spec, var usage] && KeyUsers.IsUsage(usage) ? (spec, usage) : throw new RefusedException("Choose a purpose and type.");
+
+    private static string? OriginOf(Visit visit)
+    {
+        if (visit.IsSet("external"))
+        {
+            return "EXTERNAL_KEY_STORE";
+        }
+
+        return visit.IsSet("store") ? "AWS_CLOUDHSM" : null;
+    }
 
     private static string PolicyOf(Visit visit)
     {

@@ -71,12 +71,7 @@ internal static class RulesPage
                 return $"The KMS keys have {(next.Length > 0 ? "at least " : "")}{Count(count, "violation")} of the key rules.";
             }
 
-            if (hidden > 0 || next.Length > 0)
-            {
-                return $"The key rules were checked for only {Count(seen - hidden, "key")}.";
-            }
-
-            return null;
+            return hidden > 0 || next.Length > 0 ? $"The key rules were checked for only {Count(seen - hidden, "key")}." : null;
         }
         catch (RefusedException)
         {
@@ -117,8 +112,8 @@ internal static class RulesPage
             ];
             findings.AddRange(RuleCheck.OfAccounts(rules, facts, visit.Site.Time.GetUtcNow()));
             marker = page.Text("NextToken");
-            seen = seen + keys.Length;
-            hidden = hidden + keys.Length - facts.Length;
+            seen += keys.Length;
+            hidden += keys.Length - facts.Length;
         } while (marker.Length > 0 && findings.Count < MaxFindings && seen < maxKeys);
         return (findings, marker, seen, hidden);
     }

@@ -39,14 +39,10 @@ internal sealed record ShownKey(string Name, JsonNode Details)
             return null;
         }
 
-        if (usage["KeyLastUsage"].Moment("Timestamp") is not { } time)
-        {
-            return "Never";
-        }
-
-        return H(
-            $"""<strong>{Ago(time, visit.Site.Time.GetUtcNow())}</strong><div class="muted">{usage["KeyLastUsage"].Text("Operation")}, {Time(time)}</div>"""
-        );
+        var last = usage["KeyLastUsage"];
+        return last.Moment("Timestamp") is { } time
+            ? H($"""<strong>{Ago(time, visit.Site.Time.GetUtcNow())}</strong><div class="muted">{last.Text("Operation")}, {Time(time)}</div>""")
+            : "Never";
     }
 
     public static async Task<ShownKey> ReadAsync(Visit visit)

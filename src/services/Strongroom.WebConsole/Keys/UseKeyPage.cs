@@ -26,7 +26,7 @@ internal static class UseKeyPage
     {
         var url = new EndpointFiles(visit.Site.Layout).Read()?.Url ?? "";
         var page = ListPage.Of(visit, PageSize);
-        var chosen = (JsonNode?)null;
+        JsonNode? chosen = null;
         var list = await CardAsync("Keys that you can use", async () =>
         {
             var found = await visit.KmsAsync(

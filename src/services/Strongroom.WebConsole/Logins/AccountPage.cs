@@ -8,7 +8,7 @@ internal static class AccountPage
     public static Task<Reply> ShowAsync(Visit visit)
     {
         var session = visit.Session;
-        var person = visit.Session.Person;
+        var person = session.Person;
         var facts = Facts(
             ("Principal", Id(person.Arn)),
             ("Account", Id(person.Account)),

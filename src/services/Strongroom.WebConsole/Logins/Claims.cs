@@ -50,12 +50,7 @@ internal static class Claims
     /// <param name="claim">The claim that the operator trusts for this. Null for the default.</param>
     public static string NameOf(JsonObject claims, string? claim = null)
     {
-        var name =
-            claim is null ? VerifiedAddress(claims) ?? claims.Text("sub")
-            : Values(claims, claim) is [{ Length: > 0 } chosen] ? chosen
-            : throw new RefusedException(
-                $"The identity provider did not send your name in the claim '{claim}'. An operator must check --name-claim and --scopes."
-            );
+        var name = claim is null ? VerifiedAddress(claims) ?? claims.Text("sub") : RequireName(claims, claim);
         var plain = string.Concat(
             name.Select(letter => char.IsAsciiLetterOrDigit(letter) || "_+=,.@-".Contains(letter, StringComparison.Ordinal) ? letter : '-')
         );
@@ -63,4 +58,11 @@ internal static class Claims
         // Two names must not become one.
         return plain == name && name.Length <= MaxNameLength ? name : $"{plain[..Math.Min(plain.Length, MaxNameLength - 13)]}-{Secrets.Hash(name)[..12]}";
     }
+
+    private static string RequireName(JsonObject claims, string claim) =>
+        Values(claims, claim) is [{ Length: > 0 } name]
+            ? name
+            : throw new RefusedException(
+                $"The identity provider did not send your name in the claim '{claim}'. An operator must check --name-claim and --scopes."
+            );
 }

@@ -32,8 +32,11 @@ internal sealed class Cookies(string purpose)
 
     // Browsers send a cookie to all ports of a host, so the name contains the port. With the prefix __Host-, no other host of the domain can set the cookie,
     // but browsers allow this prefix only for the path /.
-    private string NameAt(Site site) =>
-        site.Settings.PublicAddress is var address && address.Scheme == Uri.UriSchemeHttps
-            ? $"{(address.AbsolutePath == "/" ? "__Host" : "__Secure")}-strongroom-{purpose}-{address.Port}"
-            : $"strongroom-{purpose}-{address.Port}";
+    private string NameAt(Site site)
+    {
+        var address = site.Settings.PublicAddress;
+        var name = $"strongroom-{purpose}-{address.Port}";
+        var prefix = address.AbsolutePath == "/" ? "__Host" : "__Secure";
+        return address.Scheme == Uri.UriSchemeHttps ? $"{prefix}-{name}" : name;
+    }
 }

@@ -38,12 +38,17 @@ internal static class IdToken
             return ([], Explain(result.Exception));
         }
 
-        var fault =
-            (claims["azp"] is not null || valid.Audiences.Count() > 1) && claims.Text("azp") != settings.ClientId ? "another client requested it"
-            : claims.Text("nonce") != nonce ? "it belongs to another login"
-            : claims.Text("sub").Length == 0 ? "it names nobody"
-            : null;
-        return (claims, fault);
+        if ((claims["azp"] is not null || valid.Audiences.Count() > 1) && claims.Text("azp") != settings.ClientId)
+        {
+            return (claims, "another client requested it");
+        }
+
+        if (claims.Text("nonce") != nonce)
+        {
+            return (claims, "it belongs to another login");
+        }
+
+        return (claims, claims.Text("sub").Length == 0 ? "it names nobody" : null);
     }
 
     private static string Explain(Exception? failure) =>

@@ -137,12 +137,13 @@ internal static class LoginPages
     }
 
     /// <summary>Returns the address at which a login ends. An address outside the console is replaced by that of the overview.</summary>
-    public static string Inside(Visit visit, string next) =>
-        visit.Site.Settings.PublicAddress is var own
-        && Uri.TryCreate(own, next, out var wanted)
-        && wanted.AbsoluteUri.StartsWith(own.AbsoluteUri, StringComparison.Ordinal)
+    public static string Inside(Visit visit, string next)
+    {
+        var own = visit.Site.Settings.PublicAddress;
+        return Uri.TryCreate(own, next, out var wanted) && wanted.AbsoluteUri.StartsWith(own.AbsoluteUri, StringComparison.Ordinal)
             ? wanted.AbsoluteUri
             : own.AbsoluteUri;
+    }
 
     public static BrowserSession NewSession(Visit visit, Person person, string method, TimeSpan life) =>
         new(person, method, visit.Site.Time.GetUtcNow(), life) { Region = visit.Site.Region, Client = visit.Client };

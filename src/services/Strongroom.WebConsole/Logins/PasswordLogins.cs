@@ -133,12 +133,13 @@ public sealed class PasswordLogins(Layout layout, TimeProvider time)
             var step = Totp.Check(login.TotpKey, code, now);
             var isPassword = CryptographicOperations.FixedTimeEquals(hash, login.Hash);
             isRight = isPassword & step > login.LastStep;
-            return all.With(
-                Logins,
-                isRight ? login with { LastStep = step, Failures = 0 }
-                    : isPassword | step != 0 ? login with { Failures = login.Failures + 1, Failed = now }
-                    : login
-            );
+            if (isRight)
+            {
+                return all.With(Logins, login with { LastStep = step, Failures = 0 });
+            }
+
+            var isPartlyRight = isPassword | step != 0;
+            return all.With(Logins, isPartlyRight ? login with { Failures = login.Failures + 1, Failed = now } : login);
         });
         return isRight;
     }

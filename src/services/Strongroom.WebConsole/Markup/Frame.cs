@@ -69,7 +69,7 @@ internal static class Frame
                 "warn",
                 $"<p>Your session ends in two minutes.</p><button type=\"button\" id=\"stay\">Stay logged in</button>"
             )}</div>
-            <header class="title"><div>{(page.Parent is var (name, address) ? H($"<div class=\"parent\">{Link(address, name)}</div>") : null)}
+            <header class="title"><div>{(page.Parent is { } parent ? H($"<div class=\"parent\">{Link(parent.Address, parent.Name)}</div>") : null)}
             <h1>{page.Title}</h1>{page.State}</div>{Actions(page.Actions)}</header>
             <div id="messages" role="status">{visit.Session.TakeMessage()}</div>
             {page.Body}

@@ -43,7 +43,7 @@ internal static class OverviewPage
     {
         var clusters = seen.Clusters;
         var stores = seen.Stores;
-        var hsms = seen.Clusters?.SelectMany(cluster => cluster.Hsms).ToArray();
+        var hsms = clusters?.SelectMany(cluster => cluster.Hsms).ToArray();
         Html?[] tiles =
         [
             Tile("Clusters", "clusters", clusters?.Length, $"{clusters?.Count(cluster => cluster.State == "ACTIVE")} active"),

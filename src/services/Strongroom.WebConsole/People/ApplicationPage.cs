@@ -88,7 +88,7 @@ internal static class ApplicationPage
         static Html?[] Row(JsonNode key)
         {
             var arn = key.Text("Arn");
-            var region = key.Text("Arn").Split(':')[3];
+            var region = arn.Split(':')[3];
             var link = Link(To("key", ("id", arn), ("region", region)), (key.Text("Alias").OrNull() ?? arn).ShortName());
             return [Below(link, region), Badge(key.Text("State")), key.Text("Through"), KeyAccessTable.Permissions(key)];
         }

@@ -66,12 +66,14 @@ internal static class DeletionPreview
 
     private static IEnumerable<string> GapsOf(JsonObject found, string region)
     {
-        if (found.Number("Hidden") is > 0 and var hidden)
+        var hidden = found.Number("Hidden");
+        if (hidden > 0)
         {
             yield return $"To check {Count(hidden, "more key")} in {region}, you need kms:GetKeyPolicy and kms:ListGrants.";
         }
 
-        if (found.Number("Unchecked") is > 0 and var rest)
+        var rest = found.Number("Unchecked");
+        if (rest > 0)
         {
             yield return $"{region} has too many keys to check them all. The KMS left out {Count(rest, "key")}.";
         }
@@ -89,7 +91,7 @@ internal static class DeletionPreview
     private static Html?[] Row(Visit visit, JsonNode key)
     {
         var arn = key.Text("KeyArn");
-        var region = key.Text("KeyArn").Split(':')[3];
+        var region = arn.Split(':')[3];
         return
         [
             Below((key.Text("Alias").OrNull() ?? arn).ShortName(), region),

@@ -57,16 +57,25 @@ internal static partial class ForbiddenActions
         if (!known.TryGetValue(question, out var reason))
         {
             var refusal = await visit.Calls.ForecastAsync(permission, new() { [member] = name }, region, visit.Cancel);
-            known[question] = reason =
-                refusal is not { IsDenial: true } ? null
-                : refusal.Message.Contains("resource-based", StringComparison.Ordinal) ? $"The key's policy does not give you {permission}."
-                : refusal.Message.Contains("explicit deny", StringComparison.Ordinal) ? $"One of your policies denies {permission}."
-                : $"You need the permission {permission}.";
+            reason = refusal is { IsDenial: true } ? Explain(refusal, permission) : null;
+            known[question] = reason;
         }
 
         return reason;
 
         string? Value(string parameter) => query.GetValueOrDefault(parameter).FirstOrDefault();
+    }
+
+    private static string Explain(RefusedException denial, string permission)
+    {
+        if (denial.Message.Contains("resource-based", StringComparison.Ordinal))
+        {
+            return $"The key's policy does not give you {permission}.";
+        }
+
+        return denial.Message.Contains("explicit deny", StringComparison.Ordinal)
+            ? $"One of your policies denies {permission}."
+            : $"You need the permission {permission}.";
     }
 
     [GeneratedRegex("<form method=\"post\" action=\"(?<form>[^\"]*)\"|<(?:button|a) data-needs=\"(?<needs>[^\"]*)\"[^>]*>(?<text>[^<]*)</(?:button|a)>")]

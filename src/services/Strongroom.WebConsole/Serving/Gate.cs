@@ -25,7 +25,8 @@ internal sealed class Gate(Site site)
         headers.XContentTypeOptions = "nosniff";
         headers.CacheControl = "no-store";
         headers["Referrer-Policy"] = "same-origin";
-        headers["Cross-Origin-Opener-Policy"] = headers["Cross-Origin-Resource-Policy"] = "same-origin";
+        headers["Cross-Origin-Resource-Policy"] = "same-origin";
+        headers["Cross-Origin-Opener-Policy"] = "same-origin";
 
         if (_public is { Scheme: "https", IsLoopback: false })
         {
@@ -130,10 +131,16 @@ internal sealed class Gate(Site site)
 
     // Some proxies remove the sub-path of the public address, and others pass it on.
     // A proxy may remove the public path or not. That path can have the name of a page, such as /keys/.
-    private string PathOf(HttpRequest request) =>
-        request.Path.Value?.TrimStart('/') is { } whole && Routes.All.Any(route => route.Path == whole)
-            ? whole
-            : (request.Path.StartsWithSegments(_public.AbsolutePath.TrimEnd('/'), out var rest) ? rest : request.Path).Value?.TrimStart('/') ?? "";
+    private string PathOf(HttpRequest request)
+    {
+        if (request.Path.Value?.TrimStart('/') is { } whole && Routes.All.Any(route => route.Path == whole))
+        {
+            return whole;
+        }
+
+        var path = request.Path.StartsWithSegments(_public.AbsolutePath.TrimEnd('/'), out var rest) ? rest : request.Path;
+        return path.Value?.TrimStart('/') ?? "";
+    }
 
     private async Task<Reply> ReplyAsync(Visit visit, ConsoleRoute? route)
     {
@@ -177,7 +184,7 @@ internal sealed class Gate(Site site)
     private Task WriteAsync(Visit visit, Reply reply)
     {
         var http = visit.Http;
-        var headers = visit.Http.Response.Headers;
+        var headers = http.Response.Headers;
         switch (reply)
         {
             case Page page:

@@ -67,15 +67,8 @@ internal sealed class Visit(Site site, HttpContext http, string path, RouteAcces
                 return "";
             }
 
-            if (
-                site.Settings.Proxies.Contains(peer)
-                && IPAddress.TryParse(http.Request.Headers["X-Forwarded-For"].ToString().Split(',')[^1].Trim(), out var browser)
-            )
-            {
-                return browser.ToString();
-            }
-
-            return peer;
+            var forwarded = site.Settings.Proxies.Contains(peer) ? http.Request.Headers["X-Forwarded-For"].ToString() : "";
+            return IPAddress.TryParse(forwarded.Split(',')[^1].Trim(), out var browser) ? browser.ToString() : peer;
         }
     }
 
