@@ -76,10 +76,10 @@ public sealed partial class Module
         var clock = new Clock(options.Clock, options.BootClock);
         var state = new ClusterView(clock) { Membership = { TakeKey = options.TakeEpochKey } };
         SealedStore store = await openStore(new RecordFollower(state, live, clock, options.FetchEpochKeys), cancel);
-        if (begin?.Invoke([.. state.Membership.Members.Values]) is var (key, members))
+        if (begin?.Invoke([.. state.Membership.Members.Values]) is { } epoch)
         {
             string[] deleted = [.. store.Damaged, .. AcceptedKmsRecords.Reports(state.Kms)];
-            await EpochStart.CommitAsync(store.Committer, state.Membership, key, members, deleted, cancel);
+            await EpochStart.CommitAsync(store.Committer, state.Membership, epoch.Key, epoch.Members, deleted, cancel);
             await AcceptedRequests.EndAsync(store.Committer, state, cancel);
             await JobRules.CancelAllAsync(store.Committer, state, cancel);
             await AcceptedKmsRecords.RestartPeriodsAsync(store.Committer, state, options.Clock.GetUtcNow(), cancel);

@@ -22,70 +22,30 @@ namespace Strongroom.Hsm;
 /// </summary>
 internal sealed class RecordFollower(ClusterView view, LiveKeys live, Clock clock, Func<IStore, CancellationToken, Task>? fetchKeys = null) : IRecordConsumer
 {
-    public object? Prepare(string path, ReadOnlyMemory<byte> content)
-    {
-        if (path.StartsWith(ObjectRecord.Prefix, StringComparison.Ordinal))
+    public object? Prepare(string path, ReadOnlyMemory<byte> content) =>
+        KindOf(path) switch
         {
-            return ObjectRecord.Read(path, 0, content);
-        }
-
-        if (path.StartsWith(UserRecord.Prefix, StringComparison.Ordinal))
-        {
-            return UserRecord.Read(path, content);
-        }
-
-        if (path.StartsWith(DoneRequest.Prefix, StringComparison.Ordinal))
-        {
-            return DoneRequest.Read(path, content);
-        }
-
-        if (path.StartsWith(AuditHeadRecord.Prefix, StringComparison.Ordinal))
-        {
-            return AuditHeadRecord.Read(path, content);
-        }
-
-        if (path.StartsWith(TrustAnchorRecord.Prefix, StringComparison.Ordinal))
-        {
-            return TrustAnchorRecord.Read(path, content);
-        }
-
-        if (path.StartsWith(SharedRecord.Prefix, StringComparison.Ordinal))
-        {
-            return SharedRecord.Read(path, content);
-        }
-
-        if (path.StartsWith(ModuleRecord.Prefix, StringComparison.Ordinal))
-        {
-            return new ModuleRecord(path, content.ToArray());
-        }
-
-        if (path == EnforcementRecord.Path)
-        {
-            return EnforcementRecord.Read(content);
-        }
-
-        if (path == QuorumRecord.Path)
-        {
-            return QuorumRecord.Read(content);
-        }
-
-        if (path == CreationRecord.Path)
-        {
-            return CreationRecord.Read(content);
-        }
-
-        if (path == ClusterSettings.Path)
-        {
-            return ClusterSettings.Read(content);
-        }
-
-        if (path.StartsWith(KmsRecords.Prefix, StringComparison.Ordinal))
-        {
-            return KmsRecords.Read(path, content);
-        }
-
-        return MembershipView.Prepare(path, content) ?? throw new FormatException($"{path} is a record that this version does not know.");
-    }
+            ObjectRecord.Prefix => ObjectRecord.Read(path, 0, content),
+            UserRecord.Prefix => UserRecord.Read(path, content),
+            DoneRequest.Prefix => DoneRequest.Read(path, content),
+            AuditHeadRecord.Prefix => AuditHeadRecord.Read(path, content),
+            TrustAnchorRecord.Prefix => TrustAnchorRecord.Read(path, content),
+            SharedRecord.Prefix => SharedRecord.Read(path, content),
+            ModuleRecord.Prefix => new ModuleRecord(path, content.ToArray()),
+            KmsRecords.Prefix => KmsRecords.Read(path, content),
+            MemberRecord.Prefix => MemberRecord.Read(path, content),
+            EpochRecord.Prefix => EpochRecord.Read(path, content),
+            WithdrawnRecord.Prefix => WithdrawnRecord.Read(path, content),
+            EnforcementRecord.Path => EnforcementRecord.Read(content),
+            QuorumRecord.Path => QuorumRecord.Read(content),
+            CreationRecord.Path => CreationRecord.Read(content),
+            ClusterSettings.Path => ClusterSettings.Read(content),
+            CertificateRecord.Path => CertificateRecord.Read(content),
+            RotationRecord.Path => RotationRecord.Read(content),
+            FormRecord.Path => FormRecord.Read(content),
+            NextKeyRecord.Path => NextKeyRecord.Read(content),
+            _ => throw new FormatException($"{path} is a record that this version does not know."),
+        };
 
     // Records that control permissions or record deletions are not included. For example, a cluster without its quorum settings would require no approvals.
     public bool CanLose(string path) =>
@@ -132,6 +92,13 @@ internal sealed class RecordFollower(ClusterView view, LiveKeys live, Clock cloc
                 Put(change);
             }
         }
+    }
+
+    // Returns the path up to and including its first slash, or the whole path if it has none.
+    private static ReadOnlySpan<char> KindOf(string path)
+    {
+        int slash = path.IndexOf('/', StringComparison.Ordinal);
+        return path.AsSpan(0, slash < 0 ? path.Length : slash + 1);
     }
 
     // A restore needs every change except these. Each backup is logged, so counting the logs' heads would cause endless backups.

@@ -18,8 +18,14 @@ public static class EncryptedPem
     internal static List<string> Blocks(ReadOnlySpan<char> text)
     {
         List<string> blocks = [];
-        while (text.IndexOf(Encrypted) is >= 0 and var start && text[start..].IndexOf("-----") is >= 0 and var length)
+        for (var start = text.IndexOf(Encrypted); start >= 0; start = text.IndexOf(Encrypted))
         {
+            var length = text[start..].IndexOf("-----");
+            if (length < 0)
+            {
+                break;
+            }
+
             blocks.Add(text.Slice(start, length)[Encrypted.Length..].ToString());
             text = text[(start + length)..];
         }

@@ -38,8 +38,10 @@ internal sealed record FileCipher(string Algorithm, int KeySize)
         try
         {
             return FilePassphrase.Wiping(new byte[data.Length], plain =>
-                cipher.DoFinal(data, plain, 0) is var size && IsSequence(plain.AsSpan(0, size)) ? plain[..size] : null
-            );
+            {
+                var size = cipher.DoFinal(data, plain, 0);
+                return IsSequence(plain.AsSpan(0, size)) ? plain[..size] : null;
+            });
         }
         catch (Exception wrong) when (wrong is InvalidCipherTextException or AsnContentException)
         {

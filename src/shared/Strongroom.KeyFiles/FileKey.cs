@@ -139,11 +139,10 @@ public sealed record FileKey(string Label, ulong Type, byte[] PrivateKey, byte[]
     /// <summary>Returns a copy for the import. The caller must dispose it.</summary>
     public ClearKey ToClearKey(params IEnumerable<string> notes)
     {
-        var own =
-            IsForPss ? PssNote
-            : IsUnchecked
-                ? $"the file has no public key that would show a damage, so check that your public key in DER has the SHA-256 {Convert.ToHexStringLower(SHA256.HashData(PublicKey))}"
+        var checkNote = IsUnchecked
+            ? $"the file has no public key that would show a damage, so check that your public key in DER has the SHA-256 {Convert.ToHexStringLower(SHA256.HashData(PublicKey))}"
             : null;
+        var own = IsForPss ? PssNote : checkNote;
         return new(Cko.PrivateKey, Type, [.. PrivateKey]) { PublicKey = PublicKey, Notes = own is null ? [.. notes] : [own, .. notes] };
     }
 

@@ -46,14 +46,9 @@ internal sealed class FilePassphrase(Func<byte[][]> ask) : IDisposable
     public T? TryPkcs12<T>(Func<byte[], T?> open)
         where T : class
     {
-        return TryUtf8(form =>
-            As(Encoding.UTF8, form)
-            ?? (
-                form is [] ? open([])
-                : Ascii.IsValid(form) ? null
-                : As(Encoding.Latin1, form)
-            )
-        );
+        return TryUtf8(form => As(Encoding.UTF8, form) ?? (form is [] ? open([]) : AsLatin1(form)));
+
+        T? AsLatin1(byte[] form) => Ascii.IsValid(form) ? null : As(Encoding.Latin1, form);
 
         T? As(Encoding encoding, byte[] form) => Wiping(encoding.GetChars(form), text =>
             {
@@ -76,7 +71,8 @@ internal sealed class FilePassphrase(Func<byte[][]> ask) : IDisposable
             throw KeyFileException.Unsupported($"more than {MaxIterations} iterations");
         }
 
-        if ((_iterations += (long)iterations) > MaxIterationsOfFile)
+        _iterations += (long)iterations;
+        if (_iterations > MaxIterationsOfFile)
         {
             throw KeyFileException.Unsupported($"more than {MaxIterationsOfFile} iterations in total");
         }

@@ -181,15 +181,8 @@ public static class Jwk
             return key with { IsUnchecked = true };
         }
 
-        if (key.PublicKey.AsSpan(^32).SequenceEqual(point))
-        {
-            return key;
-        }
-
-        return key with
-        {
-            Obstacle = $"it is damaged: {PrivateKeyDer.OtherPublicKey}",
-        };
+        var matches = key.PublicKey.AsSpan(^32).SequenceEqual(point);
+        return matches ? key : key with { Obstacle = $"it is damaged: {PrivateKeyDer.OtherPublicKey}" };
     }
 
     private static ClearKey Finish(string path, FileKey key)

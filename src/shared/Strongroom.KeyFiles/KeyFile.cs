@@ -54,17 +54,22 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
             .ToHashSet();
         for (var index = _before.Keys; index < found.Keys.Count; index++)
         {
-            if (found.Keys[index] is { IsUnchecked: true } key && PublicKeyDer.CoordinateOf(key.PublicKey) is { } own)
+            if (found.Keys[index] is not { IsUnchecked: true } key || PublicKeyDer.CoordinateOf(key.PublicKey) is not { } own)
             {
-                found.Keys[index] =
-                    stated.Contains(own) ? key with { IsUnchecked = false }
-                    : withoutSecret.Contains(own.Length)
-                        ? key with
-                        {
-                            Obstacle =
-                                "the private key does not match the file's certificate or public key, so it may be damaged. If they don't belong together, save it in its own file",
-                        }
-                    : key;
+                continue;
+            }
+
+            if (stated.Contains(own))
+            {
+                found.Keys[index] = key with { IsUnchecked = false };
+            }
+            else if (withoutSecret.Contains(own.Length))
+            {
+                found.Keys[index] = key with
+                {
+                    Obstacle =
+                        "the private key does not match the file's certificate or public key, so it may be damaged. If they don't belong together, save it in its own file",
+                };
             }
         }
     }
@@ -76,7 +81,8 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
         for (var index = _before.Keys; index < found.Keys.Count; index++)
         {
             var key = found.Keys[index];
-            var number = counts[key.Label] = counts.GetValueOrDefault(key.Label) + 1;
+            var number = counts.GetValueOrDefault(key.Label) + 1;
+            counts[key.Label] = number;
             found.Keys[index] = number == 1 ? key : key with { Label = $"{key.Label}-{number}" };
         }
     }
@@ -157,7 +163,8 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
 
     private void ReadBlock(string what, ReadOnlyMemory<byte> block)
     {
-        switch (block.Span is [0x30, ..] ? DerFormats.Of(block) : DerFormat.Other)
+        var format = block.Span is [0x30, ..] ? DerFormats.Of(block) : DerFormat.Other;
+        switch (format)
         {
             case DerFormat.Other when SshKeyFile.IsOpenSsh(block.Span):
                 _conversion = [];
@@ -166,7 +173,7 @@ internal sealed class KeyFile(string path, FilePassphrase passphrase, KeyFileRea
             case DerFormat.Other:
                 _others.Add((path, what, null));
                 break;
-            case (DerFormat.PublicKey or DerFormat.Pkcs1PublicKey) and var format:
+            case DerFormat.PublicKey or DerFormat.Pkcs1PublicKey:
                 found.PublicKeys.Add(format == DerFormat.PublicKey ? block.ToArray() : PublicKeyDer.FromPkcs1(block.Span));
                 _others.Add((path, "public key", Convert.ToHexString(found.PublicKeys[^1])));
                 break;

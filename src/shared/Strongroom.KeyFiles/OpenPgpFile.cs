@@ -34,9 +34,11 @@ internal static class OpenPgpFile
             }
 
             // A file can have several blocks, and BouncyCastle stops after one.
-            for (var start = 0; bytes.AsSpan(start).IndexOf(Armor) is >= 0 and var found; start += found + Armor.Length)
+            var start = 0;
+            for (var found = bytes.AsSpan().IndexOf(Armor); found >= 0; found = bytes.AsSpan(start).IndexOf(Armor))
             {
                 Read(new ArmoredInputStream(new MemoryStream(bytes, start + found, bytes.Length - start - found)), keys);
+                start += found + Armor.Length;
             }
 
             return keys;
@@ -75,18 +77,12 @@ internal static class OpenPgpFile
             return "the HSM does not have its algorithm";
         }
 
-        if (
-            IsEncrypted(key)
-            && (
-                key.S2kUsage != SecretKeyPacket.UsageSha1
-                || key.EncAlgorithm is not (SymmetricKeyAlgorithmTag.Aes128 or SymmetricKeyAlgorithmTag.Aes192 or SymmetricKeyAlgorithmTag.Aes256)
-            )
-        )
-        {
-            return "it is not encrypted with AES-CFB; import it into GnuPG 2.2 or 2.4, and export it again";
-        }
-
-        return null;
+        var isAesCfb =
+            key.S2kUsage == SecretKeyPacket.UsageSha1
+            && key.EncAlgorithm is SymmetricKeyAlgorithmTag.Aes128 or SymmetricKeyAlgorithmTag.Aes192 or SymmetricKeyAlgorithmTag.Aes256;
+        return IsEncrypted(key) && !isAesCfb
+            ? "it is not encrypted with AES-CFB; import it into GnuPG 2.2 or 2.4, and export it again"
+            : null;
     }
 
     public static bool IsEncrypted(SecretKeyPacket key) => key.S2kUsage != SecretKeyPacket.UsageNone;
@@ -110,12 +106,8 @@ internal static class OpenPgpFile
                 return Rsa(label, rsa, new RsaSecretBcpgKey(numbers));
             }
 
-            return Ec(
-                label,
-                ((ECPublicBcpgKey)key.PublicKeyPacket.Key).CurveOid.Id,
-                new MPInteger(numbers).Value,
-                ((ECPublicBcpgKey)key.PublicKeyPacket.Key).EncodedPoint
-            );
+            var ec = (ECPublicBcpgKey)key.PublicKeyPacket.Key;
+            return Ec(label, ec.CurveOid.Id, new MPInteger(numbers).Value, ec.EncodedPoint);
         }
         catch (Exception damaged) when (damaged is IOException or ArgumentException or ArithmeticException or PlatformNotSupportedException or PgpException)
         {

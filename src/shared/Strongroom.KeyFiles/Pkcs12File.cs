@@ -50,7 +50,7 @@ internal sealed class Pkcs12File(FilePassphrase passphrase)
     {
         var type = bag.ReadObjectIdentifier();
         var value = bag.ReadSequence(Content).ReadEncodedValue();
-        var alias = (string?)null;
+        string? alias = null;
         for (var attributes = bag.HasData ? bag.ReadSetOf() : null; attributes is { HasData: true }; )
         {
             var attribute = attributes.ReadSequence();
@@ -65,15 +65,18 @@ internal sealed class Pkcs12File(FilePassphrase passphrase)
         return type switch
         {
             Bags + "1" or Bags + "2" => new(StoredEntry.PrivateKey, alias, value),
-            Bags + "3" when Open(value) is var certificate && certificate.ReadObjectIdentifier() == "1.2.840.113549.1.9.22.1" => new(
-                StoredEntry.Certificate,
-                alias,
-                certificate.ReadSequence(Content).ReadOctetString()
-            ),
+            Bags + "3" when ReadX509(value) is { } certificate => new(StoredEntry.Certificate, alias, certificate),
             Bags + "4" => new("CRL", alias, default),
             Bags + "5" => new(StoredEntry.SecretKey, alias, default),
             _ => new($"bag of the type {KeyFileException.NameOf(type)}", alias, default),
         };
+    }
+
+    // Returns null for another type of certificate.
+    private static byte[]? ReadX509(ReadOnlyMemory<byte> certificateBag)
+    {
+        var fields = Open(certificateBag);
+        return fields.ReadObjectIdentifier() == "1.2.840.113549.1.9.22.1" ? fields.ReadSequence(Content).ReadOctetString() : null;
     }
 
     private byte[] ReadContent(AsnReader info)
@@ -101,7 +104,8 @@ internal sealed class Pkcs12File(FilePassphrase passphrase)
         var algorithm = digest.ReadSequence();
         var expected = digest.ReadOctetString();
         string hash;
-        if (algorithm.Clone() is var named && named.ReadObjectIdentifier() == Pbmac1)
+        var named = algorithm.Clone();
+        if (named.ReadObjectIdentifier() == Pbmac1)
         {
             // RFC 9579. OpenSSL takes the passphrase in UTF-8, and other tools in UTF-16.
             var parameters = named.ReadSequence();

@@ -31,7 +31,8 @@ internal static class PrivateKeyDer
             Pkcs8.Rsa => Rsa(label, key),
             Pkcs8.RsaPss => Rsa(label, key) with { IsForPss = true },
             Pkcs8.Ec => Ec(label, key, algorithm.HasData ? algorithm.ReadEncodedValue() : default),
-            (Pkcs8.Ed25519 or Pkcs8.X25519) and var oid => Curve25519(label, oid == Pkcs8.Ed25519, key, fields[^1].Span),
+            Pkcs8.Ed25519 => Curve25519(label, isEdwards: true, key, fields[^1].Span),
+            Pkcs8.X25519 => Curve25519(label, isEdwards: false, key, fields[^1].Span),
             var other => throw OtherAlgorithm(KeyFileException.NameOf(other)),
         };
     }

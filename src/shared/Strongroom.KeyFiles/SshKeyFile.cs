@@ -28,7 +28,7 @@ internal static class SshKeyFile
     {
         var rest = block[Magic.Length..];
         var cipher = Take(ref rest);
-        _ = Take(ref rest);
+        Take(ref rest); // the name of the key derivation
         var options = Take(ref rest);
         passphrase.Allow(options.IsEmpty ? 1 : (long)CostOfRound * BinaryPrimitives.ReadUInt32BigEndian(options.Span[^4..]));
         rest = rest[4..]; // the number of keys
@@ -82,9 +82,13 @@ internal static class SshKeyFile
             throw PrivateKeyDer.OtherAlgorithm(algorithm);
         }
 
-        using var file =
-            text.Length > MaxFileSize ? throw new CryptographicException("it is too long for an SSH key")
-            : passphrase is null ? Open(text, null)
+        if (text.Length > MaxFileSize)
+        {
+            throw new CryptographicException("it is too long for an SSH key");
+        }
+
+        using var file = passphrase is null
+            ? Open(text, null)
             : passphrase.TryText(form => form is [] ? null : Open(text, new(form)));
         return file?.Key switch
         {

@@ -59,7 +59,8 @@ internal sealed class CommitStream(EtcdStore store, string prefix, ReceivedCommi
     private async Task<bool> FollowAsync(CancellationToken stop)
     {
         MemberConnection? member = null;
-        var late = _late = new();
+        var late = new CancellationTokenSource();
+        _late = late;
         using var end = CancellationTokenSource.CreateLinkedTokenSource(stop, late.Token);
         try
         {

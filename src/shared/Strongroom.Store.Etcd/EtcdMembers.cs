@@ -109,7 +109,8 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
         var began = clock.GetTimestamp();
         using var wait = new AnswerDeadline(MaxWait, clock, cancel);
         var failures = new Dictionary<string, MemberFailure>(StringComparer.Ordinal);
-        for (var (attempt, staleAnswers) = (1, 0); ; attempt++)
+        var staleAnswers = 0;
+        for (var attempt = 1; ; attempt++)
         {
             var member = _ring.First;
             var count = _ring.Count;
@@ -137,7 +138,8 @@ internal sealed class EtcdMembers(EtcdLocation location, TimeProvider clock, str
                 {
                     throw refusal;
                 }
-                var failure = failures[member.Address] = EtcdErrors.Explain(failed, location);
+                var failure = EtcdErrors.Explain(failed, location);
+                failures[member.Address] = failure;
                 Leave(member);
                 if (!mayRepeat && !failure.DidNothing)
                 {

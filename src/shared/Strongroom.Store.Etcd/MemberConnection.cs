@@ -73,7 +73,8 @@ internal sealed class MemberConnection(string address, EtcdLocation location) : 
         var handler = new Outgoing { ConnectWithin = TimeSpan.FromSeconds(1), ReadTls = Tls }.CreateHandler();
 
         // A watch may receive nothing for hours. These pings detect that its connection is dead.
-        handler.KeepAlivePingDelay = handler.KeepAlivePingTimeout = TimeSpan.FromSeconds(20);
+        handler.KeepAlivePingDelay = TimeSpan.FromSeconds(20);
+        handler.KeepAlivePingTimeout = TimeSpan.FromSeconds(20);
         handler.KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests;
         return handler;
     }

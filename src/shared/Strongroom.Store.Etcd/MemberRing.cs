@@ -16,7 +16,7 @@ internal sealed class MemberRing(EtcdLocation location, FollowedAddresses addres
     public int Count => _turn.Members.Length;
 
     /// <summary>The member to ask first.</summary>
-    public MemberConnection First => _turn is var (members, first) ? members[first] : throw new InvalidOperationException();
+    public MemberConnection First => _turn.FirstMember;
 
     public IReadOnlyList<MemberConnection> All => _turn.Members;
 
@@ -65,5 +65,8 @@ internal sealed class MemberRing(EtcdLocation location, FollowedAddresses addres
         }
     }
 
-    private sealed record Turn(MemberConnection[] Members, int First);
+    private sealed record Turn(MemberConnection[] Members, int First)
+    {
+        public MemberConnection FirstMember => Members[First];
+    }
 }

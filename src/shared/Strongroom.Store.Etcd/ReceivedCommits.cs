@@ -79,14 +79,7 @@ internal sealed class ReceivedCommits(Revision after)
 
     /// <summary>Waits until there is something to report.</summary>
     /// <returns>The revision of the first commit to report. None if the next commits were compacted.</returns>
-    public Task<Revision> ForNewsAsync(CancellationToken cancel) =>
-        UntilAsync<Revision>(
-            () =>
-                _commits.TryPeek(out var first) ? first.Revision
-                : _compacted ? Revision.None
-                : null,
-            cancel
-        );
+    public Task<Revision> ForNewsAsync(CancellationToken cancel) => UntilAsync<Revision>(FindNews, cancel);
 
     /// <summary>Waits until all commits up to a revision have arrived, or so many that a part must be reported first.</summary>
     public Task ForAllAsync(Revision upTo, CancellationToken cancel) =>
@@ -163,4 +156,14 @@ internal sealed class ReceivedCommits(Revision after)
     private static Revision Later(Revision one, Revision other) => one > other ? one : other;
 
     private static TaskCompletionSource NewChange() => new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    private Revision? FindNews()
+    {
+        if (_commits.TryPeek(out var first))
+        {
+            return first.Revision;
+        }
+
+        return _compacted ? Revision.None : null;
+    }
 }

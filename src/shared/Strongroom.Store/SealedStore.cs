@@ -38,7 +38,14 @@ public sealed class SealedStore : IAsyncDisposable
     public HeadPosition Shown => _state.Shown;
 
     /// <summary>Position and hash of the newest applied head.</summary>
-    public (HeadPosition Position, HeadHash Hash) Newest => _state.Current is var head ? (head.Position, head.Hash) : default;
+    public (HeadPosition Position, HeadHash Hash) Newest
+    {
+        get
+        {
+            var head = _state.Current;
+            return (head.Position, head.Hash);
+        }
+    }
 
     public HeadId NewestId => _state.Current.Id;
 

@@ -133,8 +133,13 @@ public static class StoreCopy
             }
         }
 
-        return (head ?? throw new StoreDamagedException("the copy", "it has no head")).Head is var whole && (whole.Sum, whole.Records) == (sum, records)
+        if (head is null)
+        {
+            throw new StoreDamagedException("the copy", "it has no head");
+        }
+
+        return (head.Head.Sum, head.Head.Records) == (sum, records)
             ? new(head.Position, records)
-            : throw new StoreDamagedException("the copy", $"it has {records} records, but the head at {head.Position} counts {whole.Records}");
+            : throw new StoreDamagedException("the copy", $"it has {records} records, but the head at {head.Position} counts {head.Head.Records}");
     }
 }

@@ -76,7 +76,8 @@ public sealed unsafe class TlsSession : IDisposable
     {
         lock (_using)
         {
-            return SSL_get0_peer_certificate(Begin()) is not 0 and var own ? TlsContext.Encode(own, SSL_get_peer_cert_chain(_ssl)) : [];
+            var own = SSL_get0_peer_certificate(Begin());
+            return own != 0 ? TlsContext.Encode(own, SSL_get_peer_cert_chain(_ssl)) : [];
         }
     }
 

@@ -17,7 +17,8 @@ internal sealed class ApprovedRetention(ClusterView state)
         SharedRecordSet records = state.Shared;
         if (!ReferenceEquals(last.Records, records))
         {
-            _last = last = new(records, Read(records));
+            last = new(records, Read(records));
+            _last = last;
         }
 
         return last.Retention;

@@ -1,5 +1,5 @@
-using System.Formats.Cbor;
 using Strongroom.Audit;
+using Strongroom.Store;
 
 namespace Strongroom.Hsm.Audit;
 
@@ -16,33 +16,22 @@ internal static class AuditHeadRecord
 
     public static string PathOf(string hsm) => Prefix + hsm;
 
-    public static byte[] Write(AuditHead head)
-    {
-        var writer = new CborWriter(CborConformanceMode.Canonical);
-        writer.WriteStartArray(Fields);
-        writer.WriteInt32(Format);
-        writer.WriteTextString(head.Cluster);
-        writer.WriteTextString(head.Hsm);
-        writer.WriteUInt32(head.Reboot);
-        writer.WriteUInt64(head.Sequence);
-        writer.WriteInt64(AuditTime.ToMicroseconds(head.Time));
-        writer.WriteByteString(head.Chain.ToArray());
-        writer.WriteByteString(head.Signature.Span);
-        writer.WriteEndArray();
-        return writer.Encode();
-    }
+    public static byte[] Write(AuditHead head) =>
+        RecordCbor.Write(Fields, Format, writer =>
+        {
+            writer.WriteTextString(head.Cluster);
+            writer.WriteTextString(head.Hsm);
+            writer.WriteUInt32(head.Reboot);
+            writer.WriteUInt64(head.Sequence);
+            writer.WriteInt64(AuditTime.ToMicroseconds(head.Time));
+            writer.WriteByteString(head.Chain.ToArray());
+            writer.WriteByteString(head.Signature.Span);
+        });
 
     /// <exception cref="FormatException">The record is not an audit head.</exception>
-    public static AuditHead Read(string path, ReadOnlyMemory<byte> content)
-    {
-        try
+    public static AuditHead Read(string path, ReadOnlyMemory<byte> content) =>
+        RecordCbor.Read(path, content, Fields, Format, reader =>
         {
-            var reader = new CborReader(content, CborConformanceMode.Canonical);
-            if (reader.ReadStartArray() != Fields || reader.ReadInt32() != Format)
-            {
-                throw new FormatException($"{path} has a format that this version does not know.");
-            }
-
             var head = new AuditHead(
                 reader.ReadTextString(),
                 reader.ReadTextString(),
@@ -53,10 +42,5 @@ internal static class AuditHeadRecord
                 default
             );
             return head with { Chain = AuditDigest.From(reader.ReadByteString()), Signature = reader.ReadByteString() };
-        }
-        catch (Exception broken) when (broken is CborContentException or InvalidOperationException or OverflowException or ArgumentException)
-        {
-            throw new FormatException($"{path} can't be read: {broken.Message}", broken);
-        }
-    }
+        });
 }

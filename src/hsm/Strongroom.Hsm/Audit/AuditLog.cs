@@ -250,15 +250,7 @@ public sealed class AuditLog : IAsyncDisposable
             _options.Clock.GetUtcNow()
         );
         _writer.Append(record, (to, at, _, r) => RecordWriter.Recovery(to.AsSpan(at), r));
-        var text =
-            lost
-                ? string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"events {found.Sequence + 1} to {known!.Sequence} are lost: they are recorded in the cluster's store, but not on the disk"
-                )
-            : known is not null && !found.HoldsKnown
-                ? string.Create(CultureInfo.InvariantCulture, $"recovered up to {found.Sequence}; but this log does not match the head in the cluster's store")
-            : string.Create(CultureInfo.InvariantCulture, $"recovered up to {found.Sequence}, the following {found.TornBytes} bytes are unreadable");
+        var text = DescribeRecovery(found, known);
         _writer.Append(
             new AuditEvent
             {
@@ -268,6 +260,21 @@ public sealed class AuditLog : IAsyncDisposable
             }
         );
         _options.Notice($"audit: the HSM was not stopped cleanly: {text}");
+    }
+
+    private static string DescribeRecovery(LogRecovery found, AuditHead? known)
+    {
+        if (known is not null && known.Sequence > found.Sequence)
+        {
+            return string.Create(
+                CultureInfo.InvariantCulture,
+                $"events {found.Sequence + 1} to {known.Sequence} are lost: they are recorded in the cluster's store, but not on the disk"
+            );
+        }
+
+        return known is not null && !found.HoldsKnown
+            ? string.Create(CultureInfo.InvariantCulture, $"recovered up to {found.Sequence}; but this log does not match the head in the cluster's store")
+            : string.Create(CultureInfo.InvariantCulture, $"recovered up to {found.Sequence}, the following {found.TornBytes} bytes are unreadable");
     }
 
     private async Task KeepAsync()

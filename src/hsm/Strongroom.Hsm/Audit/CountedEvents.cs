@@ -70,7 +70,8 @@ internal sealed class CountedEvents(AuditOptions options, SegmentRoom room)
         var kind = (user, RecordQueue.IsUse(operation) || operation is AuditOperation.SealData or AuditOperation.OpenData or AuditOperation.UseKeyToken);
         if (!_refusals.TryGetValue(kind, out Allowance? allowance))
         {
-            _refusals[kind] = allowance = new(options);
+            allowance = new(options);
+            _refusals[kind] = allowance;
         }
 
         if (allowance.TryTake())

@@ -177,7 +177,7 @@ internal sealed class SegmentDirectory : IDisposable
         }
 
         var target = PathOf(next.File.Number, compressed: true);
-        var temporary = PathOf(next.File.Number, compressed: true) + ".tmp";
+        var temporary = target + ".tmp";
         using (
             var from = new FileStream(
                 next.File.Path,

@@ -1,6 +1,7 @@
 using System.Formats.Cbor;
 using Strongroom.Audit;
 using Strongroom.Hsm.Time;
+using Strongroom.Store;
 using Strongroom.Store.Commits;
 
 namespace Strongroom.Hsm.Audit;
@@ -61,20 +62,16 @@ public sealed class TrailAnchors
         );
     }
 
-    private static byte[] Write(Anchor anchor)
-    {
-        var writer = new CborWriter(CborConformanceMode.Canonical);
-        writer.WriteStartArray(7);
-        writer.WriteInt32(1);
-        writer.WriteTextString(anchor.Machine);
-        writer.WriteTextString(anchor.Hsm);
-        writer.WriteUInt64(anchor.Sequence);
-        writer.WriteInt64(AuditTime.ToMicroseconds(anchor.Time));
-        writer.WriteByteString(anchor.Previous.ToArray());
-        writer.WriteByteString(anchor.Mark.ToArray());
-        writer.WriteEndArray();
-        return writer.Encode();
-    }
+    private static byte[] Write(Anchor anchor) =>
+        RecordCbor.Write(length: 7, format: 1, writer =>
+        {
+            writer.WriteTextString(anchor.Machine);
+            writer.WriteTextString(anchor.Hsm);
+            writer.WriteUInt64(anchor.Sequence);
+            writer.WriteInt64(AuditTime.ToMicroseconds(anchor.Time));
+            writer.WriteByteString(anchor.Previous.ToArray());
+            writer.WriteByteString(anchor.Mark.ToArray());
+        });
 
     private Proposal<Outcome<Anchor>> Propose(ISealedView view, string log, string machine, AuditDigest mark)
     {

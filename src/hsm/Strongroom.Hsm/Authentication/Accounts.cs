@@ -60,15 +60,14 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
             return Refusals.UserUnknown;
         }
 
-        string path = user.Path;
         Outcome<UserRecord> closed = await committer.TryAsync(
             mandate,
             view =>
-                _users.Current(user) is not { } current ? Refuse(Refusals.UserUnknown)
-                : _lockout.IsLastAdmin(view, current) ? Refuse(Refusals.LastAdmin)
-                : _objects.OwnedBy(current.Id) > 0 ? Refuse(Refusals.UserOwnsKeys)
-                : NeededForQuorum(view, current) is { } needed ? Refuse(needed)
-                : Write(current with { Generation = Draw() }),
+                ProposeChange(
+                    user,
+                    current => RefuseLastAdmin(view, current) ?? RefuseOwner(current) ?? NeededForQuorum(view, current),
+                    EndLogins
+                ),
             cancel
         );
         if (!closed.IsOk)
@@ -79,11 +78,11 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
         // The permission was needed for the first commit. That commit may have ended the caller's own login.
         Outcome<UserRecord> deleted = await CommitAsync(
             view =>
-                _users.Current(user) is not { } current ? Refuse(Refusals.UserUnknown)
-                : _objects.OwnedBy(current.Id) > 0 ? Refuse(Refusals.UserOwnsKeys)
-                : _lockout.IsLastAdmin(view, current) ? Refuse(Refusals.LastAdmin)
-                : NeededForQuorum(view, current) is { } needed ? Refuse(needed)
-                : Proposal.Write<Outcome<UserRecord>>(current, Change.Delete(path)),
+                ProposeChange(
+                    user,
+                    current => RefuseOwner(current) ?? RefuseLastAdmin(view, current) ?? NeededForQuorum(view, current),
+                    current => Proposal.Write<Outcome<UserRecord>>(current, Change.Delete(user.Path))
+                ),
             cancel
         );
         return deleted.WithoutValue();
@@ -123,13 +122,19 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
         keeps?.GoOnWith(generation);
         return await committer.TryAsync(
             mandate,
-            view =>
-                _users.Current(user) is not { } current ? Refuse(Refusals.UserUnknown)
-                : withdrawn.HasFlag(KeyServices.Approvals) && !Approvers.AreEnoughWithout(current, state, view) ? Refuse(Refusals.ApproverNeeded)
-                : overlap > TimeSpan.Zero && state.Membership.WrittenForm < ModuleRecord.Form ? Refuse(NoOverlap)
-                : Replace(current),
+            view => ProposeChange(user, current => RefuseReplacement(view, current), Replace),
             cancel
         );
+
+        Cause? RefuseReplacement(ISealedView view, UserRecord current)
+        {
+            if (withdrawn.HasFlag(KeyServices.Approvals) && !Approvers.AreEnoughWithout(current, state, view))
+            {
+                return Refusals.ApproverNeeded;
+            }
+
+            return overlap > TimeSpan.Zero && state.Membership.WrittenForm < ModuleRecord.Form ? NoOverlap : null;
+        }
 
         Proposal<Outcome<UserRecord>> Replace(UserRecord current)
         {
@@ -300,6 +305,23 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
     public UserRecord? Named(string name, Role role) =>
         UserNames.Normalize(name) is { IsOk: true, Value: var normal } && (role is Role.Admin or Role.CryptoUser) ? _users.Find(role, normal) : null;
 
+    /// <summary>Changes the user's present record, unless the user was deleted or there is a refusal.</summary>
+    public Proposal<Outcome<UserRecord>> ProposeChange(
+        UserRecord user,
+        Func<UserRecord, Cause?> refuse,
+        Func<UserRecord, Proposal<Outcome<UserRecord>>> change
+    )
+    {
+        if (_users.Current(user) is not { } current)
+        {
+            return Refuse(Refusals.UserUnknown);
+        }
+
+        return refuse(current) is { } refusal ? Refuse(refusal) : change(current);
+    }
+
+    public static Proposal<Outcome<UserRecord>> EndLogins(UserRecord user) => Write(user with { Generation = Draw() });
+
     public Cause? NeededForQuorum(ISealedView view, UserRecord user)
     {
         if (!Approvers.AreEnoughWithout(user, state, view))
@@ -309,6 +331,11 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
 
         return user.Role == Role.CryptoUser && Approvers.SomeKeyNeeds(user, state) ? Refusals.QuorumNeedsUser : null;
     }
+
+    private Cause? RefuseLastAdmin(ISealedView view, UserRecord user) =>
+        _lockout.IsLastAdmin(view, user) ? Refusals.LastAdmin : null;
+
+    private Cause? RefuseOwner(UserRecord user) => _objects.OwnedBy(user.Id) > 0 ? Refusals.UserOwnsKeys : null;
 
     private static bool IsManaged(Role role) => role is Role.Admin or Role.CryptoUser or Role.Auditor;
 

@@ -45,10 +45,7 @@ internal sealed class KeyHandover(ClusterView state, Committer committer, Accoun
 
         Outcome<UserRecord> closed = await committer.TryAsync(
             mandate,
-            view =>
-                _users.Current(user) is not { } current ? Accounts.Refuse(Refusals.UserUnknown)
-                : accounts.NeededForQuorum(view, current) is { } needed ? Accounts.Refuse(needed)
-                : Accounts.Write(current with { Generation = Accounts.Draw() }),
+            view => accounts.ProposeChange(user, current => accounts.NeededForQuorum(view, current), Accounts.EndLogins),
             cancel
         );
         if (!closed.IsOk)
@@ -132,6 +129,7 @@ internal sealed class KeyHandover(ClusterView state, Committer committer, Accoun
     private Outcome<HsmObject> HandOver(HsmObject item, UserRecord heir)
     {
         HsmObject given = item with { Owner = heir.Id, SharedWith = [.. item.SharedWith.Where(other => other != heir.Id && _users.Find(other) is not null)] };
-        return given.HighestQuorum is >= 2 and var needed && Approvers.Of(given, _users) < needed ? Refusals.QuorumNeedsUser : given;
+        int needed = given.HighestQuorum;
+        return needed >= 2 && Approvers.Of(given, _users) < needed ? Refusals.QuorumNeedsUser : given;
     }
 }

@@ -206,30 +206,28 @@ internal sealed partial class LoginService(
         }
 
         var user = logins.Create(proven.Value.Id, proven.Value.Name, Role.CryptoUser, proven.Value.Generation);
-        Outcome permitted = Permissions.Check(user, Permission.ChangeOwnPassword);
-        Outcome<ReadOnlyMemory<byte>> newPassword = PasswordOf(newPin, user);
-        if (!permitted.IsOk)
+        if (Permissions.Check(user, Permission.ChangeOwnPassword) is { IsOk: false } forbidden)
         {
-            return permitted;
+            return forbidden;
         }
 
+        Outcome<ReadOnlyMemory<byte>> newPassword = PasswordOf(newPin, user);
         if (!newPassword.IsOk)
         {
-            return newPassword.WithoutValue();
+            return newPassword.Cause;
         }
 
-        return (
-            await accounts.ChangePasswordAsync(
-                gate.Admit(user),
-                user.Name,
-                user.Role,
-                newPassword.Value,
-                KeyServices.None,
-                keeps: null,
-                cancel,
-                records: generation => logins.RecordsOfPinChange(caller, NumberOfPinChange(caller, request, oldPin, newPin), null, generation)
-            )
-        ).WithoutValue();
+        Outcome<UserRecord> changed = await accounts.ChangePasswordAsync(
+            gate.Admit(user),
+            user.Name,
+            user.Role,
+            newPassword.Value,
+            KeyServices.None,
+            keeps: null,
+            cancel,
+            records: generation => logins.RecordsOfPinChange(caller, NumberOfPinChange(caller, request, oldPin, newPin), null, generation)
+        );
+        return changed.WithoutValue();
     }
 
     // Accepts "user:password" of this user, or only the password, which can't contain a colon.

@@ -73,7 +73,8 @@ internal sealed class LoginThrottle(BootClock boot, TimeProvider clock)
         {
             if (!_turns.TryGetValue((address, user), out Turn? turn))
             {
-                _turns[(address, user)] = turn = new Turn();
+                turn = new Turn();
+                _turns[(address, user)] = turn;
             }
 
             turn.Present++;
@@ -102,7 +103,8 @@ internal sealed class LoginThrottle(BootClock boot, TimeProvider clock)
             if (!_sources.TryGetValue(address, out Source? source) || now - source.Last > LoginLimits.AddressForgottenAfter)
             {
                 Prune(now);
-                _sources[address] = source = new Source();
+                source = new Source();
+                _sources[address] = source;
             }
 
             if (source.Tags.Contains(tag))

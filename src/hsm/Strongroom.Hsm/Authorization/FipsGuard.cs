@@ -9,10 +9,16 @@ namespace Strongroom.Hsm.Authorization;
 internal sealed class FipsGuard(ClusterMode mode, bool hasProvider, Func<ClusterSettings> settings)
 {
     /// <summary>Returns why the use is not approved, or null.</summary>
-    public Cause? Refuse(Use use, in MechanismCall call, KeyMaterial key, ReadOnlySpan<byte> data) =>
-        mode == ClusterMode.Fips && settings().StrictFips is var isStrict && (isStrict || hasProvider)
-            ? FipsRules.Refuse(use, call, key, data, onlyOfProvider: !isStrict)
-            : null;
+    public Cause? Refuse(Use use, in MechanismCall call, KeyMaterial key, ReadOnlySpan<byte> data)
+    {
+        if (mode != ClusterMode.Fips)
+        {
+            return null;
+        }
+
+        bool isStrict = settings().StrictFips;
+        return isStrict || hasProvider ? FipsRules.Refuse(use, call, key, data, onlyOfProvider: !isStrict) : null;
+    }
 
     /// <summary>Like the other overload, but the mechanism's own refusals come first.</summary>
     public Cause? Refuse(Mechanism mechanism, Use use, in MechanismCall call, KeyLease key, ReadOnlySpan<byte> data) =>

@@ -6,33 +6,23 @@ namespace Strongroom.Hsm.Authorization;
 /// <summary>
 /// Permission to use one object for one purpose. Its key stays open until the lease is disposed. Only <see cref="KeyRing"/> creates leases.
 /// </summary>
-internal readonly struct KeyLease : IDisposable
+internal readonly struct KeyLease(HsmObject item, KeyMaterial? material, TakenApproval? approval) : IDisposable
 {
-    private readonly KeyMaterial? _material;
-    private readonly TakenApproval? _approval;
-
-    internal KeyLease(HsmObject item, KeyMaterial? material, TakenApproval? approval)
-    {
-        Object = item;
-        _material = material;
-        _approval = approval;
-    }
-
     /// <summary>The object, in the version for which the permission was decided.</summary>
-    public HsmObject Object { get; }
+    public HsmObject Object { get; } = item;
 
     /// <summary>Whether the object is a key.</summary>
-    public bool HasMaterial => _material is not null;
+    public bool HasMaterial => material is not null;
 
     /// <summary>The open key.</summary>
-    public KeyMaterial Material => _material ?? throw new InvalidOperationException("The object is not a key.");
+    public KeyMaterial Material => material ?? throw new InvalidOperationException("The object is not a key.");
 
     /// <summary>Reports the result of the operation. Its approval is used up, unless the operation was refused.</summary>
     /// <param name="cause">The cause of the refusal; null if the operation was carried out.</param>
-    public void End(Cause? cause) => _approval?.End(cause);
+    public void End(Cause? cause) => approval?.End(cause);
 
     /// <summary>The approval of the operation, for code that reports the result later; null if none was needed.</summary>
-    public TakenApproval? Approval => _approval;
+    public TakenApproval? Approval => approval;
 
-    public void Dispose() => _material?.Release();
+    public void Dispose() => material?.Release();
 }

@@ -43,7 +43,13 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
             return refusal.Cause;
         }
 
-        if (!TryFind(caller, handle, out HsmObject? item) || Standings.Of(login, item) is not (var standing and > Standing.Admin))
+        if (!TryFind(caller, handle, out HsmObject? item))
+        {
+            return rule.Unknown;
+        }
+
+        Standing standing = Standings.Of(login, item);
+        if (standing <= Standing.Admin)
         {
             return rule.Unknown;
         }
@@ -89,7 +95,13 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
             return refusal.Cause;
         }
 
-        if (!TryFind(caller, handle, out HsmObject? item) || Standings.Of(login, item) is not (var standing and > Standing.Admin))
+        if (!TryFind(caller, handle, out HsmObject? item))
+        {
+            return Refusals.KeyUnknown;
+        }
+
+        Standing standing = Standings.Of(login, item);
+        if (standing <= Standing.Admin)
         {
             return Refusals.KeyUnknown;
         }
@@ -204,7 +216,13 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
             return refusal.Cause;
         }
 
-        if (!TryFind(caller, handle, out HsmObject? item) || Standings.Of(login, item) is not (var standing and not Standing.None))
+        if (!TryFind(caller, handle, out HsmObject? item))
+        {
+            return Refusals.ObjectUnknown;
+        }
+
+        Standing standing = Standings.Of(login, item);
+        if (standing == Standing.None)
         {
             return Refusals.ObjectUnknown;
         }
@@ -241,13 +259,7 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
             return refusal.Cause;
         }
 
-        Outcome<(HsmObject Object, Standing Standing)> seen = See(handle, caller);
-        if (!seen.IsOk)
-        {
-            return seen.Cause;
-        }
-
-        return seen.Value.Standing < Standing.Shared ? Refusals.KeyUnknown : seen.Value.Object;
+        return See(handle, caller).Then<HsmObject>(seen => seen.Standing < Standing.Shared ? Refusals.KeyUnknown : seen.Object);
     }
 
     /// <summary>Returns a key whose owner, shares and quorum values the caller may see.</summary>
@@ -258,13 +270,7 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
             return refusal.Cause;
         }
 
-        Outcome<(HsmObject Object, Standing Standing)> seen = See(handle, caller);
-        if (!seen.IsOk)
-        {
-            return seen.Cause;
-        }
-
-        return seen.Value.Object.IsKey ? seen.Value.Object : Refusals.NotAKey;
+        return See(handle, caller).Then<HsmObject>(seen => seen.Object.IsKey ? seen.Object : Refusals.NotAKey);
     }
 
     /// <summary>States that an operation in several requests starts to use a key. Call it before <see cref="Use"/>.</summary>
@@ -282,7 +288,13 @@ internal sealed class KeyRing(TokenObjects tokenObjects, Logins logins, QuorumGa
         }
 
         HsmObject? item = TryFind(caller, key.Handle, out HsmObject? present) ? present : key.Destroyed;
-        if (item is null || Standings.Of(logins.Current(caller), item) is not (var standing and > Standing.Admin))
+        if (item is null)
+        {
+            return rule.Unknown;
+        }
+
+        Standing standing = Standings.Of(logins.Current(caller), item);
+        if (standing <= Standing.Admin)
         {
             return rule.Unknown;
         }

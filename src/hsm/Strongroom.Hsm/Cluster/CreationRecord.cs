@@ -1,4 +1,4 @@
-using System.Formats.Cbor;
+using Strongroom.Store;
 
 namespace Strongroom.Hsm.Cluster;
 
@@ -9,33 +9,16 @@ internal sealed record CreationRecord(ClusterMode Mode, DateTimeOffset Created)
 
     private const int Format = 1;
 
-    public byte[] Write()
-    {
-        var writer = new CborWriter(CborConformanceMode.Canonical);
-        writer.WriteStartArray(3);
-        writer.WriteInt32(Format);
-        writer.WriteInt32((int)Mode);
-        writer.WriteInt64(Created.ToUnixTimeMilliseconds());
-        writer.WriteEndArray();
-        return writer.Encode();
-    }
+    public byte[] Write() =>
+        RecordCbor.Write(3, Format, writer =>
+        {
+            writer.WriteInt32((int)Mode);
+            writer.WriteInt64(Created.ToUnixTimeMilliseconds());
+        });
 
     /// <exception cref="FormatException">The record has an unknown format.</exception>
-    public static CreationRecord Read(ReadOnlyMemory<byte> content)
-    {
-        try
-        {
-            var reader = new CborReader(content, CborConformanceMode.Canonical);
-            if (reader.ReadStartArray() != 3 || reader.ReadInt32() != Format)
-            {
-                throw new FormatException("The cluster's record has a format that this version does not know.");
-            }
-
-            return new CreationRecord((ClusterMode)reader.ReadInt32(), DateTimeOffset.FromUnixTimeMilliseconds(reader.ReadInt64()));
-        }
-        catch (Exception broken) when (broken is CborContentException or InvalidOperationException or OverflowException or ArgumentException)
-        {
-            throw new FormatException($"The cluster's record can't be read: {broken.Message}", broken);
-        }
-    }
+    public static CreationRecord Read(ReadOnlyMemory<byte> content) =>
+        RecordCbor.Read("The cluster's record", content, 3, Format, reader =>
+            new CreationRecord((ClusterMode)reader.ReadInt32(), DateTimeOffset.FromUnixTimeMilliseconds(reader.ReadInt64()))
+        );
 }

@@ -1,4 +1,4 @@
-using System.Formats.Cbor;
+using Strongroom.Store;
 
 namespace Strongroom.Hsm.Cluster;
 
@@ -16,29 +16,9 @@ public sealed record SharedRecord(string Name, ReadOnlyMemory<byte> Content)
 
     private const int Format = 1;
 
-    internal byte[] Write()
-    {
-        var writer = new CborWriter(CborConformanceMode.Canonical);
-        writer.WriteStartArray(2);
-        writer.WriteInt32(Format);
-        writer.WriteByteString(Content.Span);
-        writer.WriteEndArray();
-        return writer.Encode();
-    }
+    internal byte[] Write() => RecordCbor.Write(2, Format, writer => writer.WriteByteString(Content.Span));
 
     /// <exception cref="FormatException">The record has an unknown format.</exception>
-    internal static SharedRecord Read(string path, ReadOnlyMemory<byte> content)
-    {
-        try
-        {
-            var reader = new CborReader(content, CborConformanceMode.Canonical);
-            return reader.ReadStartArray() == 2 && reader.ReadInt32() == Format
-                ? new SharedRecord(path[Prefix.Length..], reader.ReadByteString())
-                : throw new FormatException($"{path} has a format that this version does not know.");
-        }
-        catch (Exception broken) when (broken is CborContentException or InvalidOperationException or OverflowException)
-        {
-            throw new FormatException($"{path} can't be read: {broken.Message}", broken);
-        }
-    }
+    internal static SharedRecord Read(string path, ReadOnlyMemory<byte> content) =>
+        RecordCbor.Read(path, content, 2, Format, reader => new SharedRecord(path[Prefix.Length..], reader.ReadByteString()));
 }

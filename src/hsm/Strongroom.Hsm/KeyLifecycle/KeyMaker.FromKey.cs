@@ -158,11 +158,17 @@ internal sealed partial class KeyMaker
     private Outcome<NewObject> Unwrap(Mechanism mechanism, MechanismCall call, KeyLease key, ReadOnlyMemory<byte> wrapped, RawAttribute[] raw) =>
         Merge(raw, AttributeType.UnwrapTemplate, key.Object)
             .Then(merged => CheckedTemplate.From(merged, Origin.Unwrap, null))
-            .Then(template =>
-                ring.Unwrapped(template.Flags) is { IsOk: false } refusal ? refusal.Cause
-                : template.KeyType is null ? Refusals.KindUnknown
-                : mechanism.Unwrap(call, key.Material, wrapped.Span, TargetOf(template), mode).Then(material => NewObject.Of(template, material))
-            );
+            .Then<NewObject>(template =>
+            {
+                if (ring.Unwrapped(template.Flags) is { IsOk: false } refusal)
+                {
+                    return refusal.Cause;
+                }
+
+                return template.KeyType is null
+                    ? Refusals.KindUnknown
+                    : mechanism.Unwrap(call, key.Material, wrapped.Span, TargetOf(template), mode).Then(material => NewObject.Of(template, material));
+            });
 
     // The second key (the salt key of HKDF) must allow derivation like the base key, and its derive template also applies. Otherwise a
     // caller could export an HMAC that is computed with this key.

@@ -77,16 +77,25 @@ internal sealed partial class KeyMaker(
             [
                 .. made.Value.Select(one => (one.IsToken, one.BuilderFor(login.User, sealedKeys, shares.Value, terms))),
             ];
+            Cause? needsTokenKeys = parts.Any(part => !part.Token) ? RefuseSessionKey() : null;
             Outcome<RecentCreations.Result> kept =
-                shares.Value.Length > 0 && parts.Any(part => !part.Token) ? Refusals.SessionKeyNotShared
-                : terms.IsUnique && parts.Any(part => !part.Token) ? Refusals.SessionKeyNotUnique
-                : await keeper.AddAsync(caller, session, creation, parts, shares.Value, terms.IsUnique, cancel);
+                needsTokenKeys ?? await keeper.AddAsync(caller, session, creation, parts, shares.Value, terms.IsUnique, cancel);
             Array.ForEach(made.Value, one => one.End(kept.Cause));
             return kept;
         }
         finally
         {
             Array.ForEach(made.Value, one => one.Dispose());
+        }
+
+        Cause? RefuseSessionKey()
+        {
+            if (shares.Value.Length > 0)
+            {
+                return Refusals.SessionKeyNotShared;
+            }
+
+            return terms.IsUnique ? Refusals.SessionKeyNotUnique : null;
         }
     }
 

@@ -129,15 +129,9 @@ internal sealed class KeySharing(KeyRing ring, UserTable users, Committer commit
             return Refusals.AlreadyShared;
         }
 
-        if (item.SharedWith.Length >= ObjectRecord.MaxShares)
-        {
-            return Refusals.TooManyShares;
-        }
-
-        return item with
-        {
-            SharedWith = [.. item.SharedWith, user.Id],
-        };
+        return item.SharedWith.Length >= ObjectRecord.MaxShares
+            ? Refusals.TooManyShares
+            : item with { SharedWith = [.. item.SharedWith, user.Id] };
     }
 
     private static Outcome<HsmObject> Unshare(HsmObject item, UserRecord user)
@@ -147,15 +141,9 @@ internal sealed class KeySharing(KeyRing ring, UserTable users, Committer commit
             return Refusals.NotShared;
         }
 
-        if (item.SharedWith.Length < item.HighestQuorum)
-        {
-            return Refusals.QuorumNeedsUser;
-        }
-
-        return item with
-        {
-            SharedWith = [.. item.SharedWith.Where(other => other != user.Id)],
-        };
+        return item.SharedWith.Length < item.HighestQuorum
+            ? Refusals.QuorumNeedsUser
+            : item with { SharedWith = [.. item.SharedWith.Where(other => other != user.Id)] };
     }
 
     private UserRecord? Find(string name)

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Formats.Cbor;
+using Strongroom.Store;
 
 namespace Strongroom.Hsm.KeyPartners;
 
@@ -18,18 +19,14 @@ internal sealed record KeyAddress(ReadOnlyMemory<byte> Cluster, ReadOnlyMemory<b
     private const int Format = 1;
     private const int Fields = 5;
 
-    public byte[] Write()
-    {
-        var writer = new CborWriter(CborConformanceMode.Canonical);
-        writer.WriteStartArray(Fields);
-        writer.WriteInt32(Format);
-        writer.WriteByteString(Cluster.Span);
-        writer.WriteByteString(Point.Span);
-        writer.WriteInt64(Until.ToUnixTimeSeconds());
-        writer.WriteByteString(PrivateKey.Span);
-        writer.WriteEndArray();
-        return writer.Encode();
-    }
+    public byte[] Write() =>
+        RecordCbor.Write(Fields, Format, writer =>
+        {
+            writer.WriteByteString(Cluster.Span);
+            writer.WriteByteString(Point.Span);
+            writer.WriteInt64(Until.ToUnixTimeSeconds());
+            writer.WriteByteString(PrivateKey.Span);
+        });
 
     /// <summary>Reads a signed address and verifies the signature of its cluster.</summary>
     public static bool TryRead(ReadOnlyMemory<byte> signed, [NotNullWhen(true)] out KeyAddress? address)

@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Formats.Cbor;
+using Strongroom.Store;
 
 namespace Strongroom.Hsm.KeyPartners;
 
@@ -22,21 +23,17 @@ internal sealed record KeyParcel(ReadOnlyMemory<byte> Sender, KeyAddress To, str
     /// <summary>The purpose of the envelope, which is authenticated with it.</summary>
     public string Purpose => $"kms key {Key} from {Convert.ToHexStringLower(Sender.Span)} to {Convert.ToHexStringLower(To.Cluster.Span)}";
 
-    public byte[] Write()
-    {
-        var writer = new CborWriter(CborConformanceMode.Canonical);
-        writer.WriteStartArray(Fields);
-        writer.WriteInt32(Format);
-        writer.WriteByteString(Sender.Span);
-        writer.WriteByteString(To.Cluster.Span);
-        writer.WriteInt64(To.Until.ToUnixTimeSeconds());
-        writer.WriteByteString(To.PrivateKey.Span);
-        writer.WriteTextString(Key);
-        writer.WriteByteString(Details.Span);
-        writer.WriteByteString(Envelope.Span);
-        writer.WriteEndArray();
-        return writer.Encode();
-    }
+    public byte[] Write() =>
+        RecordCbor.Write(Fields, Format, writer =>
+        {
+            writer.WriteByteString(Sender.Span);
+            writer.WriteByteString(To.Cluster.Span);
+            writer.WriteInt64(To.Until.ToUnixTimeSeconds());
+            writer.WriteByteString(To.PrivateKey.Span);
+            writer.WriteTextString(Key);
+            writer.WriteByteString(Details.Span);
+            writer.WriteByteString(Envelope.Span);
+        });
 
     /// <summary>Reads a signed parcel and verifies the signature of its sender.</summary>
     public static bool TryRead(ReadOnlyMemory<byte> signed, [NotNullWhen(true)] out KeyParcel? parcel)

@@ -191,6 +191,6 @@ internal sealed class KeyPost(ClusterView state, KeyTokenSecrets secrets, KeyTok
             return Refusals.KeyParcelNewer;
         }
 
-        return kind is var (spec, usage) ? new ReceivedKey(id, spec, usage, default, tokens) : Refusals.KeyParcelWrong;
+        return kind is (string spec, string usage) ? new ReceivedKey(id, spec, usage, default, tokens) : Refusals.KeyParcelWrong;
     }
 }

@@ -38,12 +38,8 @@ public static class EcPoint
             return (byte[])[Uncompressed, .. value[1..]];
         }
 
-        if (value.Length == curve.CompressedPointSize && value[0] is 0x02 or 0x03)
-        {
-            return Decompress(curve, value);
-        }
-
-        return default;
+        bool isCompressed = value.Length == curve.CompressedPointSize && value[0] is 0x02 or 0x03;
+        return isCompressed ? Decompress(curve, value) : default;
     }
 
     private static ReadOnlySpan<byte> Decompress(EcCurve curve, ReadOnlySpan<byte> point)

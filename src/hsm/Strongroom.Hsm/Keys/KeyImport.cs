@@ -65,10 +65,12 @@ public static class KeyImport
             return KeyRefusals.WrappedInvalid;
         }
 
-        var actual =
-            key.Raw is { } raw ? RawKey.TypeOf(raw)
-            : key.Curve is null ? KeyType.Rsa
-            : KeyType.Ec;
+        var actual = key switch
+        {
+            { Raw: { } raw } => RawKey.TypeOf(raw),
+            { Curve: null } => KeyType.Rsa,
+            _ => KeyType.Ec,
+        };
         if (
             type != actual
             || (type == KeyType.Rsa && !RsaImport.IsAllowed(key, mode))

@@ -47,12 +47,8 @@ internal static class RawImport
             return value;
         }
 
-        if (value.Length == RawCurve.KeySize + 2 && value.SequenceEqual(EcPoint.ToOctetString(value[2..])))
-        {
-            return value[2..];
-        }
-
-        return default;
+        bool isWrapped = value.Length == RawCurve.KeySize + 2 && value.SequenceEqual(EcPoint.ToOctetString(value[2..]));
+        return isWrapped ? value[2..] : default;
     }
 
     private static Outcome<KeyMaterial> Public(RawCurve curve, ReadOnlySpan<byte> value)

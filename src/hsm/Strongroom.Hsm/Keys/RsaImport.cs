@@ -124,15 +124,16 @@ internal static class RsaImport
             return KeyRefusals.Inconsistent; // the caller's numbers are invalid; libcrypto has not failed
         }
 
-        var refusal =
-            !IsSizeAllowed(key.Bits) && !IsOldSizeAllowed(objectClass, key.Bits, mode) ? KeyRefusals.LengthInvalid.On(AttributeType.Modulus)
-            : objectClass == ObjectClass.PrivateKey && !key.IsConsistent()
-                ? (FipsModule.Loaded is null ? KeyRefusals.Inconsistent : KeyRefusals.InconsistentInProvider)
-            : null;
-        if (refusal is not null)
+        if (!IsSizeAllowed(key.Bits) && !IsOldSizeAllowed(objectClass, key.Bits, mode))
         {
             key.Dispose();
-            return refusal;
+            return KeyRefusals.LengthInvalid.On(AttributeType.Modulus);
+        }
+
+        if (objectClass == ObjectClass.PrivateKey && !key.IsConsistent())
+        {
+            key.Dispose();
+            return FipsModule.Loaded is null ? KeyRefusals.Inconsistent : KeyRefusals.InconsistentInProvider;
         }
 
         return new RsaKey(objectClass, key);

@@ -19,7 +19,7 @@ internal sealed class HeldEpochs(KmsView store, KeyTokenKeys keys)
     public bool HasNewest => store.Epochs.Values.MaxBy(epoch => epoch.Number) is not { } newest || Has(newest);
 
     /// <summary>Whether this HSM has the key under which the cluster encrypts new tokens.</summary>
-    public bool CanSeal => store.SealingEpoch is var number && (store.Epochs.TryGetValue(number, out TokenEpoch? epoch) ? Has(epoch) : keys.Has(number));
+    public bool CanSeal => HasKeyOf(store.SealingEpoch);
 
     /// <summary>The newest listed epoch whose key this HSM has; 0 if there is none.</summary>
     public ulong Newest => store.Epochs.Values.Where(Has).Select(epoch => epoch.Number).Append(store.NewestInStore).Max();
@@ -37,7 +37,11 @@ internal sealed class HeldEpochs(KmsView store, KeyTokenKeys keys)
 
     /// <summary>Destroys the keys of epochs that have ended. An HSM that lacks the newest key keeps them, because it has nothing else.</summary>
     /// <returns>Whether a key was destroyed.</returns>
-    public bool DestroyEnded() => OldestListed is var oldest && HasNewest && keys.Destroy(epoch => epoch < oldest && IsUnused(epoch));
+    public bool DestroyEnded()
+    {
+        ulong oldest = OldestListed;
+        return HasNewest && keys.Destroy(epoch => epoch < oldest && IsUnused(epoch));
+    }
 
     /// <summary>Adds the unlisted epochs to the store. Like new epochs, they usually begin when every HSM has their keys.</summary>
     public Proposal<Outcome> ListUnlisted(ISealedView view, DateTimeOffset now)
@@ -62,6 +66,9 @@ internal sealed class HeldEpochs(KmsView store, KeyTokenKeys keys)
             ]
         );
     }
+
+    private bool HasKeyOf(ulong number) =>
+        store.Epochs.TryGetValue(number, out TokenEpoch? epoch) ? Has(epoch) : keys.Has(number);
 
     private IEnumerable<ulong> Unlisted()
     {

@@ -65,12 +65,8 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
             return Refusals.KmsAlgorithm;
         }
 
-        if (System.Security.Cryptography.CryptographicOperations.FixedTimeEquals(made, mac))
-        {
-            return Outcome.Ok;
-        }
-
-        return Mechanisms.MechanismRefusals.SignatureInvalid;
+        bool isValid = System.Security.Cryptography.CryptographicOperations.FixedTimeEquals(made, mac);
+        return isValid ? Outcome.Ok : MechanismRefusals.SignatureInvalid;
     }
 
     private static Outcome Sign(
@@ -92,7 +88,7 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
         }
         else if (!data.TryCopyTo(digest) || data.Length != hash.Size)
         {
-            return Mechanisms.MechanismRefusals.DataLength;
+            return MechanismRefusals.DataLength;
         }
 
         // AWS encodes ECDSA signatures in DER.
@@ -111,12 +107,8 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
             return Refusals.KmsAlgorithm;
         }
 
-        if ((isEcdsa ? TryPlain(signature, plain) : signature.Length == plain.Length && signature.TryCopyTo(plain)) && evp.Verify(scheme, digest, plain))
-        {
-            return Outcome.Ok;
-        }
-
-        return Mechanisms.MechanismRefusals.SignatureInvalid;
+        bool isWellFormed = isEcdsa ? TryPlain(signature, plain) : signature.Length == plain.Length && signature.TryCopyTo(plain);
+        return isWellFormed && evp.Verify(scheme, digest, plain) ? Outcome.Ok : MechanismRefusals.SignatureInvalid;
     }
 
     private static bool TryPlain(ReadOnlySpan<byte> der, Span<byte> plain)
@@ -143,7 +135,7 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
 
         if (use == Use.Verify)
         {
-            return signature.Length == Ed25519.SignatureSize && evp.VerifyWhole(data, signature) ? Outcome.Ok : Mechanisms.MechanismRefusals.SignatureInvalid;
+            return signature.Length == Ed25519.SignatureSize && evp.VerifyWhole(data, signature) ? Outcome.Ok : MechanismRefusals.SignatureInvalid;
         }
 
         evp.SignWhole(data, output.GetSpan(Ed25519.SignatureSize)[..Ed25519.SignatureSize]);
@@ -169,14 +161,14 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
 
         if (data.Length != DigestAlgorithm.Sha512.Size)
         {
-            return Mechanisms.MechanismRefusals.DataLength;
+            return MechanismRefusals.DataLength;
         }
 
         if (use == Use.Verify)
         {
             return Ed25519Variant.Verify(evp.ReadRawPublic(), Ed25519Form.Prehash, default, data, signature)
                 ? Outcome.Ok
-                : Mechanisms.MechanismRefusals.SignatureInvalid;
+                : MechanismRefusals.SignatureInvalid;
         }
 
         using SecretBuffer seed = evp.ReadRawPrivate();
@@ -191,7 +183,7 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
         var set = (MlDsaParameterSet)held.Set;
         if (isDigest && data.Length != MlDsa.RepresentativeSize)
         {
-            return Mechanisms.MechanismRefusals.DataLength;
+            return MechanismRefusals.DataLength;
         }
 
         switch (use)
@@ -208,7 +200,7 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
                     isDigest ? MlDsa.VerifyRepresentative(set, held.PublicKey, data, signature) : MlDsa.Verify(set, held.PublicKey, default, data, signature)
                 )
                     ? Outcome.Ok
-                    : Mechanisms.MechanismRefusals.SignatureInvalid;
+                    : MechanismRefusals.SignatureInvalid;
             default:
                 return Refusals.KmsAlgorithm;
         }
@@ -220,7 +212,7 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
         RsaEncryption scheme = RsaEncryption.Oaep(hash, hash, default);
         return use switch
         {
-            Use.Encrypt => Mechanisms.Rsa.RsaCipher.Encrypt(scheme, rsa, data, output, Mechanisms.MechanismRefusals.DataLength).WithoutValue(),
+            Use.Encrypt => Mechanisms.Rsa.RsaCipher.Encrypt(scheme, rsa, data, output, MechanismRefusals.DataLength).WithoutValue(),
             Use.Decrypt => Mechanisms.Rsa.RsaCipher.Decrypt(scheme, rsa, data, output).WithoutValue(),
             _ => Refusals.KmsAlgorithm,
         };
@@ -236,7 +228,7 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
 
         if (!EvpKey.TryOpenEcPublic(ec.Curve, point, out EvpKey? peer))
         {
-            return Mechanisms.MechanismRefusals.PeerInvalid;
+            return MechanismRefusals.PeerInvalid;
         }
 
         using (peer)
@@ -244,7 +236,7 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
             using SecretBuffer? secret = ec.Evp.Agree(peer);
             if (secret is null)
             {
-                return Mechanisms.MechanismRefusals.PeerInvalid;
+                return MechanismRefusals.PeerInvalid;
             }
 
             output.Write(secret.Span);
@@ -273,7 +265,7 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
 
         if (ciphertext.Length != set.CiphertextSize)
         {
-            return Mechanisms.MechanismRefusals.EncryptedDataLength;
+            return MechanismRefusals.EncryptedDataLength;
         }
 
         using SecretBuffer found = MlKem.Decapsulate(set, held.Secret, ciphertext);

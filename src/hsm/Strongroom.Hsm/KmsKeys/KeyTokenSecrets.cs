@@ -30,7 +30,8 @@ internal sealed class KeyTokenSecrets(KmsView view, ClusterKeys cluster, ITokenK
     /// <returns>False if the cluster has no secrets, because no KMS server was ever enrolled.</returns>
     public bool Follow()
     {
-        if (_lasting is null || (view.NewestInStore is > 0 and var newest && !Epochs.Has(newest)))
+        ulong newest = view.NewestInStore;
+        if (_lasting is null || (newest > 0 && !Epochs.Has(newest)))
         {
             Open();
         }

@@ -260,20 +260,29 @@ internal sealed class TokenEpochs : IDisposable
         return isWritten || (_view.Epochs.GetValueOrDefault(number) is { } other && !_held.Has(other) && _secrets.Epochs.Destroy(epoch => epoch == number));
     }
 
-    private bool IsDue(TokenEpoch? newest) =>
-        newest is null
-        || (newest.Begun is not null && newest.Number < _view.Rotation.Wanted)
-        || (
-            newest.Begun is { } begun
-            && _passed.Look().Since(begun) is var age
-            && age >= MinEpoch
-            && (
-                age >= MaxEpoch
-                || _view.Ends.Values.Any(end => end > begun && _ring.HasEnded(end))
-                || _state.Membership.Removed.Any(removed => removed.At > begun)
-            )
-        )
-        || (newest.Begun is not null && newest.Number < _state.Membership.Rotation?.MinTokenEpoch);
+    private bool IsDue(TokenEpoch? newest)
+    {
+        if (newest is null)
+        {
+            return true;
+        }
+
+        return newest.Begun is { } begun
+            && (newest.Number < _view.Rotation.Wanted || IsDueByAge(begun) || newest.Number < _state.Membership.Rotation?.MinTokenEpoch);
+    }
+
+    private bool IsDueByAge(DateTimeOffset begun)
+    {
+        TimeSpan age = _passed.Look().Since(begun);
+        if (age < MinEpoch)
+        {
+            return false;
+        }
+
+        return age >= MaxEpoch
+            || _view.Ends.Values.Any(end => end > begun && _ring.HasEnded(end))
+            || _state.Membership.Removed.Any(removed => removed.At > begun);
+    }
 
     private async ValueTask<bool> NoteUsesAsync(CancellationToken cancel)
     {

@@ -1,6 +1,7 @@
 using System.Formats.Cbor;
 using System.Globalization;
 using Strongroom.Hsm.Membership;
+using Strongroom.Store;
 
 namespace Strongroom.Hsm.KmsState;
 
@@ -128,11 +129,9 @@ internal static class KmsRecords
         );
 
     /// <exception cref="FormatException">The record has an unknown format.</exception>
-    public static object Read(string path, ReadOnlyMemory<byte> content)
-    {
-        try
+    public static object Read(string path, ReadOnlyMemory<byte> content) =>
+        RecordCbor.Read<object>(path, content, reader =>
         {
-            var reader = new CborReader(content, CborConformanceMode.Canonical);
             int? length = reader.ReadStartArray();
             int format = reader.ReadInt32();
             bool isEpoch = path.StartsWith(Epochs, StringComparison.Ordinal);
@@ -141,7 +140,7 @@ internal static class KmsRecords
                 (4, FormatOfKeptEpochs) when isEpoch => new TokenEpoch(
                     NumberIn(path),
                     reader.ReadByteString(),
-                    reader.ReadInt64() is > 0 and var begun ? Time(begun) : null,
+                    TimeIfSet(reader.ReadInt64()),
                     Time(reader.ReadInt64())
                 ),
                 (4, Format) when IsHolder(path) => new KeyHolder(NameIn(path), reader.ReadUInt64(), reader.ReadByteString(), reader.ReadByteString()),
@@ -170,28 +169,14 @@ internal static class KmsRecords
                 (2, Format) when IsRenewal(path) => new Renewal(NameIn(path), reader.ReadUInt64()),
                 _ => throw new FormatException($"{path} is a record that this version does not know."),
             };
-        }
-        catch (Exception broken) when (broken is CborContentException or InvalidOperationException or OverflowException or ArgumentException)
-        {
-            throw new FormatException($"{path} can't be read: {broken.Message}", broken);
-        }
-    }
+        });
 
     private static ulong NumberIn(string path) => ulong.Parse(NameIn(path), CultureInfo.InvariantCulture);
 
     private static DateTimeOffset Time(long seconds) => DateTimeOffset.FromUnixTimeSeconds(seconds);
 
-    private static byte[] Write(int format, params Action<CborWriter>[] values)
-    {
-        var writer = new CborWriter(CborConformanceMode.Canonical);
-        writer.WriteStartArray(1 + values.Length);
-        writer.WriteInt32(format);
-        foreach (Action<CborWriter> value in values)
-        {
-            value(writer);
-        }
+    private static DateTimeOffset? TimeIfSet(long seconds) => seconds > 0 ? Time(seconds) : null;
 
-        writer.WriteEndArray();
-        return writer.Encode();
-    }
+    private static byte[] Write(int format, params Action<CborWriter>[] values) =>
+        RecordCbor.Write(1 + values.Length, format, writer => Array.ForEach(values, value => value(writer)));
 }

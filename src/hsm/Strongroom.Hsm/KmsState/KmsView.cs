@@ -143,7 +143,8 @@ internal sealed class KmsView
         var byKey = new Dictionary<InstanceKey, EnrolledKmsServer>();
         foreach (EnrolledKmsServer server in Servers.Values)
         {
-            byKey[server.Key] = byKey[server.NextKey ?? server.Key] = server;
+            byKey[server.Key] = server;
+            byKey[server.NextKey ?? server.Key] = server;
         }
 
         _serversByKey = byKey;

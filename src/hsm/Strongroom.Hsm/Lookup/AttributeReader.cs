@@ -71,13 +71,21 @@ internal sealed class AttributeReader(KeyRing ring, Journal journal)
         var readings = new AttributeReading[types.Length];
         for (int i = 0; i < types.Length; i++)
         {
-            readings[i] =
-                (ulong)types[i] == Pkcs11.Cka.SrOwned ? new(types[i], Rv.Ok, new[] { standing == Standing.Owner ? (byte)1 : (byte)0 }, null)
-                : standing == Standing.Admin && !item.IsKey && !Naming.Contains(types[i]) ? Refuse(types[i], Rv.AttributeSensitive)
-                : ReadOne(caller, item, types[i]);
+            readings[i] = ReadAs(standing, caller, item, types[i]);
         }
 
         return readings;
+    }
+
+    private AttributeReading ReadAs(Standing standing, CallingInstance caller, HsmObject item, AttributeType type)
+    {
+        if ((ulong)type == Pkcs11.Cka.SrOwned)
+        {
+            return new(type, Rv.Ok, new[] { standing == Standing.Owner ? (byte)1 : (byte)0 }, null);
+        }
+
+        bool isHidden = standing == Standing.Admin && !item.IsKey && !Naming.Contains(type);
+        return isHidden ? Refuse(type, Rv.AttributeSensitive) : ReadOne(caller, item, type);
     }
 
     private AttributeReading ReadOne(CallingInstance caller, HsmObject item, AttributeType type)

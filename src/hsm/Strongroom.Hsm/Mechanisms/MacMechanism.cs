@@ -71,12 +71,7 @@ public abstract class MacMechanism : Mechanism
             return MechanismRefusals.SignatureLength;
         }
 
-        if (CryptographicOperations.FixedTimeEquals(code, signature))
-        {
-            return Outcome.Ok;
-        }
-
-        return MechanismRefusals.SignatureInvalid;
+        return CryptographicOperations.FixedTimeEquals(code, signature) ? Outcome.Ok : MechanismRefusals.SignatureInvalid;
     }
 
     private int SizeOf(in MechanismCall call) => IsGeneral ? (int)call.Bits!.Value : FullSize;

@@ -32,12 +32,8 @@ internal sealed class StreamingOperation(CipherStream cipher, bool encrypts, int
                 return MechanismRefusals.DataLength;
             }
 
-            if (_taken == 0 || _taken % (ulong)blockSize != 0)
-            {
-                return MechanismRefusals.EncryptedDataLength;
-            }
-
-            return MechanismRefusals.DecryptionFailed;
+            bool isWholeBlocks = _taken != 0 && _taken % (ulong)blockSize == 0;
+            return isWholeBlocks ? MechanismRefusals.DecryptionFailed : MechanismRefusals.EncryptedDataLength;
         }
 
         output.Advance(written);

@@ -1,4 +1,4 @@
-using System.Formats.Cbor;
+using Strongroom.Store;
 
 namespace Strongroom.Hsm.Membership;
 
@@ -12,31 +12,17 @@ internal static class CertificateRecord
 
     private const int Format = 1;
 
-    public static byte[] Write(ClusterCertificate certificate)
-    {
-        var writer = new CborWriter(CborConformanceMode.Canonical);
-        writer.WriteStartArray(4);
-        writer.WriteInt32(Format);
-        writer.WriteByteString(certificate.SealedKey.Span);
-        writer.WriteTextString(certificate.Certificate);
-        writer.WriteTextString(certificate.CustomerCa);
-        writer.WriteEndArray();
-        return writer.Encode();
-    }
+    public static byte[] Write(ClusterCertificate certificate) =>
+        RecordCbor.Write(4, Format, writer =>
+        {
+            writer.WriteByteString(certificate.SealedKey.Span);
+            writer.WriteTextString(certificate.Certificate);
+            writer.WriteTextString(certificate.CustomerCa);
+        });
 
     /// <exception cref="FormatException">The record has an unknown format.</exception>
-    public static ClusterCertificate Read(ReadOnlyMemory<byte> content)
-    {
-        try
-        {
-            var reader = new CborReader(content, CborConformanceMode.Canonical);
-            return reader.ReadStartArray() == 4 && reader.ReadInt32() == Format
-                ? new ClusterCertificate(reader.ReadByteString(), reader.ReadTextString(), reader.ReadTextString())
-                : throw new FormatException("The cluster's certificate has a format that this version does not know.");
-        }
-        catch (Exception broken) when (broken is CborContentException or InvalidOperationException or OverflowException or ArgumentException)
-        {
-            throw new FormatException($"The cluster's certificate can't be read: {broken.Message}", broken);
-        }
-    }
+    public static ClusterCertificate Read(ReadOnlyMemory<byte> content) =>
+        RecordCbor.Read("The cluster's certificate", content, 4, Format, reader =>
+            new ClusterCertificate(reader.ReadByteString(), reader.ReadTextString(), reader.ReadTextString())
+        );
 }

@@ -1,5 +1,5 @@
-using System.Formats.Cbor;
 using System.Globalization;
+using Strongroom.Store;
 
 namespace Strongroom.Hsm.Membership;
 
@@ -17,28 +17,22 @@ internal static class EpochRecord
 
     public static string PathOf(ulong epoch) => string.Create(CultureInfo.InvariantCulture, $"{Prefix}{epoch:d20}");
 
-    public static byte[] Write(EpochKey key)
-    {
-        var writer = new CborWriter(CborConformanceMode.Canonical);
-        writer.WriteStartArray(3);
-        writer.WriteInt32(Format);
-        writer.WriteStartArray(EpochKey.Fields - 1);
-        key.WriteFields(writer);
-        writer.WriteEndArray();
-        writer.WriteByteString(key.Signature.Span);
-        writer.WriteEndArray();
-        return writer.Encode();
-    }
+    public static byte[] Write(EpochKey key) =>
+        RecordCbor.Write(3, Format, writer =>
+        {
+            writer.WriteStartArray(EpochKey.Fields - 1);
+            key.WriteFields(writer);
+            writer.WriteEndArray();
+            writer.WriteByteString(key.Signature.Span);
+        });
 
     /// <exception cref="FormatException">The record has an unknown format.</exception>
-    public static EpochKey Read(string path, ReadOnlyMemory<byte> content)
-    {
-        try
+    public static EpochKey Read(string path, ReadOnlyMemory<byte> content) =>
+        RecordCbor.Read(path, content, 3, Format, reader =>
         {
-            var reader = new CborReader(content, CborConformanceMode.Canonical);
-            if (reader.ReadStartArray() != 3 || reader.ReadInt32() != Format || reader.ReadStartArray() != EpochKey.Fields - 1)
+            if (reader.ReadStartArray() != EpochKey.Fields - 1)
             {
-                throw new FormatException($"{path} has a format that this version does not know.");
+                throw RecordCbor.UnknownFormat(path);
             }
 
             ulong epoch = reader.ReadUInt64();
@@ -55,10 +49,5 @@ internal static class EpochRecord
             reader.ReadEndArray();
             var key = new EpochKey(epoch, drawnBy, endsTickets, envelopes) { Signature = reader.ReadByteString() };
             return PathOf(epoch) == path ? key : throw new FormatException($"{path} contains the key of another epoch.");
-        }
-        catch (Exception broken) when (broken is CborContentException or InvalidOperationException or OverflowException or ArgumentException)
-        {
-            throw new FormatException($"{path} can't be read: {broken.Message}", broken);
-        }
-    }
+        });
 }

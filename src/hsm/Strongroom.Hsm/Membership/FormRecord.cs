@@ -1,4 +1,3 @@
-using System.Formats.Cbor;
 using System.Globalization;
 using Strongroom.Store;
 using Strongroom.Store.Commits;
@@ -39,29 +38,13 @@ internal sealed record FormRecord(int Form)
         return membership.CanAllRead(OnDemand) ? [Change.Put(Path, new FormRecord(OnDemand).Write())] : null;
     }
 
-    public byte[] Write()
-    {
-        var writer = new CborWriter(CborConformanceMode.Canonical);
-        writer.WriteStartArray(2);
-        writer.WriteInt32(Format);
-        writer.WriteInt32(Form);
-        writer.WriteEndArray();
-        return writer.Encode();
-    }
+    public byte[] Write() => RecordCbor.Write(2, Format, writer => writer.WriteInt32(Form));
 
     /// <exception cref="StoreException">This program is too old for the cluster's records.</exception>
     /// <exception cref="FormatException">The record has an unknown format.</exception>
-    public static FormRecord Read(ReadOnlyMemory<byte> content)
-    {
-        try
+    public static FormRecord Read(ReadOnlyMemory<byte> content) =>
+        RecordCbor.Read(Path, content, 2, Format, reader =>
         {
-            var reader = new CborReader(content, CborConformanceMode.Canonical);
-            int? fields = reader.ReadStartArray();
-            if (fields != 2 || reader.ReadInt32() != Format)
-            {
-                throw new FormatException($"{Path} has a format that this version does not know.");
-            }
-
             int form = reader.ReadInt32();
             return form <= Member.NewestForm
                 ? new FormRecord(form)
@@ -71,10 +54,5 @@ internal sealed record FormRecord(int Form)
                         $"this HSM's program is too old: it can read record formats up to {Member.NewestForm}, but the cluster writes format {form} since all HSMs were upgraded. Install the version of the other HSMs, and start this HSM again"
                     )
                 );
-        }
-        catch (Exception broken) when (broken is CborContentException or InvalidOperationException or OverflowException)
-        {
-            throw new FormatException($"{Path} can't be read: {broken.Message}", broken);
-        }
-    }
+        });
 }

@@ -1,4 +1,4 @@
-using System.Formats.Cbor;
+using Strongroom.Store;
 
 namespace Strongroom.Hsm.Membership;
 
@@ -15,40 +15,33 @@ public static class MemberRecord
 
     public static string PathOf(string hsm) => Prefix + hsm;
 
-    public static byte[] Write(Member member)
-    {
-        var writer = new CborWriter(CborConformanceMode.Canonical);
-        writer.WriteStartArray(member.FirstWrappingKey.IsEmpty ? Fields : Fields + 1);
-        writer.WriteInt32(Format);
-        writer.WriteTextString(member.Hsm);
-        writer.WriteByteString(member.IdentityKey.Span);
-        writer.WriteByteString(member.WrappingKey.Span);
-        writer.WriteTextString(member.Address);
-        writer.WriteInt32(member.Port);
-        writer.WriteTextString(member.Zone);
-        writer.WriteInt64(member.Admitted.ToUnixTimeMilliseconds());
-        writer.WriteTextString(member.AdmittedBy);
-        writer.WriteByteString(member.Endorsement.Span);
-        writer.WriteInt32(member.RecordForm);
-        if (!member.FirstWrappingKey.IsEmpty)
+    public static byte[] Write(Member member) =>
+        RecordCbor.Write(member.FirstWrappingKey.IsEmpty ? Fields : Fields + 1, Format, writer =>
         {
-            writer.WriteByteString(member.FirstWrappingKey.Span);
-        }
-
-        writer.WriteEndArray();
-        return writer.Encode();
-    }
+            writer.WriteTextString(member.Hsm);
+            writer.WriteByteString(member.IdentityKey.Span);
+            writer.WriteByteString(member.WrappingKey.Span);
+            writer.WriteTextString(member.Address);
+            writer.WriteInt32(member.Port);
+            writer.WriteTextString(member.Zone);
+            writer.WriteInt64(member.Admitted.ToUnixTimeMilliseconds());
+            writer.WriteTextString(member.AdmittedBy);
+            writer.WriteByteString(member.Endorsement.Span);
+            writer.WriteInt32(member.RecordForm);
+            if (!member.FirstWrappingKey.IsEmpty)
+            {
+                writer.WriteByteString(member.FirstWrappingKey.Span);
+            }
+        });
 
     /// <exception cref="FormatException">The record has an unknown format.</exception>
-    public static Member Read(string path, ReadOnlyMemory<byte> content)
-    {
-        try
+    public static Member Read(string path, ReadOnlyMemory<byte> content) =>
+        RecordCbor.Read(path, content, reader =>
         {
-            var reader = new CborReader(content, CborConformanceMode.Canonical);
             int? fields = reader.ReadStartArray();
             if (fields is not (Fields or Fields + 1) || reader.ReadInt32() != Format)
             {
-                throw new FormatException($"{path} has a format that this version does not know.");
+                throw RecordCbor.UnknownFormat(path);
             }
 
             var member = new Member(
@@ -67,10 +60,5 @@ public static class MemberRecord
                 FirstWrappingKey = fields > Fields ? reader.ReadByteString() : default,
             };
             return PathOf(member.Hsm) == path ? member : throw new FormatException($"{path} contains another HSM.");
-        }
-        catch (Exception broken) when (broken is CborContentException or InvalidOperationException or OverflowException or ArgumentException)
-        {
-            throw new FormatException($"{path} can't be read: {broken.Message}", broken);
-        }
-    }
+        });
 }

@@ -71,43 +71,7 @@ internal sealed class MembershipView
 
     public bool IsWithdrawn(ReadOnlyMemory<byte> identityKey) => _withdrawn.ContainsKey(WithdrawnRecord.PathOf(identityKey));
 
-    /// <summary>Decodes a record. Returns null if it is of another type.</summary>
-    public static object? Prepare(string path, ReadOnlyMemory<byte> content)
-    {
-        if (path.StartsWith(MemberRecord.Prefix, StringComparison.Ordinal))
-        {
-            return MemberRecord.Read(path, content);
-        }
-
-        if (path.StartsWith(EpochRecord.Prefix, StringComparison.Ordinal))
-        {
-            return EpochRecord.Read(path, content);
-        }
-
-        if (path.StartsWith(WithdrawnRecord.Prefix, StringComparison.Ordinal))
-        {
-            return WithdrawnRecord.Read(path, content);
-        }
-
-        if (path == CertificateRecord.Path)
-        {
-            return CertificateRecord.Read(content);
-        }
-
-        if (path == RotationRecord.Path)
-        {
-            return RotationRecord.Read(content);
-        }
-
-        if (path == FormRecord.Path)
-        {
-            return FormRecord.Read(content);
-        }
-
-        return path == NextKeyRecord.Path ? NextKeyRecord.Read(content) : null;
-    }
-
-    /// <summary>Adds a record that <see cref="Prepare"/> has decoded.</summary>
+    /// <summary>Adds a decoded record.</summary>
     /// <returns>False if it is of another type.</returns>
     public bool TryPut(object? record)
     {

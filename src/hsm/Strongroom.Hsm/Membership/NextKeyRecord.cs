@@ -1,4 +1,4 @@
-using System.Formats.Cbor;
+using Strongroom.Store;
 
 namespace Strongroom.Hsm.Membership;
 
@@ -9,29 +9,9 @@ internal sealed record NextKeyRecord(ReadOnlyMemory<byte> SealedKey)
 
     private const int Format = 1;
 
-    public byte[] Write()
-    {
-        var writer = new CborWriter(CborConformanceMode.Canonical);
-        writer.WriteStartArray(2);
-        writer.WriteInt32(Format);
-        writer.WriteByteString(SealedKey.Span);
-        writer.WriteEndArray();
-        return writer.Encode();
-    }
+    public byte[] Write() => RecordCbor.Write(2, Format, writer => writer.WriteByteString(SealedKey.Span));
 
     /// <exception cref="FormatException">The record has an unknown format.</exception>
-    public static NextKeyRecord Read(ReadOnlyMemory<byte> content)
-    {
-        try
-        {
-            var reader = new CborReader(content, CborConformanceMode.Canonical);
-            return reader.ReadStartArray() == 2 && reader.ReadInt32() == Format
-                ? new NextKeyRecord(reader.ReadByteString())
-                : throw new FormatException($"{Path} has a format that this version does not know.");
-        }
-        catch (Exception broken) when (broken is CborContentException or InvalidOperationException or OverflowException)
-        {
-            throw new FormatException($"{Path} can't be read: {broken.Message}", broken);
-        }
-    }
+    public static NextKeyRecord Read(ReadOnlyMemory<byte> content) =>
+        RecordCbor.Read(Path, content, 2, Format, reader => new NextKeyRecord(reader.ReadByteString()));
 }

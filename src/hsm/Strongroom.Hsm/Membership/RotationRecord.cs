@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Formats.Cbor;
+using Strongroom.Store;
 using Strongroom.Store.Commits;
 
 namespace Strongroom.Hsm.Membership;
@@ -45,64 +46,50 @@ internal sealed record RotationRecord(ReadOnlyMemory<byte> Lasting, ulong Epoch,
 
     public static Change Put(RotationRecord rotation) => Change.Put(Path, rotation.Write());
 
-    public byte[] Write()
-    {
-        var writer = new CborWriter(CborConformanceMode.Canonical);
-        writer.WriteStartArray(Fields);
-        writer.WriteInt32(Format);
-        writer.WriteByteString(Lasting.Span);
-        writer.WriteUInt64(Epoch);
-        writer.WriteInt64(Begun.ToUnixTimeMilliseconds());
-        writer.WriteInt32(Days);
-        writer.WriteUInt64(OrderedEpoch);
-        writer.WriteUInt64(TicketEpoch);
-        writer.WriteUInt64(MinTokenEpoch);
-        writer.WriteUInt64(OldestEpoch);
-        writer.WriteStartArray(2 * Holders.Count);
-        foreach ((string hsm, ulong epoch) in Holders)
+    public byte[] Write() =>
+        RecordCbor.Write(Fields, Format, writer =>
         {
-            writer.WriteTextString(hsm);
-            writer.WriteUInt64(epoch);
-        }
+            writer.WriteByteString(Lasting.Span);
+            writer.WriteUInt64(Epoch);
+            writer.WriteInt64(Begun.ToUnixTimeMilliseconds());
+            writer.WriteInt32(Days);
+            writer.WriteUInt64(OrderedEpoch);
+            writer.WriteUInt64(TicketEpoch);
+            writer.WriteUInt64(MinTokenEpoch);
+            writer.WriteUInt64(OldestEpoch);
+            writer.WriteStartArray(2 * Holders.Count);
+            foreach ((string hsm, ulong epoch) in Holders)
+            {
+                writer.WriteTextString(hsm);
+                writer.WriteUInt64(epoch);
+            }
 
-        writer.WriteEndArray();
-        writer.WriteStartArray(3 * Retiring.Count);
-        foreach (Retirement old in Retiring)
-        {
-            writer.WriteUInt64(old.Before);
-            writer.WriteInt64(old.Since.ToUnixTimeMilliseconds());
-            writer.WriteBoolean(old.IsUnused);
-        }
+            writer.WriteEndArray();
+            writer.WriteStartArray(3 * Retiring.Count);
+            foreach (Retirement old in Retiring)
+            {
+                writer.WriteUInt64(old.Before);
+                writer.WriteInt64(old.Since.ToUnixTimeMilliseconds());
+                writer.WriteBoolean(old.IsUnused);
+            }
 
-        writer.WriteEndArray();
-        writer.WriteEndArray();
-        return writer.Encode();
-    }
+            writer.WriteEndArray();
+        });
 
     /// <exception cref="FormatException">The record has an unknown format.</exception>
-    public static RotationRecord Read(ReadOnlyMemory<byte> content)
-    {
-        try
-        {
-            var reader = new CborReader(content, CborConformanceMode.Canonical);
-            return reader.ReadStartArray() == Fields && reader.ReadInt32() == Format
-                ? new RotationRecord(reader.ReadByteString(), reader.ReadUInt64(), ReadTime(reader))
-                {
-                    Days = reader.ReadInt32(),
-                    OrderedEpoch = reader.ReadUInt64(),
-                    TicketEpoch = reader.ReadUInt64(),
-                    MinTokenEpoch = reader.ReadUInt64(),
-                    OldestEpoch = reader.ReadUInt64(),
-                    Holders = ReadList(reader, () => KeyValuePair.Create(reader.ReadTextString(), reader.ReadUInt64())).ToImmutableDictionary(),
-                    Retiring = [.. ReadList(reader, () => new Retirement(reader.ReadUInt64(), ReadTime(reader), reader.ReadBoolean()))],
-                }
-                : throw new FormatException($"{Path} has a format that this version does not know.");
-        }
-        catch (Exception broken) when (broken is CborContentException or InvalidOperationException or OverflowException or ArgumentException)
-        {
-            throw new FormatException($"{Path} can't be read: {broken.Message}", broken);
-        }
-    }
+    public static RotationRecord Read(ReadOnlyMemory<byte> content) =>
+        RecordCbor.Read(Path, content, Fields, Format, reader =>
+            new RotationRecord(reader.ReadByteString(), reader.ReadUInt64(), ReadTime(reader))
+            {
+                Days = reader.ReadInt32(),
+                OrderedEpoch = reader.ReadUInt64(),
+                TicketEpoch = reader.ReadUInt64(),
+                MinTokenEpoch = reader.ReadUInt64(),
+                OldestEpoch = reader.ReadUInt64(),
+                Holders = ReadList(reader, () => KeyValuePair.Create(reader.ReadTextString(), reader.ReadUInt64())).ToImmutableDictionary(),
+                Retiring = [.. ReadList(reader, () => new Retirement(reader.ReadUInt64(), ReadTime(reader), reader.ReadBoolean()))],
+            }
+        );
 
     private static DateTimeOffset ReadTime(CborReader reader) => DateTimeOffset.FromUnixTimeMilliseconds(reader.ReadInt64());
 

@@ -1,5 +1,5 @@
-using System.Formats.Cbor;
 using System.Security.Cryptography;
+using Strongroom.Store;
 
 namespace Strongroom.Hsm.Membership;
 
@@ -16,31 +16,17 @@ internal sealed record WithdrawnRecord(string Path, string Hsm, DateTimeOffset A
 
     public static string PathOf(ReadOnlyMemory<byte> identityKey) => Prefix + Convert.ToHexStringLower(SHA256.HashData(identityKey.Span));
 
-    public byte[] Write()
-    {
-        var writer = new CborWriter(CborConformanceMode.Canonical);
-        writer.WriteStartArray(Fields);
-        writer.WriteInt32(Format);
-        writer.WriteTextString(Hsm);
-        writer.WriteInt64(At.ToUnixTimeMilliseconds());
-        writer.WriteBoolean(IsErased);
-        writer.WriteEndArray();
-        return writer.Encode();
-    }
+    public byte[] Write() =>
+        RecordCbor.Write(Fields, Format, writer =>
+        {
+            writer.WriteTextString(Hsm);
+            writer.WriteInt64(At.ToUnixTimeMilliseconds());
+            writer.WriteBoolean(IsErased);
+        });
 
     /// <exception cref="FormatException">The record has an unknown format.</exception>
-    public static WithdrawnRecord Read(string path, ReadOnlyMemory<byte> content)
-    {
-        try
-        {
-            var reader = new CborReader(content, CborConformanceMode.Canonical);
-            return reader.ReadStartArray() == Fields && reader.ReadInt32() == Format
-                ? new WithdrawnRecord(path, reader.ReadTextString(), DateTimeOffset.FromUnixTimeMilliseconds(reader.ReadInt64()), reader.ReadBoolean())
-                : throw new FormatException($"{path} has a format that this version does not know.");
-        }
-        catch (Exception broken) when (broken is CborContentException or InvalidOperationException or OverflowException or ArgumentException)
-        {
-            throw new FormatException($"{path} can't be read: {broken.Message}", broken);
-        }
-    }
+    public static WithdrawnRecord Read(string path, ReadOnlyMemory<byte> content) =>
+        RecordCbor.Read(path, content, Fields, Format, reader =>
+            new WithdrawnRecord(path, reader.ReadTextString(), DateTimeOffset.FromUnixTimeMilliseconds(reader.ReadInt64()), reader.ReadBoolean())
+        );
 }

@@ -1,4 +1,4 @@
-using System.Formats.Cbor;
+using Strongroom.Store;
 
 namespace Strongroom.Hsm.Mtls;
 
@@ -13,29 +13,9 @@ internal sealed record EnforcementRecord(bool IsEnforced)
 
     private const int Format = 1;
 
-    public byte[] Write()
-    {
-        var writer = new CborWriter(CborConformanceMode.Canonical);
-        writer.WriteStartArray(2);
-        writer.WriteInt32(Format);
-        writer.WriteBoolean(IsEnforced);
-        writer.WriteEndArray();
-        return writer.Encode();
-    }
+    public byte[] Write() => RecordCbor.Write(2, Format, writer => writer.WriteBoolean(IsEnforced));
 
     /// <exception cref="FormatException">The record has an unknown format.</exception>
-    public static EnforcementRecord Read(ReadOnlyMemory<byte> content)
-    {
-        try
-        {
-            var reader = new CborReader(content, CborConformanceMode.Canonical);
-            return reader.ReadStartArray() == 2 && reader.ReadInt32() == Format
-                ? new EnforcementRecord(reader.ReadBoolean())
-                : throw new FormatException("The mTLS enforcement has a format that this version does not know.");
-        }
-        catch (Exception broken) when (broken is CborContentException or InvalidOperationException or OverflowException or ArgumentException)
-        {
-            throw new FormatException($"The mTLS enforcement can't be read: {broken.Message}", broken);
-        }
-    }
+    public static EnforcementRecord Read(ReadOnlyMemory<byte> content) =>
+        RecordCbor.Read("The mTLS enforcement", content, 2, Format, reader => new EnforcementRecord(reader.ReadBoolean()));
 }

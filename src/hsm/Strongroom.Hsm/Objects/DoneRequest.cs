@@ -1,5 +1,6 @@
 using System.Formats.Cbor;
 using System.Globalization;
+using Strongroom.Store;
 
 namespace Strongroom.Hsm.Objects;
 
@@ -19,16 +20,12 @@ internal sealed record DoneRequest(CreationId Request, ObjectHandle Handle, Date
     public static string PathOf(CreationId creationId) =>
         string.Create(CultureInfo.InvariantCulture, $"{Prefix}{creationId.Instance}/{creationId.Number.Value:x16}");
 
-    public byte[] Write()
-    {
-        var writer = new CborWriter(CborConformanceMode.Canonical);
-        writer.WriteStartArray(3);
-        writer.WriteInt32(Format);
-        writer.WriteUInt64(Handle.Value);
-        writer.WriteInt64(Done.ToUnixTimeMilliseconds());
-        writer.WriteEndArray();
-        return writer.Encode();
-    }
+    public byte[] Write() =>
+        RecordCbor.Write(3, Format, writer =>
+        {
+            writer.WriteUInt64(Handle.Value);
+            writer.WriteInt64(Done.ToUnixTimeMilliseconds());
+        });
 
     /// <exception cref="FormatException">The record has an unknown format.</exception>
     public static DoneRequest Read(string path, ReadOnlyMemory<byte> content)

@@ -25,18 +25,14 @@ internal static class OpenAttributes
             return false;
         }
 
-        if (AttributeKinds.FlagOf(type) is var flag and not ObjectFlags.None)
+        ObjectFlags flag = AttributeKinds.FlagOf(type);
+        if (flag != ObjectFlags.None)
         {
             value = item.Has(flag) ? True : False;
             return true;
         }
 
-        if (item.Attributes.TryGet(type, out value))
-        {
-            return true;
-        }
-
-        return TryCompute(item, type, out value);
+        return item.Attributes.TryGet(type, out value) || TryCompute(item, type, out value);
     }
 
     private static bool TryCompute(HsmObject item, AttributeType type, out ReadOnlyMemory<byte> value)

@@ -207,7 +207,8 @@ internal sealed class Template
         var all = new Dictionary<AttributeType, ReadOnlyMemory<byte>>(_values);
         foreach (AttributeType type in Types)
         {
-            if (AttributeKinds.FlagOf(type) is var flag and not ObjectFlags.None)
+            ObjectFlags flag = AttributeKinds.FlagOf(type);
+            if (flag != ObjectFlags.None)
             {
                 all.Add(type, new[] { (byte)((Set & flag) != 0 ? 1 : 0) });
             }

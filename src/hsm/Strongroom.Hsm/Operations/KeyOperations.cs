@@ -87,10 +87,14 @@ internal sealed class KeyOperations(
         long began = Stopwatch.GetTimestamp();
         AuditSubject who = caller.Subject;
         Mechanism? mechanism = MechanismCatalog.Find(call.Number, use);
-        Outcome<DrawnIv> done =
-            mechanism is null ? Refusals.MechanismUnknown
-            : session.IsOpen(use) ? Refusals.OperationOpen
-            : PerformWith(mechanism, caller, session.Id, use, call, handle, data, signature, output);
+        Outcome<DrawnIv> done = Refusals.MechanismUnknown;
+        if (mechanism is not null)
+        {
+            done = session.IsOpen(use)
+                ? Refusals.OperationOpen
+                : PerformWith(mechanism, caller, session.Id, use, call, handle, data, signature, output);
+        }
+
         counters.Count(use, mechanism?.Name, who.Role, done.Rv, began);
         journal.Use(who, session.Id, use, call.Number, handle, done.Rv, data, request);
 
@@ -326,12 +330,7 @@ internal sealed class KeyOperations(
             return Refusals.LoginEnded;
         }
 
-        if (operation.Key is null)
-        {
-            return Outcome.Ok;
-        }
-
-        return ring.GoOn(operation.Key, operation.Use, caller, operation.Mechanism.Number);
+        return operation.Key is { } key ? ring.GoOn(key, operation.Use, caller, operation.Mechanism.Number) : Outcome.Ok;
     }
 
     private static bool IsCipher(Use use) => use is Use.Encrypt or Use.Decrypt;

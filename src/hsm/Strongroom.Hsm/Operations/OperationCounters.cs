@@ -58,7 +58,8 @@ internal sealed class OperationCounters
         {
             string labels = Labels(use, mechanism);
             yield return Operations(labels, "ok", cell.Roles.Values.Sum(results => Interlocked.Read(ref results.Done)));
-            if (cell.Roles.Values.Sum(results => Interlocked.Read(ref results.Refused)) is > 0 and var refused)
+            var refused = cell.Roles.Values.Sum(results => Interlocked.Read(ref results.Refused));
+            if (refused > 0)
             {
                 yield return Operations(labels, "refused", refused);
             }

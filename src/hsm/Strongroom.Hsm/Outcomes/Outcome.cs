@@ -3,7 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 namespace Strongroom.Hsm.Outcomes;
 
 /// <summary>The result of an operation that can be refused: success, or the cause of the refusal.</summary>
-public readonly struct Outcome : IEquatable<Outcome>
+public readonly record struct Outcome
 {
     private Outcome(Cause? cause) => Cause = cause;
 
@@ -21,18 +21,6 @@ public readonly struct Outcome : IEquatable<Outcome>
     public Rv Rv => Cause?.Rv ?? Rv.Ok;
 
     public static implicit operator Outcome(Cause cause) => new(cause);
-
-    public static Outcome FromCause(Cause cause) => new(cause);
-
-    public static bool operator ==(Outcome left, Outcome right) => left.Equals(right);
-
-    public static bool operator !=(Outcome left, Outcome right) => !left.Equals(right);
-
-    public bool Equals(Outcome other) => Equals(Cause, other.Cause);
-
-    public override bool Equals(object? obj) => obj is Outcome other && Equals(other);
-
-    public override int GetHashCode() => Cause?.GetHashCode() ?? 0;
 
     public override string ToString() => IsOk ? "OK" : $"{Rv}: {Cause}";
 }

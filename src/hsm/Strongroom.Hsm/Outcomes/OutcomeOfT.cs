@@ -4,7 +4,7 @@ namespace Strongroom.Hsm.Outcomes;
 
 /// <summary>The result of an operation that can be refused: a value, or the cause of the refusal.</summary>
 /// <typeparam name="T">The value's type.</typeparam>
-public readonly struct Outcome<T> : IEquatable<Outcome<T>>
+public readonly record struct Outcome<T>
 {
     private readonly T _value;
 
@@ -32,22 +32,12 @@ public readonly struct Outcome<T> : IEquatable<Outcome<T>>
 
     public static implicit operator Outcome<T>(Cause cause) => new(default!, cause);
 
-    public static bool operator ==(Outcome<T> left, Outcome<T> right) => left.Equals(right);
-
-    public static bool operator !=(Outcome<T> left, Outcome<T> right) => !left.Equals(right);
-
     /// <summary>Calls the next function with the value. After a refusal it is not called, and the refusal is returned.</summary>
     /// <typeparam name="TNext">The type of the next function's result.</typeparam>
     public Outcome<TNext> Then<TNext>(Func<T, Outcome<TNext>> next) => Cause is null ? next(_value) : Cause;
 
     /// <summary>Returns success or the same refusal, without the value.</summary>
-    public Outcome WithoutValue() => Cause is null ? Outcome.Ok : Outcome.FromCause(Cause);
-
-    public bool Equals(Outcome<T> other) => Equals(Cause, other.Cause) && EqualityComparer<T>.Default.Equals(_value, other._value);
-
-    public override bool Equals(object? obj) => obj is Outcome<T> other && Equals(other);
-
-    public override int GetHashCode() => HashCode.Combine(Cause, _value);
+    public Outcome WithoutValue() => Cause is null ? Outcome.Ok : Cause;
 
     public override string ToString() => IsOk ? "OK" : $"{Rv}: {Cause}";
 }

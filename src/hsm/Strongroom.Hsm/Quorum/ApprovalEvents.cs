@@ -10,7 +10,7 @@ internal sealed class ApprovalEvents(Journal journal, UserTable users)
 {
     public async ValueTask OpenedAsync(RequestInfo request, AuditSubject? requester)
     {
-        UserRecord? target = ApprovalActs.FindUser(request.Acts) is var (role, name) ? users.Find((Role)role, name) : null;
+        UserRecord? target = ApprovalActs.FindUser(request.Acts) is { } named ? users.Find((Role)named.Role, named.Name) : null;
         foreach (string part in EventText.Split($"request {request.Number}: {request.Acts.Replace("\n", "; ", StringComparison.Ordinal)}"))
         {
             await journal.RecordAsync(

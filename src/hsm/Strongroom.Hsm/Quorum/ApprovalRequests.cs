@@ -246,17 +246,26 @@ public sealed class ApprovalRequests
         ulong use = Draw() | 1;
         return Valid.FirstOrDefault(Allows) is { } found ? new Mandate(Refuse, use: UseUp) : null;
 
-        bool Allows(RequestRecord request) =>
-            request.Acts.IndexOf(act) is >= 0 and var at
-            && (!isFinal || request.Uses[at] == 0 || request.Uses[at] == use)
-            && Approvers(request).Count() >= _state.Quorum.Of(service);
+        bool Allows(RequestRecord request)
+        {
+            int at = request.Acts.IndexOf(act);
+            return at >= 0
+                && (!isFinal || request.Uses[at] == 0 || request.Uses[at] == use)
+                && Approvers(request).Count() >= _state.Quorum.Of(service);
+        }
 
         Cause? Refuse(ISealedView view) => Read(view, found) is { } request && Allows(request) ? null : Refusals.QuorumNeeded;
 
-        Change[] UseUp(ISealedView view) =>
-            isFinal && Read(view, found) is { } request && request.Acts.IndexOf(act) is var at && request.Uses[at] == 0
-                ? [(request with { Uses = request.Uses.SetItem(at, use) }).Put()]
-                : [];
+        Change[] UseUp(ISealedView view)
+        {
+            if (!isFinal || Read(view, found) is not { } request)
+            {
+                return [];
+            }
+
+            int at = request.Acts.IndexOf(act);
+            return request.Uses[at] == 0 ? [(request with { Uses = request.Uses.SetItem(at, use) }).Put()] : [];
+        }
     }
 
     /// <summary>Returns the changes that end the unused requests for exactly this act. Otherwise they could permit it a second time.</summary>

@@ -67,7 +67,7 @@ internal static class Approvers
             count = index.Next(everything, after, handles);
             foreach (ObjectHandle handle in handles[..count])
             {
-                if (state.Objects.TryGet(handle, out HsmObject? key) && key.HighestQuorum is >= 2 and var needed && Of(key, state.Users) <= needed)
+                if (state.Objects.TryGet(handle, out HsmObject? key) && key.HighestQuorum >= 2 && Of(key, state.Users) <= key.HighestQuorum)
                 {
                     return true;
                 }

@@ -1,5 +1,5 @@
-using System.Formats.Cbor;
 using Strongroom.Hsm.Settings;
+using Strongroom.Store;
 
 namespace Strongroom.Hsm.Quorum;
 
@@ -14,26 +14,20 @@ internal static class QuorumRecord
     private const int Format = 1;
     private const int Fields = 6;
 
-    public static byte[] Write(QuorumSettings settings)
-    {
-        var writer = new CborWriter(CborConformanceMode.Canonical);
-        writer.WriteStartArray(Fields);
-        writer.WriteInt32(Format);
-        writer.WriteInt32(settings.User);
-        writer.WriteInt32(settings.Quorum);
-        writer.WriteInt32(settings.Cluster);
-        writer.WriteInt32((int)settings.GeneratedFor.TotalSeconds);
-        writer.WriteInt32((int)settings.ApprovedFor.TotalSeconds);
-        writer.WriteEndArray();
-        return writer.Encode();
-    }
+    public static byte[] Write(QuorumSettings settings) =>
+        RecordCbor.Write(Fields, Format, writer =>
+        {
+            writer.WriteInt32(settings.User);
+            writer.WriteInt32(settings.Quorum);
+            writer.WriteInt32(settings.Cluster);
+            writer.WriteInt32((int)settings.GeneratedFor.TotalSeconds);
+            writer.WriteInt32((int)settings.ApprovedFor.TotalSeconds);
+        });
 
     /// <exception cref="FormatException">The record has an unknown format.</exception>
-    public static QuorumSettings Read(ReadOnlyMemory<byte> content)
-    {
-        try
+    public static QuorumSettings Read(ReadOnlyMemory<byte> content) =>
+        RecordCbor.Read("The quorum settings", content, reader =>
         {
-            var reader = new CborReader(content, CborConformanceMode.Canonical);
             if (reader.ReadStartArray() != Fields || reader.ReadInt32() != Format)
             {
                 throw new FormatException("The quorum settings have a format that this version does not know.");
@@ -46,10 +40,5 @@ internal static class QuorumRecord
                 TimeSpan.FromSeconds(reader.ReadInt32()),
                 TimeSpan.FromSeconds(reader.ReadInt32())
             );
-        }
-        catch (Exception broken) when (broken is CborContentException or InvalidOperationException or OverflowException or ArgumentException)
-        {
-            throw new FormatException($"The quorum settings can't be read: {broken.Message}", broken);
-        }
-    }
+        });
 }

@@ -56,12 +56,18 @@ public sealed class DevelopmentRequests
             return NotDevelopment;
         }
 
+        if (!_state.Users.IsActive)
+        {
+            return Refusals.NotActive;
+        }
+
+        if (IsConfigured)
+        {
+            return Configured;
+        }
+
         Outcome<(string Name, ReadOnlyMemory<byte> Password)> split = _state.Users.SplitPin(pin, role);
-        Outcome done =
-            !_state.Users.IsActive ? Refusals.NotActive
-            : IsConfigured ? Configured
-            : !split.IsOk ? split.Cause
-            : UserNames.CheckPassword(split.Value.Password.Span, _state.Users.MinPasswordLength);
+        Outcome done = split.IsOk ? UserNames.CheckPassword(split.Value.Password.Span, _state.Users.MinPasswordLength) : split.Cause;
         if (!done.IsOk)
         {
             return done;

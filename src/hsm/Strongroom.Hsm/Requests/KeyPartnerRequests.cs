@@ -71,7 +71,7 @@ public sealed class KeyPartnerRequests
             return Refusals.KeyPartnerInDevelopment;
         }
 
-        return !_secrets.Epochs.Has(_state.Kms.SealingEpoch) ? Refusals.KmsKeysComing : _post.MakeAddress();
+        return _secrets.Epochs.Has(_state.Kms.SealingEpoch) ? _post.MakeAddress() : Refusals.KmsKeysComing;
     }
 
     /// <summary>Allows the exchange of keys with a cluster. For admins.</summary>
@@ -88,11 +88,7 @@ public sealed class KeyPartnerRequests
             name,
             Refusals.KeyPartnerName,
             $"{name}, which signs with {Convert.ToHexStringLower(partner.Key.Span)}",
-            async mandate =>
-                partner.Key.IsEmpty ? Refusals.KeyAddressWrong
-                : !_secrets.Follow() ? Refusals.KmsNone
-                : partner.Key.Span.SequenceEqual(_post.PublicKey) ? Refusals.KeyPartnerSelf
-                : await WriteAsync(mandate, partner, cancel),
+            async mandate => Refuse(partner) is { } refusal ? refusal : await WriteAsync(mandate, partner, cancel),
             partner.Key.IsEmpty ? null : new InstanceKey(partner.Key.Span)
         );
     }
@@ -133,10 +129,8 @@ public sealed class KeyPartnerRequests
     public Outcome<ReceivedKey> Receive(CallingInstance caller, Guid request, ReadOnlyMemory<byte> parcel)
     {
         Outcome permitted = _ring.Admit(caller);
-        Outcome<(ReceivedKey Key, KeyPartner From)> received =
-            !permitted.IsOk ? permitted.Cause
-            : _isDevelopment ? Refusals.KeyPartnerInDevelopment
-            : _post.Receive(parcel);
+        Cause? refusal = permitted.Cause ?? (_isDevelopment ? Refusals.KeyPartnerInDevelopment : null);
+        Outcome<(ReceivedKey Key, KeyPartner From)> received = refusal is null ? _post.Receive(parcel) : refusal;
         _journal.Management(
             caller,
             Events.ReceiveKeyTokens,
@@ -150,6 +144,21 @@ public sealed class KeyPartnerRequests
     {
         Outcome permitted = Permissions.Check(_logins.Current(caller), Permission.ListKmsServers);
         return !permitted.IsOk || _secrets.Follow() ? permitted : Refusals.KmsNone;
+    }
+
+    private Cause? Refuse(KeyPartner partner)
+    {
+        if (partner.Key.IsEmpty)
+        {
+            return Refusals.KeyAddressWrong;
+        }
+
+        if (!_secrets.Follow())
+        {
+            return Refusals.KmsNone;
+        }
+
+        return partner.Key.Span.SequenceEqual(_post.PublicKey) ? Refusals.KeyPartnerSelf : null;
     }
 
     private ValueTask<Outcome> WriteAsync(Mandate mandate, KeyPartner partner, CancellationToken cancel) =>

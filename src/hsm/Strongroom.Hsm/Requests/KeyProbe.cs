@@ -1,23 +1,14 @@
 namespace Strongroom.Hsm.Requests;
 
 /// <summary>Lets health checks use a key. The key exists only during the call, so nobody can delete it, and it needs no login that could be locked.</summary>
-public sealed class KeyProbe
+public sealed class KeyProbe(AuditRequests audit, TimeProvider clock)
 {
-    private readonly AuditRequests _audit;
-    private readonly TimeProvider _clock;
-
-    internal KeyProbe(AuditRequests audit, TimeProvider clock)
-    {
-        _audit = audit;
-        _clock = clock;
-    }
-
-    public DateTimeOffset Now => _clock.GetUtcNow();
+    public DateTimeOffset Now => clock.GetUtcNow();
 
     /// <returns>Why this HSM uses no key now; null if it does.</returns>
     public string? Run()
     {
-        if (!_audit.Admits)
+        if (!audit.Admits)
         {
             return "its audit log is full or can't be written";
         }

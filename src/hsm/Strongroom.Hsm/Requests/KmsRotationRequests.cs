@@ -80,14 +80,21 @@ public sealed class KmsRotationRequests
     {
         string target = days.ToString(CultureInfo.InvariantCulture);
         string detail = days == 0 ? "never" : $"every {target} days";
-        return _enrolments.ChangeAsync(caller, Events.ScheduleKmsRotation, target, Refusals.KmsRotationDays, detail, mandate => _committer.TryAsync(
-                mandate,
-                view =>
-                    days > MaxDays ? Proposal.Refuse<Outcome>(Refusals.KmsRotationDays)
-                    : RotationIn(view).Days == (int)days ? Proposal.Refuse(Outcome.Ok)
-                    : Write(Put(Current with { Days = (int)days, Scheduled = _passed.Look().Wall })),
-                cancel
-            ));
+        return _enrolments.ChangeAsync(caller, Events.ScheduleKmsRotation, target, Refusals.KmsRotationDays, detail, mandate =>
+            _committer.TryAsync(mandate, Propose, cancel)
+        );
+
+        Proposal<Outcome> Propose(ISealedView view)
+        {
+            if (days > MaxDays)
+            {
+                return Proposal.Refuse<Outcome>(Refusals.KmsRotationDays);
+            }
+
+            return RotationIn(view).Days == (int)days
+                ? Proposal.Refuse(Outcome.Ok)
+                : Write(Put(Current with { Days = (int)days, Scheduled = _passed.Look().Wall }));
+        }
     }
 
     /// <summary>Receives the epoch of the head of a server's records, and returns which keys the server must replace.</summary>

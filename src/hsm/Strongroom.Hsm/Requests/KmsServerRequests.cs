@@ -112,10 +112,7 @@ public sealed class KmsServerRequests
         {
             string act = key is { } given ? ApprovalActs.EnrolKmsServer(name, given.ToArray()) : ApprovalActs.WithdrawKmsServer(name);
             Outcome<Mandate> permitted = await _words.ProveAsync(words, act, cancel);
-            done =
-                !permitted.IsOk ? permitted.Cause
-                : key is null ? await RemoveAsync(permitted.Value, name, replacesKey: true, cancel)
-                : await WriteAsync(permitted.Value, new(name, key.Value), cancel);
+            done = permitted.IsOk ? await CommitAsync(permitted.Value) : permitted.Cause;
             await _journal.RecordAsync(
                 key is null ? AuditOperation.WithdrawKmsServer : AuditOperation.EnrolKmsServer,
                 $"{name}, by {_words.NamesForAudit(words, done.IsOk)}",
@@ -128,6 +125,11 @@ public sealed class KmsServerRequests
         }
 
         return done.IsOk ? _state.Kms.Rotation.Wanted : done.Cause;
+
+        ValueTask<Outcome> CommitAsync(Mandate mandate) =>
+            key is null
+                ? RemoveAsync(mandate, name, replacesKey: true, cancel)
+                : WriteAsync(mandate, new(name, key.Value), cancel);
     }
 
     /// <summary>

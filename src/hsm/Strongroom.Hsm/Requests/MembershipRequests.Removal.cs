@@ -165,7 +165,7 @@ public sealed partial class MembershipRequests
             return Refusals.LastHsm;
         }
 
-        return !Staying(hsm).Any(HasTokenKeys) ? Refusals.LastHolder : null;
+        return Staying(hsm).Any(HasTokenKeys) ? null : Refusals.LastHolder;
     }
 
     // Returns the members that have the cluster's keys after this one is removed. An HSM that agrees to the removal of another one stays
@@ -182,8 +182,14 @@ public sealed partial class MembershipRequests
         return Change.Put(leaving.Path, leaving.Write());
     }
 
-    private Change[] Stay(ISealedView view) =>
-        _membership.Members.TryGetValue(_options.Hsm, out Member? own) && WithdrawnRecord.PathOf(own.IdentityKey) is var path && view.Version(path) is not null
-            ? [Change.Delete(path)]
-            : [];
+    private Change[] Stay(ISealedView view)
+    {
+        if (!_membership.Members.TryGetValue(_options.Hsm, out Member? own))
+        {
+            return [];
+        }
+
+        string path = WithdrawnRecord.PathOf(own.IdentityKey);
+        return view.Version(path) is null ? [] : [Change.Delete(path)];
+    }
 }

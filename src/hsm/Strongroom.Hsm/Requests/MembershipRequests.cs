@@ -98,18 +98,19 @@ public sealed partial class MembershipRequests
     {
         string act = ApprovalActs.AdmitHsm(wanted.Hsm, wanted.IdentityKey.Span, _options.Cluster);
         Outcome<Mandate> allowed = await PermitAsync(credentials, isSilent: true, act, isFinal: !_membership.Members.ContainsKey(wanted.Hsm), cancel);
-        Outcome done = !allowed.IsOk
-            ? allowed.Cause
-            : await DecideAsync(
-                allowed.Value,
-                _ =>
-                    Judge(wanted) is { } refusal ? Proposal.Refuse<Outcome>(refusal)
-                    : _membership.Members.ContainsKey(wanted.Hsm) ? Proposal.Refuse(Outcome.Ok)
-                    : Proposal.Write(Outcome.Ok, Put(wanted)),
-                cancel
-            );
+        Outcome done = allowed.IsOk ? await DecideAsync(allowed.Value, _ => ProposeAdmission(wanted), cancel) : allowed.Cause;
         await RecordAsync(AuditOperation.AdmitHsm, wanted.Hsm, credentials, done);
         return done;
+    }
+
+    private Proposal<Outcome> ProposeAdmission(Member wanted)
+    {
+        if (Judge(wanted) is { } refusal)
+        {
+            return Proposal.Refuse<Outcome>(refusal);
+        }
+
+        return _membership.Members.ContainsKey(wanted.Hsm) ? Proposal.Refuse(Outcome.Ok) : Proposal.Write(Outcome.Ok, Put(wanted));
     }
 
     private Cause? Judge(Member wanted)

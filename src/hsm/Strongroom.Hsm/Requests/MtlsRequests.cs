@@ -105,36 +105,34 @@ public sealed class MtlsRequests
     {
         AuditSubject who = caller.Subject;
         Outcome done = await SetAsync();
-        _journal.Management(
-            caller,
-            Events.SetMtlsEnforcement.Of(
-                who,
-                done.Rv,
-                done.IsOk
-                    ? isEnforced
-                        ? "cluster"
-                        : "none"
-                    : null
-            )
-        );
+        string level = isEnforced ? "cluster" : "none";
+        _journal.Management(caller, Events.SetMtlsEnforcement.Of(who, done.Rv, done.IsOk ? level : null));
         return done;
 
         async ValueTask<Outcome> SetAsync()
         {
             Login? login = _logins.Current(caller);
-            Outcome permitted =
-                Permissions.CheckRole(login, Permission.SetMtlsEnforcement) is { IsOk: false } refusal ? refusal
-                : login!.Name != UserNames.FirstAdmin ? Refusals.MtlsByAdminOnly
-                : shown is null ? Refusals.MtlsOverMtlsOnly
-                : Outcome.Ok;
-            return permitted.IsOk
-                ? await _gate.RunAsync(
-                    caller,
-                    Permission.SetMtlsEnforcement,
-                    mandate => _mtls.EnforceAsync(mandate, isEnforced, shown!, cancel),
-                    act: isEnforced ? "refuse clients without a certificate" : "accept clients without a certificate"
-                )
-                : permitted;
+            if (Permissions.CheckRole(login, Permission.SetMtlsEnforcement) is { IsOk: false } refusal)
+            {
+                return refusal;
+            }
+
+            if (login!.Name != UserNames.FirstAdmin)
+            {
+                return Refusals.MtlsByAdminOnly;
+            }
+
+            if (shown is null)
+            {
+                return Refusals.MtlsOverMtlsOnly;
+            }
+
+            return await _gate.RunAsync(
+                caller,
+                Permission.SetMtlsEnforcement,
+                mandate => _mtls.EnforceAsync(mandate, isEnforced, shown!, cancel),
+                act: isEnforced ? "refuse clients without a certificate" : "accept clients without a certificate"
+            );
         }
     }
 }

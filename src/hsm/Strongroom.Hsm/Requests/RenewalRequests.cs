@@ -66,13 +66,15 @@ public sealed class RenewalRequests
         string statement =
             $"register the trust anchor {Sha256(certificates)} in {_cluster}{(replaced is null ? "" : $" in place of anchor {replaced}")}: {names}";
         Outcome<Mandate> allowed = await _credentials.ProveAsync(credentials, statement, cancel, isRenewal: replaced is not null);
-        Outcome<ClientTrustAnchor> done =
-            !allowed.IsOk ? allowed.Cause
-            : replaced is { } reference ? await _mtls.ReplaceAsync(allowed.Value, new ClientTrustAnchor(reference, certificates), cancel)
-            : await _mtls.RegisterAsync(allowed.Value, certificates, cancel);
+        Outcome<ClientTrustAnchor> done = allowed.IsOk ? await CommitAsync(allowed.Value) : allowed.Cause;
         string anchor = done.IsOk ? $"anchor {done.Value.Reference}{(replaced is null ? "" : " replaced")}, " : "";
         await _journal.RecordAsync(AuditOperation.RegisterTrustAnchor, $"{anchor}by {_credentials.NamesForAudit(credentials, done.IsOk)}", done.Rv);
         return done;
+
+        async ValueTask<Outcome<ClientTrustAnchor>> CommitAsync(Mandate mandate) =>
+            replaced is { } reference
+                ? await _mtls.ReplaceAsync(mandate, new ClientTrustAnchor(reference, certificates), cancel)
+                : await _mtls.RegisterAsync(mandate, certificates, cancel);
     }
 
     private static string Sha256(string text) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)));

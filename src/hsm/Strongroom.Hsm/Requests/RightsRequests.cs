@@ -35,11 +35,7 @@ public sealed class RightsRequests
         }
 
         // The prefix keeps a server from using up the approval of another kind of act.
-        if (await _requests.TakeAsync($"in the KMS, {act.ReplaceLineEndings(" ")}", QuorumService.User, cancel) is { IsOk: false } waiting)
-        {
-            return waiting.Cause;
-        }
-
-        return true;
+        var taken = await _requests.TakeAsync($"in the KMS, {act.ReplaceLineEndings(" ")}", QuorumService.User, cancel);
+        return taken.IsOk ? true : taken.Cause;
     }
 }

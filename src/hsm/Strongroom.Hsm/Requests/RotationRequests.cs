@@ -66,7 +66,12 @@ public sealed class RotationRequests
     {
         AuditSubject who = caller.Subject;
         var operation = new NamedOperation(endsLogins ? ApprovedOperation.EndLogins : ApprovedOperation.RotateClusterKey, _keys.Cluster.Value, Role.None);
-        Outcome<ulong> done = await _gate.RunAsync(caller, Permission.RotateClusterKey, mandate => BeginAsync(mandate, endsLogins, cancel), operation);
+        Outcome<ulong> done = await _gate.RunAsync(
+            caller,
+            Permission.RotateClusterKey,
+            mandate => _store.Committer.TryAsync(mandate, view => ProposeEpoch(view, endsLogins), cancel),
+            operation
+        );
         Record(caller, who, Events.AdvanceEpoch, done.IsOk ? $"epoch {done.Value}{(endsLogins ? ", which ends all logins" : "")}" : null, done.Rv);
         return done;
     }
@@ -115,15 +120,7 @@ public sealed class RotationRequests
         Outcome done = await _gate.RunAsync(
             caller,
             Permission.RotateClusterKey,
-            mandate =>
-                _store.Committer.TryAsync(
-                    mandate,
-                    _ =>
-                        days > MaxDays ? Proposal.Refuse<Outcome>(Refusals.RotationDays)
-                        : !_newKeys.IsSupported ? Proposal.Refuse<Outcome>(Refusals.RotationTooNew)
-                        : Proposal.Write(Outcome.Ok, _newKeys.Schedule((int)days)),
-                    cancel
-                ),
+            mandate => _store.Committer.TryAsync(mandate, _ => ProposeSchedule(days), cancel),
             new NamedOperation(ApprovedOperation.ScheduleClusterRotation, days.ToString(CultureInfo.InvariantCulture), Role.None)
         );
         Record(caller, who, Events.ChangeSetting, days == 0 ? "cluster-key-rotation=never" : $"cluster-key-rotation={days}d", done.Rv);
@@ -133,18 +130,35 @@ public sealed class RotationRequests
     /// <inheritdoc cref="RotationWork.FollowAsync"/>
     public Task FollowAsync(CancellationToken cancel) => _work.FollowAsync(cancel);
 
-    private ValueTask<Outcome<ulong>> BeginAsync(Mandate mandate, bool endsLogins, CancellationToken cancel) =>
-        _store.Committer.TryAsync(
-            mandate,
-            view =>
-                !_newKeys.IsSupported ? Proposal.Refuse<Outcome<ulong>>(Refusals.RotationTooNew)
-                : endsLogins && _state.Membership.WrittenForm < ClusterSettings.Form ? Proposal.Refuse<Outcome<ulong>>(Refusals.ProgramTooOld)
-                : Proposal.Write<Outcome<ulong>>(
-                    _keys.CurrentEpoch + 1,
-                    [.. _newKeys.Begin(view, isOrdered: true), .. endsLogins ? [LoginCutoff.Put(_keys.CurrentEpoch + 1)] : Array.Empty<Change>()]
-                ),
-            cancel
+    private Proposal<Outcome> ProposeSchedule(ulong days)
+    {
+        if (days > MaxDays)
+        {
+            return Proposal.Refuse<Outcome>(Refusals.RotationDays);
+        }
+
+        return _newKeys.IsSupported
+            ? Proposal.Write(Outcome.Ok, _newKeys.Schedule((int)days))
+            : Proposal.Refuse<Outcome>(Refusals.RotationTooNew);
+    }
+
+    private Proposal<Outcome<ulong>> ProposeEpoch(ISealedView view, bool endsLogins)
+    {
+        if (!_newKeys.IsSupported)
+        {
+            return Proposal.Refuse<Outcome<ulong>>(Refusals.RotationTooNew);
+        }
+
+        if (endsLogins && _state.Membership.WrittenForm < ClusterSettings.Form)
+        {
+            return Proposal.Refuse<Outcome<ulong>>(Refusals.ProgramTooOld);
+        }
+
+        return Proposal.Write<Outcome<ulong>>(
+            _keys.CurrentEpoch + 1,
+            [.. _newKeys.Begin(view, isOrdered: true), .. endsLogins ? [LoginCutoff.Put(_keys.CurrentEpoch + 1)] : Array.Empty<Change>()]
         );
+    }
 
     private void Record(CallingInstance caller, AuditSubject who, DetailEvent kind, string? detail, Rv result) =>
         _journal.Management(caller, kind.Of(who, result, detail));

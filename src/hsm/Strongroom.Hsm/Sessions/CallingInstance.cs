@@ -103,10 +103,12 @@ public sealed class CallingInstance
                 return known.Subject;
             }
 
-            (string name, Role role) =
-                login is not null ? (login.Name, login.Role)
-                : server is not null ? (server.Name, Role.KmsServer)
-                : ("", Role.None);
+            (string name, Role role) = (login, server) switch
+            {
+                ({ } user, _) => (user.Name, user.Role),
+                (_, { } kms) => (kms.Name, Role.KmsServer),
+                _ => ("", Role.None),
+            };
             var named = new Named(login, address, server, new AuditSubject(name, role, Instance, address));
             _named = named;
             return named.Subject;

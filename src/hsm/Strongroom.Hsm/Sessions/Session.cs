@@ -30,12 +30,7 @@ internal sealed class Session(SessionId id, Budget budget) : IDisposable
     {
         lock (_lock)
         {
-            Cause? refusal =
-                _closed ? Refusals.SessionUnknown
-                : _operations[(int)operation.Use] is not null ? Refusals.OperationOpen
-                : !budget.Operations.TryAdd() ? Refusals.TooManyOperations
-                : null;
-            if (refusal is not null)
+            if (ReservePlace(operation) is { } refusal)
             {
                 operation.Dispose();
                 return refusal;
@@ -138,5 +133,21 @@ internal sealed class Session(SessionId id, Budget budget) : IDisposable
             budget.Operations.Subtract();
             operation.Dispose();
         }
+    }
+
+    // Call it with _lock held. If it returns no refusal, the budget counts the operation.
+    private Cause? ReservePlace(OpenOperation operation)
+    {
+        if (_closed)
+        {
+            return Refusals.SessionUnknown;
+        }
+
+        if (_operations[(int)operation.Use] is not null)
+        {
+            return Refusals.OperationOpen;
+        }
+
+        return budget.Operations.TryAdd() ? null : Refusals.TooManyOperations;
     }
 }

@@ -23,109 +23,54 @@ internal sealed record ClusterSetting(
 
     public static IReadOnlyList<ClusterSetting> All { get; } =
     [
-        new(
-            "pkcs1-decryption",
-            settings => Word(settings.Pkcs1Decryption),
-            (settings, value) => Switch(value) is { } on ? settings with { Pkcs1Decryption = on } : null
-        ),
-        new(
-            "login-age",
-            settings => Words(settings.LoginAge),
-            (settings, value) =>
-                value == Off ? settings with { LoginAge = null }
-                : Age(value) is { } age ? settings with { LoginAge = age }
-                : null
-        ),
-        new(
-            "wrap-with-trusted",
-            settings => Word(settings.WrapWithTrusted),
-            (settings, value) => Switch(value) is { } on ? settings with { WrapWithTrusted = on } : null,
-            IsOpen: true
-        ),
+        OnOff("pkcs1-decryption", s => s.Pkcs1Decryption, (s, on) => s with { Pkcs1Decryption = on }),
+        new("login-age", settings => Words(settings.LoginAge), ChangeLoginAge),
+        OnOff("wrap-with-trusted", s => s.WrapWithTrusted, (s, on) => s with { WrapWithTrusted = on }, isOpen: true),
         new(
             "revocation-within",
             settings => Words(settings.RevocationWithin),
             (settings, value) => Span(value) is { } span && span <= MaxRevocation ? settings with { RevocationWithin = span } : null,
             IsOpen: true
         ),
-        new(
-            "auto-join",
-            settings => Word(settings.AutoJoin),
-            (settings, value) => Switch(value) is { } on ? settings with { AutoJoin = on } : null,
-            IsOpen: true
-        ),
+        OnOff("auto-join", s => s.AutoJoin, (s, on) => s with { AutoJoin = on }, isOpen: true),
         new(
             "kms-retention",
             settings => Words(settings.KmsRetention),
             (settings, value) => Age(value) is { TotalDays: >= 1 } age ? settings with { KmsRetention = age } : null
         ),
-        new(
-            "trusted-gcm-unwrap",
-            settings => Word(settings.TrustedGcmUnwrap),
-            (settings, value) => Switch(value) is { } on ? settings with { TrustedGcmUnwrap = on } : null
-        ),
-        new(
-            "short-wrap-tags",
-            settings => Word(settings.ShortWrapTags),
-            (settings, value) => Switch(value) is { } on ? settings with { ShortWrapTags = on } : null
-        ),
-        new(
-            "approve-rights",
-            settings => Word(settings.ApproveRights),
-            (settings, value) => Switch(value) is { } on ? settings with { ApproveRights = on } : null,
-            IsOpen: true
-        ),
-        new(
-            "named-approvals",
-            settings => Word(settings.NamedApprovals),
-            (settings, value) => Switch(value) is { } on ? settings with { NamedApprovals = on } : null,
-            IsOpen: true
-        ),
-        new(
-            "password-approvals",
-            settings => Word(settings.PasswordApprovals),
-            (settings, value) => Switch(value) is { } on ? settings with { PasswordApprovals = on } : null,
-            IsOpen: true
-        ),
-        new(
-            "restart-unsealed",
-            settings => Word(settings.RestartUnsealed),
-            (settings, value) => Switch(value) is { } on ? settings with { RestartUnsealed = on } : null,
-            IsOpen: true
-        ),
-        new(
-            "local-socket",
-            settings => Word(settings.LocalSocket),
-            (settings, value) => Switch(value) is { } on ? settings with { LocalSocket = on } : null,
-            IsOpen: true
-        ),
-        new(
-            "strict-fips",
-            settings => Word(settings.StrictFips),
-            (settings, value) => Switch(value) is { } on ? settings with { StrictFips = on } : null,
-            IsOpen: true,
-            IsOfFipsMode: true
-        ),
-        new(
-            "require-fips-provider",
-            settings => Word(settings.RequireFipsProvider),
-            (settings, value) => Switch(value) is { } on ? settings with { RequireFipsProvider = on } : null,
-            IsOpen: true,
-            IsOfFipsMode: true
-        ),
+        OnOff("trusted-gcm-unwrap", s => s.TrustedGcmUnwrap, (s, on) => s with { TrustedGcmUnwrap = on }),
+        OnOff("short-wrap-tags", s => s.ShortWrapTags, (s, on) => s with { ShortWrapTags = on }),
+        OnOff("approve-rights", s => s.ApproveRights, (s, on) => s with { ApproveRights = on }, isOpen: true),
+        OnOff("named-approvals", s => s.NamedApprovals, (s, on) => s with { NamedApprovals = on }, isOpen: true),
+        OnOff("password-approvals", s => s.PasswordApprovals, (s, on) => s with { PasswordApprovals = on }, isOpen: true),
+        OnOff("restart-unsealed", s => s.RestartUnsealed, (s, on) => s with { RestartUnsealed = on }, isOpen: true),
+        OnOff("local-socket", s => s.LocalSocket, (s, on) => s with { LocalSocket = on }, isOpen: true),
+        OnOff("strict-fips", s => s.StrictFips, (s, on) => s with { StrictFips = on }, isOpen: true, isOfFipsMode: true),
+        OnOff("require-fips-provider", s => s.RequireFipsProvider, (s, on) => s with { RequireFipsProvider = on }, isOpen: true, isOfFipsMode: true),
     ];
 
     public static ClusterSetting? Find(string name) => All.FirstOrDefault(setting => setting.Name == name);
 
-    private static string Word(bool value) => value ? On : Off;
+    private static ClusterSetting OnOff(
+        string name,
+        Func<ClusterSettings, bool> isOn,
+        Func<ClusterSettings, bool, ClusterSettings> change,
+        bool isOpen = false,
+        bool isOfFipsMode = false
+    ) =>
+        new(
+            name,
+            settings => isOn(settings) ? On : Off,
+            (settings, value) => value is On or Off ? change(settings, value == On) : null,
+            isOpen,
+            isOfFipsMode
+        );
 
-    private static bool? Switch(string value) =>
-        value switch
-        {
-            On => true,
-            Off => false,
-            _ => null,
-        };
+    private static ClusterSettings? ChangeLoginAge(ClusterSettings settings, string value)
+    {
+        TimeSpan? age = Age(value);
+        return age is not null || value == Off ? settings with { LoginAge = age } : null;
+    }
 
     private static string Words(TimeSpan? age) =>
         age switch

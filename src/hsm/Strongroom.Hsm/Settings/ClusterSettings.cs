@@ -1,4 +1,5 @@
 using System.Formats.Cbor;
+using Strongroom.Store;
 
 namespace Strongroom.Hsm.Settings;
 
@@ -105,23 +106,15 @@ public sealed record ClusterSettings(bool Pkcs1Decryption)
     }
 
     /// <exception cref="FormatException">The record has an unknown format.</exception>
-    internal static ClusterSettings Read(ReadOnlyMemory<byte> content)
-    {
-        try
-        {
-            var reader = new CborReader(content, CborConformanceMode.Canonical);
-            return (reader.ReadStartArray(), reader.ReadInt32()) switch
+    internal static ClusterSettings Read(ReadOnlyMemory<byte> content) =>
+        RecordCbor.Read("The cluster's settings", content, reader =>
+            (reader.ReadStartArray(), reader.ReadInt32()) switch
             {
                 (2, FormatOfPkcs1Alone) => new ClusterSettings(reader.ReadBoolean()),
                 (2, Format) => ReadNamed(reader),
                 _ => throw new FormatException("The cluster's settings have a format that this version does not know."),
-            };
-        }
-        catch (Exception broken) when (broken is CborContentException or InvalidOperationException or OverflowException or ArgumentException)
-        {
-            throw new FormatException($"The cluster's settings can't be read: {broken.Message}", broken);
-        }
-    }
+            }
+        );
 
     // A setting that this version does not know may protect keys, so it must not be ignored.
     private static ClusterSettings ReadNamed(CborReader reader)

@@ -1,6 +1,7 @@
 using System.Formats.Cbor;
 using Strongroom.Hsm.Authentication;
 using Strongroom.Hsm.Time;
+using Strongroom.Store;
 
 namespace Strongroom.Hsm.Users;
 
@@ -62,39 +63,34 @@ internal sealed record UserRecord(UserId Id, string Name, Role Role, ReadOnlyMem
     /// <summary>Encodes the user without the fields that each attempt to log in can change.</summary>
     public byte[] WriteWithoutLogins() => (this with { Failures = 0, Attempts = [], NotBefore = null, LastLogin = default }).Write();
 
-    public byte[] Write()
-    {
-        var writer = new CborWriter(CborConformanceMode.Canonical);
-        writer.WriteStartArray(Attempts.Count > 0 ? Fields : FieldsWithoutAttempts);
-        writer.WriteInt32(Attempts.Count > 0 ? Format : FormatWithoutAttempts);
-        writer.WriteUInt64(Id.Value);
-        writer.WriteTextString(Name);
-        writer.WriteInt32((int)Role);
-        writer.WriteByteString(PasswordHash.Span);
-        writer.WriteUInt64(Generation);
-        writer.WriteInt32(Failures);
-        writer.WriteBoolean(Locked);
-        writer.WriteInt64(NotBefore?.Wall.ToUnixTimeMilliseconds() ?? 0);
-        writer.WriteInt64(LastLogin.ToUnixTimeMilliseconds());
-        writer.WriteByteString(TokenKey.Span);
-        writer.WriteBoolean(Approves);
-        writer.WriteBoolean(MultiFactor);
-        writer.WriteByteString((NotBefore?.BootId ?? Guid.Empty).ToByteArray());
-        writer.WriteInt64((long)(NotBefore?.SinceBoot.TotalMilliseconds ?? 0));
-        if (Attempts.Count > 0)
+    public byte[] Write() =>
+        RecordCbor.Write(Attempts.Count > 0 ? Fields : FieldsWithoutAttempts, Attempts.Count > 0 ? Format : FormatWithoutAttempts, writer =>
         {
-            writer.WriteStartArray(Attempts.Count);
-            foreach (ulong attempt in Attempts)
+            writer.WriteUInt64(Id.Value);
+            writer.WriteTextString(Name);
+            writer.WriteInt32((int)Role);
+            writer.WriteByteString(PasswordHash.Span);
+            writer.WriteUInt64(Generation);
+            writer.WriteInt32(Failures);
+            writer.WriteBoolean(Locked);
+            writer.WriteInt64(NotBefore?.Wall.ToUnixTimeMilliseconds() ?? 0);
+            writer.WriteInt64(LastLogin.ToUnixTimeMilliseconds());
+            writer.WriteByteString(TokenKey.Span);
+            writer.WriteBoolean(Approves);
+            writer.WriteBoolean(MultiFactor);
+            writer.WriteByteString((NotBefore?.BootId ?? Guid.Empty).ToByteArray());
+            writer.WriteInt64((long)(NotBefore?.SinceBoot.TotalMilliseconds ?? 0));
+            if (Attempts.Count > 0)
             {
-                writer.WriteUInt64(attempt);
+                writer.WriteStartArray(Attempts.Count);
+                foreach (ulong attempt in Attempts)
+                {
+                    writer.WriteUInt64(attempt);
+                }
+
+                writer.WriteEndArray();
             }
-
-            writer.WriteEndArray();
-        }
-
-        writer.WriteEndArray();
-        return writer.Encode();
-    }
+        });
 
     /// <exception cref="FormatException">The record has an unknown format.</exception>
     public static UserRecord Read(string path, ReadOnlyMemory<byte> content)

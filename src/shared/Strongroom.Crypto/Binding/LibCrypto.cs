@@ -14,7 +14,7 @@ internal static unsafe partial class LibCrypto
 
     // This context has no configuration and is not the default one of the process. So engines, providers and random sources that the host
     // configured are not used.
-    public static readonly nint Context = FipsContext.Take() is not 0 and var fips ? fips : Open();
+    public static readonly nint Context = TakeOrOpen();
 
     // For scrypt, which no FIPS module has. Passphrases that were set without a module need it.
     private static readonly Lazy<nint> Unrestricted = new(() => FipsProvider ? Open() : Context);
@@ -33,6 +33,12 @@ internal static unsafe partial class LibCrypto
 
     /// <summary>The version as libcrypto reports it: "OpenSSL 3.0.…".</summary>
     public static string Version => Marshal.PtrToStringUTF8(OpenSSL_version(0)) ?? "unknown";
+
+    private static nint TakeOrOpen()
+    {
+        var fips = FipsContext.Take();
+        return fips != 0 ? fips : Open();
+    }
 
     private static nint Open()
     {

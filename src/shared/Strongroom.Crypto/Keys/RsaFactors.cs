@@ -25,11 +25,12 @@ public sealed unsafe class RsaFactors : IDisposable
     {
         using var work = new RsaFactors();
         var exponent = work.Read(d);
-        return work.Factor(work.Read(n), work.Read(e), exponent) is var (larger, smaller)
-            ? isLargerFirst
-                ? work.Complete(larger, smaller, exponent)
-                : work.Complete(smaller, larger, exponent)
-            : null;
+        if (work.Factor(work.Read(n), work.Read(e), exponent) is not (nint larger, nint smaller))
+        {
+            return null;
+        }
+
+        return isLargerFirst ? work.Complete(larger, smaller, exponent) : work.Complete(smaller, larger, exponent);
     }
 
     void IDisposable.Dispose() => BN_CTX_free(_numbers);
@@ -96,12 +97,16 @@ public sealed unsafe class RsaFactors : IDisposable
     {
         var root = New();
         Must(BN_set_bit(root, (BN_num_bits(square) + 1) / 2), "BN_set_bit");
-        while (Half(Add(root, Divide(square, root).Quotient)) is var next && BN_cmp(next, root) < 0)
+        while (true)
         {
+            var next = Half(Add(root, Divide(square, root).Quotient));
+            if (BN_cmp(next, root) >= 0)
+            {
+                return root;
+            }
+
             root = next;
         }
-
-        return root;
     }
 
     private nint New()

@@ -53,12 +53,9 @@ public sealed class MlDsaParameterSet : PostQuantumParameterSet
             return MLDsaPrivateKeyParameters.FromSeed(_parameters, copy.Bytes);
         }
 
-        if (secret.Length == PrivateKeySize)
-        {
-            return Try(copy.Bytes, bytes => MLDsaPrivateKeyParameters.FromEncoding(_parameters, bytes));
-        }
-
-        return null;
+        return secret.Length == PrivateKeySize
+            ? Try(copy.Bytes, bytes => MLDsaPrivateKeyParameters.FromEncoding(_parameters, bytes))
+            : null;
     }
 
     internal MLDsaPublicKeyParameters? OpenPublic(ReadOnlySpan<byte> key) =>

@@ -50,12 +50,9 @@ public sealed class MlKemParameterSet : PostQuantumParameterSet
             return MLKemPrivateKeyParameters.FromSeed(_parameters, copy.Bytes);
         }
 
-        if (secret.Length == PrivateKeySize)
-        {
-            return Try(copy.Bytes, bytes => MLKemPrivateKeyParameters.FromEncoding(_parameters, bytes));
-        }
-
-        return null;
+        return secret.Length == PrivateKeySize
+            ? Try(copy.Bytes, bytes => MLKemPrivateKeyParameters.FromEncoding(_parameters, bytes))
+            : null;
     }
 
     internal MLKemPublicKeyParameters? OpenPublic(ReadOnlySpan<byte> key) =>

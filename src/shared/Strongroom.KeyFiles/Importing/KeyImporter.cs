@@ -50,7 +50,11 @@ public sealed class KeyImporter(IImportTarget target, ClearKey key)
             var id = await NameAsync(Cka.Id);
             var named = ofPublicKey.Or(id) with { Required = [.. ofPublicKey.Required.Append(label).DistinctBy(attribute => attribute.Type)] };
             publicKey = await FindAsync(Cko.PublicKey, named);
-            publicKey ??= created = await target.CreateAsync(named.Or([Number(Cka.Class, Cko.PublicKey), .. _values]).All);
+            if (publicKey is null)
+            {
+                created = await target.CreateAsync(named.Or([Number(Cka.Class, Cko.PublicKey), .. _values]).All);
+                publicKey = created;
+            }
         }
 
         try

@@ -34,7 +34,8 @@ public static unsafe partial class DiskRoom
     /// <exception cref="IOException">There is not enough space.</exception>
     public static void SetAside(SafeFileHandle file, string path, long bytes)
     {
-        if (TryAllocate(file, bytes) is var error && IsMissing(error))
+        var error = TryAllocate(file, bytes);
+        if (IsMissing(error))
         {
             throw new IOException($"{path}: {Marshal.GetPInvokeErrorMessage(error)}", error);
         }

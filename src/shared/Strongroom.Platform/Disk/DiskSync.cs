@@ -29,7 +29,8 @@ public static unsafe partial class DiskSync
     /// <exception cref="SyncFailedException">The file is not durable.</exception>
     public static void Output(SafeFileHandle file, string path)
     {
-        if (Call(FSync, file) is var error && (error != NotSupported || OperatingSystem.IsWindows()))
+        var error = Call(FSync, file);
+        if (error != NotSupported || OperatingSystem.IsWindows())
         {
             Check(error, path);
         }
@@ -51,7 +52,8 @@ public static unsafe partial class DiskSync
             throw new IOException($"{path}: {Marshal.GetLastPInvokeErrorMessage()}");
         }
 
-        if (Call(FSync, directory) is var error && error != NotSupported)
+        var error = Call(FSync, directory);
+        if (error != NotSupported)
         {
             Check(error, path);
         }

@@ -83,11 +83,14 @@ public static partial class SharedFolder
     private static void Set(string path, string name, byte[] acl)
     {
         Span<byte> present = stackalloc byte[Length];
-        if (
-            (getxattr(path, name, present, Length) != Length || !present.SequenceEqual(acl))
-            && setxattr(path, name, acl, Length, 0) != 0
-            && Marshal.GetLastPInvokeError() is var error and not (NotPermitted or Missing or Denied)
-        )
+        var isSet = getxattr(path, name, present, Length) == Length && present.SequenceEqual(acl);
+        if (isSet || setxattr(path, name, acl, Length, 0) == 0)
+        {
+            return;
+        }
+
+        var error = Marshal.GetLastPInvokeError();
+        if (error is not (NotPermitted or Missing or Denied))
         {
             throw new IOException($"Cannot set the ACL of {path}: {Marshal.GetPInvokeErrorMessage(error)}");
         }

@@ -52,10 +52,11 @@ public static partial class MachineCas
         if (_last is not { } last || !last.Item1.SequenceEqual(versions))
         {
             var blocks = BlocksIn(versions.Select(file => file.Path));
-            _last = last = new(
+            last = new(
                 versions,
                 [.. blocks.SelectMany(block => OrNone(() => new[] { X509CertificateLoader.LoadCertificate(Convert.FromBase64String(block)) }))]
             );
+            _last = last;
         }
 
         var policy = PrivateCa.Policy("");

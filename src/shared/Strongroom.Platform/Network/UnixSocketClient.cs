@@ -59,7 +59,8 @@ public static class UnixSocketClient
     public static byte[] Ask(string path, byte[] request, TimeSpan limit)
     {
         using var socket = Create();
-        socket.SendTimeout = socket.ReceiveTimeout = (int)limit.TotalMilliseconds;
+        socket.ReceiveTimeout = (int)limit.TotalMilliseconds;
+        socket.SendTimeout = (int)limit.TotalMilliseconds;
         using var address = new UnixSocketAddress(path);
         socket.Connect(address);
         using var stream = new NetworkStream(socket);

@@ -24,7 +24,8 @@ public static class ChildProcess
     public static Task<(int ExitCode, string Output, string Errors)> CaptureAsync(ProcessStartInfo start, ReadOnlyMemory<byte> input, CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(start);
-        start.RedirectStandardInput = start.RedirectStandardOutput = true;
+        start.RedirectStandardInput = true;
+        start.RedirectStandardOutput = true;
         return RunRedirectedAsync(start, input, cancel);
     }
 

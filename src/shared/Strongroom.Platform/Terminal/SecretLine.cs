@@ -15,11 +15,13 @@ public sealed class SecretLine : IDisposable
     {
         _text = text;
         _saved = saved;
-        var length =
-            _text.AsSpan().EndsWith("\r\n"u8) ? text.Length - 2
-            : _text.AsSpan().EndsWith("\n"u8) || _text.AsSpan().EndsWith("\r"u8) ? text.Length - 1
-            : text.Length;
-        Text = text.AsMemory(0, length);
+        var lineEnd = text switch
+        {
+            [.., (byte)'\r', (byte)'\n'] => 2,
+            [.., (byte)'\r' or (byte)'\n'] => 1,
+            _ => 0,
+        };
+        Text = text.AsMemory(0, text.Length - lineEnd);
         var lineFeed = saved.AsSpan().IndexOf((byte)'\n');
         SavedBytes = saved.AsMemory(0, lineFeed < 0 ? saved.Length : lineFeed);
     }

@@ -81,7 +81,7 @@ public static class ApprovalActs
 
     /// <summary>Returns the user whom a result of <see cref="Operation"/> changes, with the number of the role. Returns null for other acts.</summary>
     public static (int Role, string Name)? FindUser(string acts) =>
-        acts.Split(' ', ',') is ["as", _, _, ("1" or "2" or "6") and var role, var name, ..] ? (role[0] - '0', name) : null;
+        acts.Split(' ', ',') is ["as", _, _, var role, var name, ..] && role is "1" or "2" or "6" ? (role[0] - '0', name) : null;
 
     /// <summary>Returns the 32 bytes that a new admin signs, to prove that they have the approval key.</summary>
     public static byte[] DigestOfNewAdmin(string cluster, string name) =>

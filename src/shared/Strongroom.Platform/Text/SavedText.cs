@@ -63,7 +63,7 @@ public static class SavedText
         using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.Read, bufferSize: 0);
         using var content = new MemoryStream();
         var piece = new byte[4096];
-        while (file.Read(piece) is var count and > 0)
+        for (var count = file.Read(piece); count > 0; count = file.Read(piece))
         {
             content.Write(
                 piece,

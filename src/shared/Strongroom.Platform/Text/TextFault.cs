@@ -24,11 +24,12 @@ internal static class TextFault
 
         var (encoding, mark) = SavedText.EncodingOf(saved);
         var text = saved[mark..];
-        return encoding is UTF8Encoding
-            ? Utf8.IsValid(text)
-                ? null
-                : OfUtf8(text)
-            : OfUtf16(text, encoding);
+        if (encoding is not UTF8Encoding)
+        {
+            return OfUtf16(text, encoding);
+        }
+
+        return Utf8.IsValid(text) ? null : OfUtf8(text);
     }
 
     private static string OfUtf8(ReadOnlySpan<byte> text)

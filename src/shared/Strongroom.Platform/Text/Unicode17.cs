@@ -75,7 +75,8 @@ internal static class Unicode17
         foreach (var letter in letters)
         {
             var isBlocked = starter < 0 || (count > starter + 1 && ClassOf(letters[count - 1]) >= ClassOf(letter));
-            if (!isBlocked && CompositeOf(letters[starter], letter) is not 0 and var composite)
+            var composite = isBlocked ? 0 : CompositeOf(letters[starter], letter);
+            if (composite != 0)
             {
                 letters[starter] = composite;
                 continue;
@@ -88,10 +89,11 @@ internal static class Unicode17
         return letters[..count];
     }
 
-    private static int CompositeOf(int first, int second) =>
-        Array.Find(Composites, row => (row.First, row.Second) == (first, second)).Composite is not 0 and var recent
-            ? recent
-            : Unistring.CompositeOf(first, second);
+    private static int CompositeOf(int first, int second)
+    {
+        var recent = Array.Find(Composites, row => (row.First, row.Second) == (first, second)).Composite;
+        return recent != 0 ? recent : Unistring.CompositeOf(first, second);
+    }
 
     private static int ClassOf(int letter) =>
         letter switch

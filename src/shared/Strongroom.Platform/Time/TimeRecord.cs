@@ -77,8 +77,8 @@ public sealed record TimeRecord(
         if (more > TimeSpan.Zero ? !isSame || uptime < ClockIsSetWithin : owed > TimeSpan.Zero)
         {
             more = Max(more, -owed);
-            reached = reached + more;
-            owed = owed + more;
+            reached += more;
+            owed += more;
         }
 
         var madeUp = isSame ? Min(owed, Min(ran, MaxPause) * CatchUp) : TimeSpan.Zero;
@@ -109,7 +109,8 @@ public sealed record TimeRecord(
         for (var i = Jumps.Length - 1; i >= 0; end = Jumps[i--].At)
         {
             // Records round their dates down, so a date from just after a jump can seem to be before it.
-            if (date - Jumps[i].Ahead is var moment && moment >= Jumps[i].At - Tolerance && moment <= end)
+            var moment = date - Jumps[i].Ahead;
+            if (moment >= Jumps[i].At - Tolerance && moment <= end)
             {
                 return Counted - moment;
             }

@@ -36,7 +36,8 @@ internal readonly record struct AnchorSlot(ulong Count, HeadId Head)
             {
                 throw new FormatException("a format that this program does not know");
             }
-            if (reader.ReadTextString() is var owner && owner != hsm.Value)
+            var owner = reader.ReadTextString();
+            if (owner != hsm.Value)
             {
                 throw new FormatException($"the anchor of another HSM, {owner}");
             }

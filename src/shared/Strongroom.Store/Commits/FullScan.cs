@@ -191,14 +191,20 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
             return;
         }
         var newer = index.Paths.FirstOrDefault(path => index.Find(path)!.Value.Version > head.Position.Sequence);
+        if (newer is not null)
+        {
+            throw new StoreDamagedException(
+                "the store",
+                $"record '{newer}' is newer than the head at {head.Position}: the head was replaced with an older one"
+            );
+        }
+        var surplus = index.Count - (long)head.Records;
         throw new StoreDamagedException(
             "the store",
-            (index.Count - (long)head.Records) switch
+            surplus switch
             {
-                _ when newer is not null => $"record '{newer}' is newer than the head at {head.Position}: the head was replaced with an older one",
-                < 0 and var less => $"{-less} of the {head.Records} records that the head at {head.Position} counts are missing",
-                > 0 and var more =>
-                    $"there are {more} more records than the {head.Records} that the head at {head.Position} counts: deleted records were restored",
+                < 0 => $"{-surplus} of the {head.Records} records that the head at {head.Position} counts are missing",
+                > 0 => $"there are {surplus} more records than the {head.Records} that the head at {head.Position} counts: deleted records were restored",
                 _ =>
                     $"the number of records is right, but their sum differs from the head at {head.Position}: at least one record was replaced with an older version, or one is missing and a deleted one was restored",
             }

@@ -88,7 +88,7 @@ public sealed class Resealer
         while (batch.Count < MaxRecords && _page.TryPeek(out var stored) && (batch.Count == 0 || bytes + stored.Value.Length <= MaxBytes))
         {
             _page.Dequeue();
-            if (stored.Path != Head.Path && TryOpen(stored) is var (record, tag) && record.Epoch < _vault.CurrentEpoch)
+            if (stored.Path != Head.Path && TryOpen(stored) is (RecordChange record, ContentSum tag) && record.Epoch < _vault.CurrentEpoch)
             {
                 batch.Add((Change.Put(stored.Path, rewrite(record)), tag));
                 bytes += stored.Value.Length;

@@ -181,7 +181,8 @@ public sealed class Sealer : IDisposable
         var writing = _writing;
         if (writing is null || writing.Epoch != epoch || Interlocked.Increment(ref writing.Seals) > SealsPerWriter)
         {
-            _writing = writing = new(epoch, WriterId.Draw());
+            writing = new(epoch, WriterId.Draw());
+            _writing = writing;
         }
         return writing;
     }

@@ -144,7 +144,8 @@ internal static class SqliteDatabase
         {
             throw new StoreDamagedException(path, "not a store of Strongroom");
         }
-        if (Number(connection, "PRAGMA user_version") is var version && version != FormatVersion)
+        var version = Number(connection, "PRAGMA user_version");
+        if (version != FormatVersion)
         {
             throw new StoreDamagedException(path, $"a store of format {version}, which this program does not know");
         }

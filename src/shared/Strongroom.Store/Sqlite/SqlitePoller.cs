@@ -83,7 +83,8 @@ internal sealed class SqlitePoller(Action checkFiles, TurnLock turns, SqliteRead
         try
         {
             checkFiles();
-            if (reader.DataVersion() is var now && now != _version)
+            var now = reader.DataVersion();
+            if (now != _version)
             {
                 Tell(reader.Revision());
                 _version = now; // set only after success, so that the next attempt finds the same commits again

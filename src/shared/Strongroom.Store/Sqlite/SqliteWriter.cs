@@ -161,8 +161,9 @@ internal sealed class SqliteWriter : IDisposable
     private void ForgetForRoom()
     {
         var state = ReadState();
-        while (state.Revision.Value - state.Compacted.Value is > 1 and var kept && _room.FreePages < SqliteRoom.SparePages)
+        while (state.Revision.Value - state.Compacted.Value > 1 && _room.FreePages < SqliteRoom.SparePages)
         {
+            var kept = state.Revision.Value - state.Compacted.Value;
             Forget(ref state, new(state.Compacted.Value + Math.Min(kept - 1, 16)));
         }
         WriteState(state);

@@ -38,12 +38,8 @@ internal static class MessageIv
             return MechanismRefusals.IvLength;
         }
 
-        if (fixedBits <= (ulong)size * 8 && ((ulong)size * 8) - fixedBits >= (ulong)fewestBits)
-        {
-            return Outcome.Ok;
-        }
-
-        return MechanismRefusals.IvTooFixed;
+        ulong bits = (ulong)size * 8;
+        return fixedBits <= bits && bits - fixedBits >= (ulong)fewestBits ? Outcome.Ok : MechanismRefusals.IvTooFixed;
     }
 
     /// <summary>Returns the caller's IV, with new random bits after the fixed ones.</summary>

@@ -19,12 +19,8 @@ public sealed class HashMlDsa : MlDsaMechanism
             return MechanismRefusals.HashUnknown;
         }
 
-        if (base.CheckCall(use, call with { Hash = null }, key, mode) is { IsOk: false } refused)
-        {
-            return refused;
-        }
-
-        return CheckHash(use, hash, key, mode);
+        Outcome common = base.CheckCall(use, call with { Hash = null }, key, mode);
+        return common.IsOk ? CheckHash(use, hash, key, mode) : common;
     }
 
     protected override int LongestInput(in MechanismCall call) => HashOf(call)!.Size;

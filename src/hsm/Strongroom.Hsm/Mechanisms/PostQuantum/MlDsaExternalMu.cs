@@ -29,7 +29,7 @@ public sealed class MlDsaExternalMu : MlDsaMechanism
     )
     {
         var held = (PostQuantumKey)key!;
-        var set = SetOf((PostQuantumKey)key!);
+        var set = SetOf(held);
         if (data.Length != MlDsa.RepresentativeSize)
         {
             return MechanismRefusals.DataLength;
@@ -46,11 +46,7 @@ public sealed class MlDsaExternalMu : MlDsaMechanism
             return MechanismRefusals.SignatureLength;
         }
 
-        if (MlDsa.VerifyRepresentative(set, held.PublicKey, data, signature))
-        {
-            return DrawnIv.None;
-        }
-
-        return MechanismRefusals.SignatureInvalid;
+        bool isValid = MlDsa.VerifyRepresentative(set, held.PublicKey, data, signature);
+        return isValid ? DrawnIv.None : MechanismRefusals.SignatureInvalid;
     }
 }

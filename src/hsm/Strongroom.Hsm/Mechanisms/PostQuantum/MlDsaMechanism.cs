@@ -65,11 +65,7 @@ public abstract class MlDsaMechanism : Mechanism
             return MechanismRefusals.SignatureLength;
         }
 
-        if (MlDsa.VerifyHash(set, key.PublicKey, ContextOf(call), hash, digest, signature))
-        {
-            return DrawnIv.None;
-        }
-
-        return MechanismRefusals.SignatureInvalid;
+        bool isValid = MlDsa.VerifyHash(set, key.PublicKey, ContextOf(call), hash, digest, signature);
+        return isValid ? DrawnIv.None : MechanismRefusals.SignatureInvalid;
     }
 }

@@ -36,15 +36,8 @@ public class HkdfDerive : Mechanism
             return MechanismRefusals.HkdfSteps;
         }
 
-        if (
-            call.Mgf is Ckf.HkdfSaltNull or Ckf.HkdfSaltData
-            || (call.Mgf is Ckf.HkdfSaltKey && call.OtherKey is SecretKey { Type: KeyType.GenericSecret or KeyType.Hkdf })
-        )
-        {
-            return Outcome.Ok;
-        }
-
-        return MechanismRefusals.HkdfSalt;
+        bool hasSaltKey = call.Mgf is Ckf.HkdfSaltKey && call.OtherKey is SecretKey { Type: KeyType.GenericSecret or KeyType.Hkdf };
+        return hasSaltKey || call.Mgf is Ckf.HkdfSaltNull or Ckf.HkdfSaltData ? Outcome.Ok : MechanismRefusals.HkdfSalt;
     }
 
     public sealed override ObjectHandle? OtherKeyOf(in MechanismCall call) =>
