@@ -49,11 +49,11 @@ public sealed class CallerRights
     /// Adds a value of a condition key that ends with a name chosen by clients, such as the name of a tag. Names that differ only in upper
     /// and lower case are one condition key with several values.
     /// </summary>
-    public void AddNamed(string key, string value) =>
-        Context[key] =
-            !Context.TryGetValue(key, out var others) ? [value]
-            : others.Contains(value) ? others
-            : [.. others, value];
+    public void AddNamed(string key, string value)
+    {
+        var others = Context.GetValueOrDefault(key) ?? [];
+        Context[key] = others.Contains(value) ? others : [.. others, value];
+    }
 
     /// <summary>The deployment's first account. It is used if a request names no account.</summary>
     public string? FirstAccount => _identities?.Record.Accounts[0];

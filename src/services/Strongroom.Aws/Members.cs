@@ -34,6 +34,8 @@ public static class Members
 
     public static JsonArray Array(IEnumerable<JsonNode> items) => [.. items];
 
+    public static JsonArray TextArray(IEnumerable<string> texts) => Array(texts.Select(text => (JsonNode)text));
+
     /// <summary>Removes members that are null.</summary>
     public static JsonObject Compact(JsonObject answer)
     {

@@ -23,10 +23,11 @@ public static class Partitions
         };
 
     /// <summary>Returns an ARN with the partition aws. Other texts are returned unchanged.</summary>
-    public static string Stored(string arn) =>
-        arn.StartsWith("arn:aws-", StringComparison.Ordinal) && arn.IndexOf(':', Default.Length) is > 0 and var end
-            ? string.Concat(Default, arn.AsSpan(end + 1))
-            : arn;
+    public static string Stored(string arn)
+    {
+        var end = arn.StartsWith("arn:aws-", StringComparison.Ordinal) ? arn.IndexOf(':', Default.Length) : -1;
+        return end > 0 ? string.Concat(Default, arn.AsSpan(end + 1)) : arn;
+    }
 
     /// <summary>
     /// Returns a policy's pattern for users, roles or sessions with the partition aws. Otherwise a caller could avoid a Deny by signing its
@@ -35,6 +36,11 @@ public static class Partitions
     internal static string StoredIfGlobal(string pattern) => pattern.Split(':', 4) is [_, _, "iam" or "sts", _] ? Stored(pattern) : pattern;
 
     /// <summary>Returns a stored ARN as clients in a region see it. Other texts are returned unchanged.</summary>
-    public static string Shown(string arn, string region) =>
-        Of(region) is not "aws" and var partition && arn.StartsWith(Default, StringComparison.Ordinal) ? $"arn:{partition}:{arn[Default.Length..]}" : arn;
+    public static string Shown(string arn, string region)
+    {
+        var partition = Of(region);
+        return partition != "aws" && arn.StartsWith(Default, StringComparison.Ordinal)
+            ? $"arn:{partition}:{arn[Default.Length..]}"
+            : arn;
+    }
 }

@@ -78,9 +78,10 @@ public sealed class KmipMessages(IKmipService service, UserCalls users, CallCoun
                 throw Refusals.Of(Reason.FeatureNotSupported, "Asynchronous responses are not supported.");
             }
 
+            var maxSize = fields.Count(MaximumResponseSize) ?? 0;
             return header with
             {
-                MaxSize = fields.Count(MaximumResponseSize) is > 0 and < MaxResponseSize and var size ? size : MaxResponseSize,
+                MaxSize = maxSize is > 0 and < MaxResponseSize ? maxSize : MaxResponseSize,
                 Continues =
                     items.Length > 1
                     && !(fields.Find(BatchErrorContinuationOption, ItemType.Enumeration)?.Number == Undo && Array.TrueForAll(items, IsReadOnly))

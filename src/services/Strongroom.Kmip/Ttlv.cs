@@ -84,21 +84,27 @@ public sealed class Ttlv
     public bool Flag(KmipTag tag) => Find(tag, ItemType.Boolean)?.Number == 1;
 
     /// <summary>Reads an integer that can't be negative.</summary>
-    public int? Count(KmipTag tag) =>
-        Find(tag, ItemType.Integer)?.Number is var count && count < 0 ? throw Refusals.Invalid($"{NameOf(tag)} is negative.") : (int?)count;
+    public int? Count(KmipTag tag)
+    {
+        var count = Find(tag, ItemType.Integer)?.Number;
+        return count < 0 ? throw Refusals.Invalid($"{NameOf(tag)} is negative.") : (int?)count;
+    }
 
     public T? Choice<T>(KmipTag tag)
         where T : struct, Enum => Find(tag, ItemType.Enumeration)?.Choice<T>();
 
     /// <summary>Returns this enumeration's value, or refuses one that the server does not support.</summary>
     public T Choice<T>()
-        where T : struct, Enum =>
-        Unsafe.BitCast<int, T>(unchecked((int)Expect(ItemType.Enumeration).Number)) is var value && Enum.IsDefined(value)
+        where T : struct, Enum
+    {
+        var value = Unsafe.BitCast<int, T>(unchecked((int)Expect(ItemType.Enumeration).Number));
+        return Enum.IsDefined(value)
             ? value
             : throw Refusals.Of(
                 Tag == KmipTag.KeyFormatType ? Reason.KeyFormatTypeNotSupported : Reason.FeatureNotSupported,
                 $"{NameOf(Tag)} 0x{Number:X} is not supported. Supported values: {string.Join(", ", Enum.GetNames<T>())}."
             );
+    }
 
     /// <summary>Whether this item has the wanted value. A structure can have more fields than the wanted one.</summary>
     public bool Includes(Ttlv wanted) =>

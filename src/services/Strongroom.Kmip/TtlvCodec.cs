@@ -20,12 +20,8 @@ public static class TtlvCodec
             throw Malformed("is not a request in TTLV");
         }
 
-        if (ReadUInt32BigEndian(head[4..]) is <= MaxSize - HeadSize and var length)
-        {
-            return HeadSize + (int)length;
-        }
-
-        throw Malformed($"has more than {MaxSize} bytes");
+        var length = ReadUInt32BigEndian(head[4..]);
+        return length <= MaxSize - HeadSize ? HeadSize + (int)length : throw Malformed($"has more than {MaxSize} bytes");
     }
 
     /// <exception cref="AwsException">The bytes are not exactly one item, or exceed a limit.</exception>
@@ -62,7 +58,8 @@ public static class TtlvCodec
             throw Malformed($"has more than {MaxDepth} levels or {MaxItems} items");
         }
 
-        if (rest.Length < HeadSize || (ReadUInt32BigEndian(rest.Span[4..]) is var length && Padded(length) > rest.Length - HeadSize))
+        var length = rest.Length < HeadSize ? 0u : ReadUInt32BigEndian(rest.Span[4..]);
+        if (HeadSize + Padded(length) > rest.Length)
         {
             throw Malformed("ends inside an item");
         }
@@ -87,7 +84,7 @@ public static class TtlvCodec
             (ItemType.Integer, 4) => Ttlv.Of(tag, type, ReadInt32BigEndian(value.Span)),
             (ItemType.Enumeration or ItemType.Interval, 4) => Ttlv.Of(tag, type, ReadUInt32BigEndian(value.Span)),
             (ItemType.LongInteger or ItemType.DateTime or ItemType.DateTimeExtended, 8) => Ttlv.Of(tag, type, ReadInt64BigEndian(value.Span)),
-            (ItemType.Boolean, 8) when ReadInt64BigEndian(value.Span) is (0 or 1) and var flag => Ttlv.Of(tag, type, flag),
+            (ItemType.Boolean, 8) when ReadInt64BigEndian(value.Span) is 0 or 1 => Ttlv.Of(tag, type, ReadInt64BigEndian(value.Span)),
             (ItemType.TextString, _) when Utf8.IsValid(value.Span) => new Ttlv(tag, type, 0, value, []),
             (ItemType.BigInteger, _) when length % 8 == 0 => new Ttlv(tag, type, 0, value, []),
             (ItemType.ByteString, _) => Ttlv.Of(tag, value),

@@ -9,59 +9,42 @@ using Strongroom.Trail;
 namespace Strongroom.Kms;
 
 /// <summary>Runs the operations in <see cref="KmsOperations"/>, and logs every call.</summary>
-internal sealed class KmsApi
+internal sealed class KmsApi(
+    Dictionary<string, Func<AwsCall, CancellationToken, Task<JsonObject>>> operations,
+    RecordStore store,
+    TimeProvider time,
+    CallQuotas quotas,
+    Recipients recipients,
+    TrailLog trail
+)
 {
-    private readonly Dictionary<string, Func<AwsCall, CancellationToken, Task<JsonObject>>> _operations;
-    private readonly CallQuotas _quotas;
-    private readonly Recipients _recipients;
-    private readonly TrailLog _log;
-    private readonly TrailQueue _trail;
-    private readonly TimeProvider _time;
-    private readonly RecordStore _store;
+    private readonly TrailQueue _queue = new(trail);
     private volatile string? _trouble;
 
     // If a full disk has caused _trouble, free space clears it. Otherwise the next logged call clears it.
     private volatile bool _wasDiskFull;
 
-    public KmsApi(
-        Dictionary<string, Func<AwsCall, CancellationToken, Task<JsonObject>>> operations,
-        RecordStore store,
-        TimeProvider time,
-        CallQuotas quotas,
-        Recipients recipients,
-        TrailLog trail
-    )
-    {
-        _quotas = quotas;
-        _recipients = recipients;
-        _log = trail;
-        _trail = new TrailQueue(trail);
-        _time = time;
-        _store = store;
-        _operations = operations;
-    }
-
     /// <summary>Why the newest call could not be logged; null if it was logged.</summary>
-    public string? Trouble => _trouble is { } trouble && !(_wasDiskFull && !_log.IsDiskFull) ? trouble : null;
+    public string? Trouble => _trouble is { } trouble && !(_wasDiskFull && !trail.IsDiskFull) ? trouble : null;
 
     public required KmsForecast Forecast { get; init; }
 
     public required KmipApi Kmip { get; init; }
 
-    public KmsState State => _store.State;
+    public KmsState State => store.State;
 
     /// <inheritdoc cref="RecordStore.Sequence"/>
-    public ulong Sequence => _store.Sequence;
+    public ulong Sequence => store.Sequence;
 
     /// <summary>Advice for the operator; null if there is nothing to do.</summary>
-    public string? Advice => LoggedSecrets.Advise(_store.State.Stores);
+    public string? Advice => LoggedSecrets.Advise(store.State.Stores);
 
     /// <summary>
     /// Answers a call. The call is logged before its caller gets the answer. If it can't be logged, it fails. A call that changes
     /// something does not even begin then.
     /// </summary>
     public Task<JsonObject> AnswerAsync(AwsCall call, CancellationToken cancel) =>
-        AnswerAsync(call, _store.IsShared ? DoTwiceAsync : _operations[call.Operation], cancel);
+        AnswerAsync(call, store.IsShared ? DoTwiceAsync : operations[call.Operation], cancel);
 
     public async Task<JsonObject> AnswerAsync(AwsCall call, Func<AwsCall, CancellationToken, Task<JsonObject>> operation, CancellationToken cancel)
     {
@@ -70,10 +53,10 @@ internal sealed class KmsApi
         using var place = TrailEvent.IsReadOnly(call.Operation) ? null : FindPlace(call);
         try
         {
-            _quotas.Count(call);
-            var recipient = _recipients.Of(call);
+            quotas.Count(call);
+            var recipient = recipients.Of(call);
             call = recipient is null ? call : call with { Proof = recipient.Prove };
-            await _store.FollowAsync();
+            await store.FollowAsync();
             answer = await operation(call, cancel);
             if (recipient is not null)
             {
@@ -89,10 +72,10 @@ internal sealed class KmsApi
 
         try
         {
-            var written = TrailEvent.Write(call, _time.GetUtcNow(), answer, refusal);
+            var written = TrailEvent.Write(call, time.GetUtcNow(), answer, refusal);
             if (place is null)
             {
-                await _trail.AppendAsync(written.Span, Aws.Serving.Stages.ShouldYield);
+                await _queue.AppendAsync(written.Span, Aws.Serving.Stages.ShouldYield);
             }
             else
             {
@@ -119,8 +102,8 @@ internal sealed class KmsApi
         NamedKeys.Note(call, State);
         try
         {
-            var written = TrailEvent.Write(call with { Input = [] }, _time.GetUtcNow(), null, refusal);
-            await _trail.AppendAsync(written.Span, Aws.Serving.Stages.ShouldYield);
+            var written = TrailEvent.Write(call with { Input = [] }, time.GetUtcNow(), null, refusal);
+            await _queue.AppendAsync(written.Span, Aws.Serving.Stages.ShouldYield);
             refusal.IsLogged = true;
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
@@ -135,24 +118,24 @@ internal sealed class KmsApi
     {
         try
         {
-            return await _operations[call.Operation](call, cancel);
+            return await operations[call.Operation](call, cancel);
         }
         catch (AwsException refusal)
             when (refusal.Code is "NotFoundException" or "DisabledException" or "CustomKeyStoreInvalidStateException"
                 || (refusal.Code == "KMSInvalidStateException" && call.Operation != "CreateKey")
             )
         {
-            await _store.LookAsync();
+            await store.LookAsync();
         }
 
-        return await _operations[call.Operation](call, cancel);
+        return await operations[call.Operation](call, cancel);
     }
 
     private TrailPlace FindPlace(AwsCall call)
     {
         try
         {
-            return _log.Promise(TrailEvent.Write(call, _time.GetUtcNow(), null, null).Length + Aws.Logging.CallLog.MaxOutcomeLength);
+            return trail.Promise(TrailEvent.Write(call, time.GetUtcNow(), null, null).Length + Aws.Logging.CallLog.MaxOutcomeLength);
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)
         {
@@ -162,12 +145,12 @@ internal sealed class KmsApi
 
     private AwsException Fail(Exception failed)
     {
-        if (_log.IsClosed)
+        if (trail.IsClosed)
         {
             return KmsErrors.Internal(failed.Message); // The health checks know this cause, and its end.
         }
 
-        _wasDiskFull = _log.IsDiskFull;
+        _wasDiskFull = trail.IsDiskFull;
         _trouble = $"the trail can't be written: {failed.Message}";
         return KmsErrors.Internal(_trouble);
     }

@@ -28,6 +28,9 @@ internal static class KmsErrors
 
     public static AwsException NotFound(string message) => new("NotFoundException", message);
 
+    /// <param name="key">The key's ARN or id.</param>
+    public static AwsException NoKey(string key) => NotFound($"Key '{key}' does not exist");
+
     public static AwsException State(string arn, string state) => new("KMSInvalidStateException", $"{arn} is {state}.");
 
     public static AwsException NothingToRotateTo(string arn) =>

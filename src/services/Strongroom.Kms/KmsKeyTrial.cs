@@ -30,7 +30,7 @@ public static class KmsKeyTrial
         var metadataKey = await fleet.GetMetadataKeyAsync(cancel) ?? throw new KmsObstacleException(KmsObstacle.NotEnrolled, KmsServer.NotEnrolled);
         using var keys = new MetadataKeys(fleet, hsms.ClusterId!, metadataKey, cancel);
         var withoutKeyStores = new KmsSetup(folder, hsms) { FirstInstanceKey = firstInstanceKey, Clusters = null! };
-        await using var records = await KmsServer.OpenRecordsAsync(withoutKeyStores, fleet, keys, time, cancel);
+        await using var records = await KmsRunner.OpenRecordsAsync(withoutKeyStores, fleet, keys, time, cancel);
         if (!records.State.Keys.Any())
         {
             return null;

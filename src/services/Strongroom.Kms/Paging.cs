@@ -41,12 +41,15 @@ internal static class Paging
         return answer;
     }
 
-    private static int LimitOf(AwsCall call, int usual, int most) =>
-        (call.Input.Number("Limit") ?? usual) is var limit && limit <= most
+    private static int LimitOf(AwsCall call, int usual, int most)
+    {
+        var limit = call.Input.Number("Limit") ?? usual;
+        return limit <= most
             ? limit
             : throw KmsErrors.Invalid(
                 $"1 validation error detected: Value '{limit}' at 'limit' failed to satisfy constraint: Member must have value less than or equal to {most}"
             );
+    }
 
     private static string After(AwsCall call) =>
         call.Input.OptionalText("Marker") is not { } marker

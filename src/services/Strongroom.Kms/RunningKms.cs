@@ -24,7 +24,6 @@ internal sealed class RunningKms : IAsyncDisposable
 {
     private static readonly TimeSpan ShareEvery = TimeSpan.FromSeconds(1);
 
-    private readonly RotationWork _rotation;
     private readonly KeyStoreConnections _connections;
     private readonly KeyStoreConnector _connector;
     private readonly SetAsideRecords _setAside;
@@ -40,7 +39,7 @@ internal sealed class RunningKms : IAsyncDisposable
         ILogger log
     )
     {
-        _rotation = new RotationWork(setup, fleet, keys, records, log);
+        Rotation = new RotationWork(setup, fleet, keys, records, log);
         _connections = new KeyStoreConnections(records, fleet, setup.Clusters, setup.Proxies);
         _connector = new KeyStoreConnector(records, _connections, setup.Clusters, log);
         _setAside = new SetAsideRecords(setup.Folder, deployment);
@@ -55,7 +54,7 @@ internal sealed class RunningKms : IAsyncDisposable
         var rotating = new Rotating(changes, fleet, events, time);
         var check = new KeyCheck(setup.Folder);
         var ends = new ScheduledDeletions(state, changes, fleet, passed, time);
-        var renewal = new KeyTokenRenewal(records, state, fleet, _rotation, check, _setAside, passed, time, log);
+        var renewal = new KeyTokenRenewal(records, state, fleet, Rotation, check, _setAside, passed, time, log);
 
         var encryption = new ObjectEncryption(access, fleet, new SymmetricEncryption(fleet, _connections), uses);
         var writes = new ObjectWrites(records, missing, passed);
@@ -85,7 +84,7 @@ internal sealed class RunningKms : IAsyncDisposable
         [
             ("scheduled work", Work.RunAsync),
             ("checking keys on request", Work.AnswerRequestsAsync),
-            ("rotating the metadata key", _rotation.RunAsync),
+            ("rotating the metadata key", Rotation.RunAsync),
             ("connecting key stores", _connector.RunAsync),
             ("noting the scopes of KMIP objects", stop => scopesOfObjects.RunAsync(() => missing.Ids, log, stop)),
             ("sharing the list of records that were set aside", stop => Background.RepeatAsync(ShareEvery, TimeProvider.System, ShareSetAsideAsync, stop)),
@@ -105,7 +104,7 @@ internal sealed class RunningKms : IAsyncDisposable
 
     public UserMaintenance Users { get; }
 
-    public RotationWork Rotation => _rotation;
+    public RotationWork Rotation { get; }
 
     /// <summary>The background work, for <see cref="WatchedLoops"/>.</summary>
     public (string Name, Func<CancellationToken, Task> Run)[] Loops { get; }
@@ -114,7 +113,7 @@ internal sealed class RunningKms : IAsyncDisposable
     {
         _connector.Dispose();
         await _connections.DisposeAsync();
-        _rotation.Dispose();
+        Rotation.Dispose();
     }
 
     private async Task ShareSetAsideAsync(CancellationToken cancel)

@@ -11,10 +11,14 @@ internal sealed class RefusedPassword(XksFile file, XksRecord record)
     private readonly string _settings = string.Create(CultureInfo.InvariantCulture, $"{record.Said?.UtcTicks ?? 0}\n");
 
     /// <summary>The HSM's message; null if this password was not refused.</summary>
-    public string? Cause =>
-        File.Exists(file.RefusalFile) && File.ReadAllText(file.RefusalFile) is var text && text.StartsWith(_settings, StringComparison.Ordinal)
-            ? text[_settings.Length..]
-            : null;
+    public string? Cause
+    {
+        get
+        {
+            var text = File.Exists(file.RefusalFile) ? File.ReadAllText(file.RefusalFile) : "";
+            return text.StartsWith(_settings, StringComparison.Ordinal) ? text[_settings.Length..] : null;
+        }
+    }
 
     public void Note(string cause)
     {

@@ -98,7 +98,8 @@ internal sealed class XksApi(DeploymentRecords records, string cluster, XksKeys 
         var current = records.Read();
         if (routes.Records != current)
         {
-            _routes = routes = new(current);
+            routes = new(current);
+            _routes = routes;
         }
 
         return routes;

@@ -234,20 +234,13 @@ internal sealed class XksKeys(StandingLogin hsms, string user)
         }
     }
 
-    private static ulong? Number(WireAttributeResult attribute)
-    {
-        if (attribute.Value is not { } value)
+    private static ulong? Number(WireAttributeResult attribute) =>
+        attribute.Value switch
         {
-            return null;
-        }
-
-        if (value.Length == 8)
-        {
-            return BitConverter.ToUInt64(value.Span);
-        }
-
-        return value.Length == 1 ? value.Span[0] : null;
-    }
+            { Length: 8 } value => BitConverter.ToUInt64(value.Span),
+            { Length: 1 } value => value.Span[0],
+            _ => null,
+        };
 
     private static void WriteBlobs(Utf8JsonWriter json, (string Name, ReadOnlyMemory<byte> Bytes)[] members)
     {

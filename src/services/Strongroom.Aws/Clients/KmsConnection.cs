@@ -25,7 +25,8 @@ public sealed class KmsConnection(KmsAccess access, TimeProvider? time = null, K
     /// <exception cref="KmsClientException">The KMS refused the request or does not answer.</exception>
     public async Task<byte[]> CallAsync(string operation, JsonObject input, CancellationToken cancel)
     {
-        for (var (attempt, pause) = (1, new RetryPause(retries?.FirstPause ?? default, MaxPause)); ; attempt++, pause = pause.Next)
+        var pause = new RetryPause(retries?.FirstPause ?? default, MaxPause);
+        for (var attempt = 1; ; attempt++)
         {
             try
             {
@@ -34,6 +35,7 @@ public sealed class KmsConnection(KmsAccess access, TimeProvider? time = null, K
             catch (KmsClientException failed) when (attempt < retries?.Attempts && retries.AppliesTo(failed))
             {
                 await Task.Delay(pause.Length * (retries.HasJitter ? RandomNumberGenerator.GetInt32(50, 101) / 100.0 : 1), _time, cancel);
+                pause = pause.Next;
             }
         }
     }

@@ -13,20 +13,12 @@ public static class DelegatedCalls
     {
         if (call.SessionName is { } name)
         {
-            return Array.Find(record.AllRoles(), role => role.Id == call.PrincipalId) is { } role
-                ? RoleSessions.CallerOf(role, name) with
-                {
-                    SessionBegan = call.Began,
-                }
-                : null;
+            var role = Array.Find(record.AllRoles(), one => one.Id == call.PrincipalId);
+            return role is null ? null : RoleSessions.CallerOf(role, name) with { SessionBegan = call.Began };
         }
 
-        if (Array.Find(record.Users, user => user.Id == call.PrincipalId) is { } user)
-        {
-            return new Caller(user.Account, user.Arn, user.Id) { SessionBegan = call.Began };
-        }
-
-        return null;
+        var user = Array.Find(record.Users, one => one.Id == call.PrincipalId);
+        return user is null ? null : new Caller(user.Account, user.Arn, user.Id) { SessionBegan = call.Began };
     }
 
     /// <summary>Runs a call. For a check or an act, it only checks the permission, which must belong to <paramref name="api"/>.</summary>

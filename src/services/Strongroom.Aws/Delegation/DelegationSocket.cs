@@ -45,7 +45,8 @@ public static class DelegationSocket
             if (act is not null)
             {
                 using var reader = new StreamReader(stream, leaveOpen: true);
-                if (await reader.ReadLineAsync(deadline.Token) is var refusal and not "")
+                var refusal = await reader.ReadLineAsync(deadline.Token);
+                if (refusal is not "")
                 {
                     return JsonSerializer.Deserialize(refusal ?? "", DelegationJson.Default.DelegatedAnswer)!;
                 }

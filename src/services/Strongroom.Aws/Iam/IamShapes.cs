@@ -49,8 +49,8 @@ internal sealed class IamShapes(IdentityRecord record, string region)
         {
             // AWS omits the scheme. Terraform can't parse such a URL if it has a port, and would replace the provider in each run.
             ["Url"] = provider.Name.Contains(':', StringComparison.Ordinal) ? provider.Url : provider.Name,
-            ["ClientIDList"] = Members.Array(provider.Audiences.Select(text => (JsonNode)text)),
-            ["ThumbprintList"] = Members.Array(provider.Thumbprints.Select(text => (JsonNode)text)),
+            ["ClientIDList"] = Members.TextArray(provider.Audiences),
+            ["ThumbprintList"] = Members.TextArray(provider.Thumbprints),
             ["CreateDate"] = provider.Created.ToUnixTimeSeconds(),
             ["Tags"] = TagsOf(provider),
         };

@@ -13,9 +13,9 @@ internal sealed class IdentityDocuments(IdentityStore identities)
         new()
         {
             ["Arn"] = group.Arn,
-            ["Members"] = Names(group.Members),
+            ["Members"] = Members.TextArray(group.Members),
             ["Policies"] = If(call, "GetGroupPolicy", group.Arn, () => Policies(group.Policies)),
-            ["Attached"] = If(call, "ListAttachedGroupPolicies", group.Arn, () => Names(group.Attached ?? [])),
+            ["Attached"] = If(call, "ListAttachedGroupPolicies", group.Arn, () => Members.TextArray(group.Attached ?? [])),
         };
 
     public JsonObject Of(AwsCall call, User user) =>
@@ -25,10 +25,10 @@ internal sealed class IdentityDocuments(IdentityStore identities)
             ["Id"] = user.Id,
             ["Created"] = Members.Seconds(user.Created),
             ["Groups"] = If(call, "ListGroupsForUser", user.Arn, () =>
-                Names(GroupsOf(call).Where(group => group.Members.Contains(user.Name)).Select(group => group.Name))
+                Members.TextArray(GroupsOf(call).Where(group => group.Members.Contains(user.Name)).Select(group => group.Name))
             ),
             ["Policies"] = If(call, "GetUserPolicy", user.Arn, () => Policies(user.Policies)),
-            ["Attached"] = If(call, "ListAttachedUserPolicies", user.Arn, () => Names(user.Attached ?? [])),
+            ["Attached"] = If(call, "ListAttachedUserPolicies", user.Arn, () => Members.TextArray(user.Attached ?? [])),
             ["AccessKeys"] = If(call, "ListAccessKeys", user.Arn, () => Keys(user)),
         };
 
@@ -41,7 +41,7 @@ internal sealed class IdentityDocuments(IdentityStore identities)
             ["MaxSessionDuration"] = role.LongestSession,
             ["Trust"] = Record.Show(role.Trust, role.TrustedIds),
             ["Policies"] = If(call, "GetRolePolicy", role.Arn, () => Policies(role.Policies)),
-            ["Attached"] = If(call, "ListAttachedRolePolicies", role.Arn, () => Names(role.Attached ?? [])),
+            ["Attached"] = If(call, "ListAttachedRolePolicies", role.Arn, () => Members.TextArray(role.Attached ?? [])),
         };
 
     public JsonObject ListUsers(AwsCall call) =>
@@ -68,8 +68,6 @@ internal sealed class IdentityDocuments(IdentityStore identities)
 
     private static JsonArray? If(AwsCall call, string operation, string arn, Func<JsonArray> part) =>
         call.Rights.Decide($"iam:{operation}", arn) == Decision.Allowed ? part() : null;
-
-    private static JsonArray Names(IEnumerable<string> names) => Members.Array(names.Select(name => (JsonNode)name));
 
     private static JsonArray Policies(UserPolicy[] policies) =>
         Members.Array(policies.Select(policy => new JsonObject { ["Name"] = policy.Name, ["Document"] = policy.Document }));

@@ -60,10 +60,9 @@ public sealed class AccessKeyUses : IDisposable
         var now = _time.GetUtcNow();
         if (
             _uses.TryGetValue(accessKeyId, out var last)
-            && last is var (then, lastService, lastRegion)
-            && (now - then).Duration() < Precision
-            && lastService == service
-            && lastRegion == region
+            && (now - last.Time).Duration() < Precision
+            && last.Service == service
+            && last.Region == region
         )
         {
             return;

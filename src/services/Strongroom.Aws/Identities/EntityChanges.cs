@@ -63,8 +63,9 @@ internal static class EntityChanges
     public static T[]? OrNull<T>(this IEnumerable<T> items) => items.ToArray() is [_, ..] some ? some : null;
 
     private static T[] Put<T>(T[] all, T changed)
-        where T : IIamEntity =>
-        Array.FindIndex(all, one => one.Account == changed.Account && one.Name == changed.Name) is >= 0 and var at
-            ? [.. all[..at], changed, .. all[(at + 1)..]]
-            : [.. all, changed];
+        where T : IIamEntity
+    {
+        var at = Array.FindIndex(all, one => one.Account == changed.Account && one.Name == changed.Name);
+        return at >= 0 ? [.. all[..at], changed, .. all[(at + 1)..]] : [.. all, changed];
+    }
 }

@@ -22,12 +22,12 @@ public static partial class IdentityChanges
             return record.Accounts[0];
         }
 
-        if (record.Accounts.Contains(named))
+        if (!record.Accounts.Contains(named))
         {
-            return named;
+            throw IdentityException.Missing($"There is no account {named}. The accounts are: {string.Join(", ", record.Accounts)}.");
         }
 
-        throw IdentityException.Missing($"There is no account {named}. The accounts are: {string.Join(", ", record.Accounts)}.");
+        return named;
     }
 
     /// <param name="account">The randomly chosen number of the new account.</param>
@@ -182,12 +182,9 @@ public static partial class IdentityChanges
             return null;
         }
 
-        if (ValidPath().IsMatch(path))
-        {
-            return path;
-        }
-
-        throw IdentityException.Invalid($"'{path}' is not a valid path. Begin and end it with /, and use up to 510 letters, digits and +=,.@-_/ between them.");
+        return ValidPath().IsMatch(path)
+            ? path
+            : throw IdentityException.Invalid($"'{path}' is not a valid path. Begin and end it with /, and use up to 510 letters, digits and +=,.@-_/ between them.");
     }
 
     internal static User? FindOwner(this IdentityRecord record, string account, string keyId) =>

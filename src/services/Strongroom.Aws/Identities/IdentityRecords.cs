@@ -81,12 +81,9 @@ public static class IdentityRecords
             return records.WithOnly(Accounts, []);
         }
 
-        if (FitsFirstFormat(identities))
-        {
-            return records.With(Accounts, identities.Accounts);
-        }
-
-        return records.With(Heads, new(NewestFormat, identities.Accounts, identities.ServesApi));
+        return FitsFirstFormat(identities)
+            ? records.With(Accounts, identities.Accounts)
+            : records.With(Heads, new(NewestFormat, identities.Accounts, identities.ServesApi));
     }
 
     private static bool FitsFirstFormat(IdentityRecord identities) =>

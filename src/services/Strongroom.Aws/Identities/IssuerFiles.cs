@@ -53,7 +53,7 @@ public static class IssuerFiles
                 throw IdentityException.Invalid("The key set contains a private key. Use the issuer's public keys.");
             }
 
-            return keys.Where(CanVerify)
+            var usable = keys.Where(CanVerify)
                 .Select(key => new JsonWebKey
                 {
                     Kid = key.Kid,
@@ -63,8 +63,8 @@ public static class IssuerFiles
                     Crv = key.Crv,
                     X = key.X,
                     Y = key.Y,
-                })
-                .OrNull()
+                });
+            return usable.OrNull()
                 ?? throw IdentityException.Invalid("The key set has no signing key. It needs an EC key, or an RSA key of at least 2048 bits.");
         }
         catch (Exception malformed) when (malformed is ArgumentException or JsonException or FormatException or InvalidOperationException)

@@ -51,12 +51,9 @@ public sealed class KnownIdentities
             return null;
         }
 
-        if (Array.ConvertAll(caller.Scope.PolicyIds ?? [], PoliciesOf) is var managed && managed.All(found => found is not []))
-        {
-            return [.. caller.Scope.ParsedPolicy, .. managed.SelectMany(found => found)];
-        }
-
-        return [];
+        var managed = Array.ConvertAll(caller.Scope.PolicyIds ?? [], PoliciesOf);
+        var isAnyDeleted = managed.Any(found => found is []);
+        return isAnyDeleted ? [] : [.. caller.Scope.ParsedPolicy, .. managed.SelectMany(found => found)];
     }
 
     /// <summary>Returns the tags of a user or role, or null.</summary>

@@ -207,7 +207,7 @@ public static class RightsGain
         from provider in after
         let old = Array.Find(before, other => other.Id == provider.Id && other.Arn == provider.Arn)
         where old?.KeySource != provider.KeySource || provider.Audiences.Except(old!.Audiences).Any() || old.ChecksAzp != provider.ChecksAzp
-        let audiences = Members.Array(provider.Audiences.Select(audience => (JsonNode)audience)).ToJsonString()
+        let audiences = Members.TextArray(provider.Audiences).ToJsonString()
         let keys = provider.Keys is { } stored ? RightsText.OfKeySet(stored) : "the issuer's published keys"
         let authorities = RightsText.OfAuthorities(provider.Authorities)
         let pins = provider.Thumbprints is [] ? "" : $", trusting the thumbprints {string.Join(' ', provider.Thumbprints)}"

@@ -106,7 +106,13 @@ public sealed class CallLog(Func<string> prepare, TimeProvider time) : IDisposab
     {
         lock (_lock)
         {
-            return _open ??= new TrailLog(prepare(), PartBytes, time) is var log ? (log, new TrailQueue(log)) : default;
+            if (_open is null)
+            {
+                var log = new TrailLog(prepare(), PartBytes, time);
+                _open = (log, new TrailQueue(log));
+            }
+
+            return _open.Value;
         }
     }
 

@@ -65,7 +65,8 @@ public static class TrailMembers
                 json.WriteStartObject();
                 foreach (var (name, inner) in members)
                 {
-                    if ((shape.Kind == ShapeKind.Map ? shape.Item! : shape.Members[name]) is var member && IsShown(member))
+                    var member = shape.Kind == ShapeKind.Map ? shape.Item! : shape.Members[name];
+                    if (IsShown(member))
                     {
                         json.WritePropertyName(name);
                         WriteValue(json, inner!, member, isResponse);

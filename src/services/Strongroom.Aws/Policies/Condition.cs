@@ -176,22 +176,24 @@ internal sealed class Condition
             return _holdsWithoutValue || _quantifier == Quantifier.AllValues || (_operator.IsNegated && _quantifier == Quantifier.OneValue);
         }
 
-        if (NeedsAll(isDenial))
-        {
-            return values.All(value => Accepts(value, context));
-        }
-
-        return values.Any(value => Accepts(value, context));
+        return NeedsAll(isDenial)
+            ? values.All(value => Accepts(value, context))
+            : values.Any(value => Accepts(value, context));
     }
 
     // Names that differ only in upper and lower case are one key, so a client could try to hide a value behind another one. Therefore one
     // matching value is enough to deny a request, but all values must match to allow it. The same holds for a list and an operator such as StringNotEquals.
     private bool NeedsAll(bool isDenial) => _isNamedByClient || NeedsNoMatch ? !isDenial : _quantifier == Quantifier.AllValues;
 
-    // An ARN also matches with the partition aws, see Statement.
     private bool Accepts(string value, IReadOnlyDictionary<string, string[]> context) =>
-        _operator!.IsNegated
-        != (Matches(value, context) || (!_isNamedByClient && Partitions.Stored(value) is var stored && stored != value && Matches(stored, context)));
+        _operator!.IsNegated != (Matches(value, context) || MatchesAsStored(value, context));
+
+    // An ARN also matches with the partition aws, see Statement.
+    private bool MatchesAsStored(string value, IReadOnlyDictionary<string, string[]> context)
+    {
+        var stored = _isNamedByClient ? value : Partitions.Stored(value);
+        return stored != value && Matches(stored, context);
+    }
 
     private bool Matches(string value, IReadOnlyDictionary<string, string[]> context) =>
         Array.Exists(_wanted, wanted => _operator!.Matches(value, wanted, context));

@@ -82,12 +82,9 @@ internal sealed record ConditionOperator(bool IsNegated, Func<string, string, IR
             return network;
         }
 
-        if (IPAddress.TryParse(text, out var address))
-        {
-            return new IPNetwork(address, 8 * address.GetAddressBytes().Length);
-        }
-
-        return null;
+        return IPAddress.TryParse(text, out var address)
+            ? new IPNetwork(address, 8 * address.GetAddressBytes().Length)
+            : null;
     }
 
     private static int? Compare<T>(Func<string, T?> read, string value, string wanted)
@@ -107,11 +104,8 @@ internal sealed record ConditionOperator(bool IsNegated, Func<string, string, IR
             return DateTimeOffset.UnixEpoch.AddTicks((long)(seconds * TimeSpan.TicksPerSecond));
         }
 
-        if (DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var date))
-        {
-            return date;
-        }
-
-        return null;
+        return DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var date)
+            ? date
+            : null;
     }
 }

@@ -34,9 +34,13 @@ internal static class ConditionWords
             _ => key,
         };
         var comparison = name.Split(':')[^1].Replace(IfExists, "", StringComparison.Ordinal);
-        return comparison == "Null"
-            ? $"{key} is {string.Join(" or ", wanted.Select(value => bool.Parse(value) ? "missing" : "present"))}"
-            : $"{subject} {(name.EndsWith(IfExists, StringComparison.Ordinal) ? "is missing or " : "")}"
-                + $"{Array.Find(Comparisons, row => comparison.EndsWith(row.Ending, StringComparison.Ordinal)).Words} {string.Join(" or ", wanted.Select(value => $"\"{value}\""))}";
+        if (comparison == "Null")
+        {
+            return $"{key} is {string.Join(" or ", wanted.Select(value => bool.Parse(value) ? "missing" : "present"))}";
+        }
+
+        var orMissing = name.EndsWith(IfExists, StringComparison.Ordinal) ? "is missing or " : "";
+        var words = Array.Find(Comparisons, row => comparison.EndsWith(row.Ending, StringComparison.Ordinal)).Words;
+        return $"{subject} {orMissing}{words} {string.Join(" or ", wanted.Select(value => $"\"{value}\""))}";
     }
 }

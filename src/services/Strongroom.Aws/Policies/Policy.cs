@@ -62,7 +62,8 @@ public sealed class Policy
         var last = _rewritten;
         if (last?.Outlook != outlook)
         {
-            _rewritten = last = new(outlook, For([this], outlook));
+            last = new(outlook, For([this], outlook));
+            _rewritten = last;
         }
 
         return last.Policy;

@@ -91,18 +91,13 @@ public sealed record PolicyAction(string Name, string[] Resources, string[] Keys
     private static readonly FrozenSet<string> Listed = All.Values.SelectMany(action => action.Keys).ToFrozenSet(StringComparer.OrdinalIgnoreCase);
 
     /// <summary>The service in the ARNs of its resources.</summary>
-    internal string OwnerOfResources
-    {
-        get
+    internal string OwnerOfResources =>
+        (Resources[0], Name.Split(':')[0]) switch
         {
-            if (Resources[0] == Scope)
-            {
-                return "kmip";
-            }
-
-            return Name.Split(':')[0] is var service and not "sts" ? service : "iam";
-        }
-    }
+            (Scope, _) => "kmip",
+            (_, "sts") => "iam",
+            (_, var service) => service,
+        };
 
     /// <summary>Whether the table has every action that AWS has for the service of this action or pattern.</summary>
     internal static bool IsComplete(string action) => action.Split(':')[0].ToUpperInvariant() is "KMS" or "KMIP" or "IAM";
@@ -122,7 +117,8 @@ public sealed record PolicyAction(string Name, string[] Resources, string[] Keys
     internal bool CanHave(string key)
     {
         // A key such as kms:EncryptionContext:team is listed up to its second colon.
-        var listed = key.IndexOf(':', key.IndexOf(':', StringComparison.Ordinal) + 1) is > 0 and var end ? key[..(end + 1)] : key;
+        var end = key.IndexOf(':', key.IndexOf(':', StringComparison.Ordinal) + 1);
+        var listed = end > 0 ? key[..(end + 1)] : key;
         return !Listed.Contains(listed) || Keys.Contains(listed, StringComparer.OrdinalIgnoreCase);
     }
 
@@ -134,7 +130,8 @@ public sealed record PolicyAction(string Name, string[] Resources, string[] Keys
             return pattern.AsSpan().ContainsAny("*?$");
         }
 
-        var fixedPart = resource.AsSpan().IndexOfAny("*?$") is >= 0 and var at ? resource[..at] : null;
+        var at = resource.AsSpan().IndexOfAny("*?$");
+        var fixedPart = at >= 0 ? resource[..at] : null;
         return (Wildcards.HasVariables(service) || Wildcards.Match(service, OwnerOfResources, context: null))
             && !resource.StartsWith("key/alias/", StringComparison.Ordinal)
             && Array.Exists(Resources, type =>

@@ -14,7 +14,8 @@ internal sealed class PolicyReader(int longest, bool isOfResource)
     public Statement[] Read(string document)
     {
         // Most documents are far shorter, so their characters need not be counted.
-        if (document.Length > longest && ResourcePolicy.LengthOf(document) is var length && length > longest)
+        var length = document.Length > longest ? ResourcePolicy.LengthOf(document) : document.Length;
+        if (length > longest)
         {
             throw new PolicyException($"It has {length} characters without white space; at most {longest} are allowed.");
         }
@@ -89,16 +90,17 @@ internal sealed class PolicyReader(int longest, bool isOfResource)
         }
 
         var named = members[except ? "NotPrincipal" : "Principal"];
-        return named.ValueKind == JsonValueKind.Object
-            ? new Principals(
-                [.. named.EnumerateObject().Where(kind => kind.Name == "AWS").SelectMany(kind => Texts(kind.Value, kind.Name)).Select(Partitions.Stored)],
-                except
-            )
-            {
-                Federated = named.TryGetProperty("Federated", out var providers) ? ReadProviders(providers) : [],
-                OtherKinds = [.. named.EnumerateObject().Select(kind => kind.Name).Where(kind => kind != "AWS")],
-            }
-            : new Principals(Text(named, "Principal") == "*" ? ["*"] : throw new PolicyException("""Principal is "*" or {"AWS": …}."""), except);
+        if (named.ValueKind != JsonValueKind.Object)
+        {
+            return Text(named, "Principal") == "*" ? new Principals(["*"], except) : throw new PolicyException("""Principal is "*" or {"AWS": …}.""");
+        }
+
+        var ofAws = named.EnumerateObject().Where(kind => kind.Name == "AWS").SelectMany(kind => Texts(kind.Value, kind.Name));
+        return new Principals([.. ofAws.Select(Partitions.Stored)], except)
+        {
+            Federated = named.TryGetProperty("Federated", out var providers) ? ReadProviders(providers) : [],
+            OtherKinds = [.. named.EnumerateObject().Select(kind => kind.Name).Where(kind => kind != "AWS")],
+        };
     }
 
     // Stored policies can have any JSON here, so only WebTrust refuses it.
@@ -152,12 +154,9 @@ internal sealed class PolicyReader(int longest, bool isOfResource)
             return [Text(value, what)];
         }
 
-        if (value.GetArrayLength() > 0)
-        {
-            return [.. value.EnumerateArray().Select(item => Text(item, what))];
-        }
-
-        throw new PolicyException($"{what} is an empty list.");
+        return value.GetArrayLength() > 0
+            ? [.. value.EnumerateArray().Select(item => Text(item, what))]
+            : throw new PolicyException($"{what} is an empty list.");
     }
 
     private static string Text(JsonElement value, string what) =>

@@ -14,8 +14,8 @@ internal static class PrincipalText
         var reader = new Utf8JsonReader(text);
         var result = new StringBuilder();
         var copied = 0;
-        var depth = -1;
-        var isAws = false; // depth: that of the member Principal while the reader is in it
+        var depth = -1; // That of the member Principal while the reader is in it.
+        var isAws = false;
         while (reader.Read())
         {
             if (reader.TokenType == JsonTokenType.PropertyName && (depth < 0 || reader.CurrentDepth <= depth))

@@ -39,23 +39,29 @@ internal sealed record Principals(string[] Names, bool Except)
             named = IsAccount(name, caller.AccountId) ? Match.Account : named;
         }
 
-        // As in AWS, an account in a Deny with NotPrincipal does not exempt the users of this account. They must be listed themselves.
         if (!Except)
         {
             return named;
         }
 
+        // As in AWS, an account in a Deny with NotPrincipal does not exempt the users of this account. They must be listed themselves.
         return named == Match.None || (isDenial && named == Match.Account) ? Match.Caller : Match.None;
     }
 
     // The account's number, or the ARN of its root.
-    private static bool IsAccount(ReadOnlySpan<char> name, string account) =>
-        name.SequenceEqual(account)
-        || (
-            name.StartsWith("arn:")
-            && name.EndsWith(":root")
-            && name[..^":root".Length] is var rest
-            && rest.EndsWith(account)
-            && rest[..^account.Length].EndsWith("::")
-        );
+    private static bool IsAccount(ReadOnlySpan<char> name, string account)
+    {
+        if (name.SequenceEqual(account))
+        {
+            return true;
+        }
+
+        if (!name.StartsWith("arn:") || !name.EndsWith(":root"))
+        {
+            return false;
+        }
+
+        var rest = name[..^":root".Length];
+        return rest.EndsWith(account) && rest[..^account.Length].EndsWith("::");
+    }
 }

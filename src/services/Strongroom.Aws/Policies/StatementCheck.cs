@@ -266,12 +266,9 @@ internal static class StatementCheck
             return ". Write kms:ReEncrypt*";
         }
 
-        if (Files.Spelling.Nearest(action, PolicyAction.ListNames()) is { } nearest)
-        {
-            return $". The nearest action is {nearest}";
-        }
-
-        return "";
+        return Files.Spelling.Nearest(action, PolicyAction.ListNames()) is { } nearest
+            ? $". The nearest action is {nearest}"
+            : "";
     }
 
     private static bool IsAbout(Statement statement, PolicyAction action) => statement.ExceptResources || Array.Exists(statement.Resources, action.CanBeAbout);

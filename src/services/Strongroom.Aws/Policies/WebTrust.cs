@@ -61,12 +61,9 @@ internal static class WebTrust
             return $"statement {denial.Number} of the trust policy denies it";
         }
 
-        if (named[false].Any(one => one.Statement.AppliesTo(request)))
-        {
-            return null;
-        }
-
-        return string.Join("; ", failed.DefaultIfEmpty($"no statement of the trust policy allows it to {providerArn}"));
+        return named[false].Any(one => one.Statement.AppliesTo(request))
+            ? null
+            : string.Join("; ", failed.DefaultIfEmpty($"no statement of the trust policy allows it to {providerArn}"));
     }
 
     private static bool CanApply(Statement denial)

@@ -99,10 +99,13 @@ internal static partial class Wildcards
     }
 
     // A variable can have a default value: ${aws:PrincipalTag/team, 'everybody'}.
-    private static (string Name, string? Otherwise) Parts(string variable) =>
-        variable.IndexOf(',', StringComparison.Ordinal) is >= 0 and var comma && variable[(comma + 1)..].Trim() is ['\'', .. var otherwise, '\'']
+    private static (string Name, string? Otherwise) Parts(string variable)
+    {
+        var comma = variable.IndexOf(',', StringComparison.Ordinal);
+        return comma >= 0 && variable[(comma + 1)..].Trim() is ['\'', .. var otherwise, '\'']
             ? (variable[..comma].Trim(), otherwise)
             : (variable, null);
+    }
 
     // After a mismatch, only the last * is extended by one character. So the time is at most proportional to the length of the pattern
     // times that of the text. If isLiteral is empty, every * and ? is a wildcard.

@@ -88,6 +88,19 @@ public sealed class DeploymentRecords(string folder)
         throw new IdentityException("Nothing was changed: for a minute, other changes of the shared records came first. Repeat the command.");
     }
 
+    /// <summary>Like <see cref="Local"/>, but returns null if the file can't be read.</summary>
+    public LocalRecords? TryReadLocal()
+    {
+        try
+        {
+            return Local;
+        }
+        catch (IdentityException)
+        {
+            return null;
+        }
+    }
+
     /// <summary>Changes only this machine's file. This is for the <see cref="IRecordKeeper"/>.</summary>
     /// <param name="change">Gets the newest content. If it returns equal content, an existing file is not written.</param>
     public LocalRecords Update(Func<LocalRecords, LocalRecords> change)

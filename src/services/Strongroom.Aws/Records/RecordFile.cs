@@ -51,12 +51,13 @@ internal sealed class RecordFile(string folder)
             using var file = File.OpenHandle(FullName, share: FileShare.ReadWrite | FileShare.Delete);
             var mark = ReadAt(file, 0, MarkSize);
             var length = RandomAccess.GetLength(file);
-            var (end, records) =
-                _seen is var (known, seenEnd, seen) && mark.AsSpan().SequenceEqual(known) && seenEnd <= length ? (seenEnd, seen) : (0, LocalRecords.Empty);
-            while ((end == 0 || end < length) && ReadFrame(file, mark, end, length) is var (frame, next))
+            var seen = _seen is { } last && mark.AsSpan().SequenceEqual(last.Mark) && last.End <= length ? _seen : null;
+            var end = seen?.End ?? 0;
+            var records = seen?.Records ?? LocalRecords.Empty;
+            while ((end == 0 || end < length) && ReadFrame(file, mark, end, length) is { } frame)
             {
-                end = next;
-                records = RecordFrame.Read(records, frame, FullName);
+                end = frame.End;
+                records = RecordFrame.Read(records, frame.Content, FullName);
             }
 
             _seen = (mark, end, records);
@@ -77,7 +78,7 @@ internal sealed class RecordFile(string folder)
     public void Write(LocalRecords records)
     {
         using var root = OpenRoot();
-        if (_seen is (var mark, > SmallFile and var end, var before) && end < 2L * BinaryPrimitives.ReadInt32BigEndian(mark))
+        if (_seen is (var mark, var end, var before) && end > SmallFile && end < 2L * BinaryPrimitives.ReadInt32BigEndian(mark))
         {
             var change = WithLength(root.Seal(PurposeOf(mark, end), RecordFrame.Write(before, records)));
             using var file = File.OpenHandle(FullName, FileMode.Open, FileAccess.Write, FileShare.ReadWrite | FileShare.Delete);
@@ -110,7 +111,8 @@ internal sealed class RecordFile(string folder)
     private static byte[] ReadAt(SafeFileHandle file, long offset, int length)
     {
         var bytes = new byte[length];
-        return RandomAccess.Read(file, bytes, offset) is var read && read == length ? bytes : bytes[..read];
+        var read = RandomAccess.Read(file, bytes, offset);
+        return read == length ? bytes : bytes[..read];
     }
 
     // Returns null for a last frame that is incomplete: another process is writing it, or its write was interrupted and never acknowledged.

@@ -31,7 +31,8 @@ internal static class RecordFrame
     public static LocalRecords Read(LocalRecords before, byte[] frame, string file)
     {
         using var reader = new BinaryReader(new MemoryStream(frame));
-        if (reader.ReadByte() is not Format and var format)
+        var format = reader.ReadByte();
+        if (format != Format)
         {
             throw new IdentityException($"{file} has format {format}, but this version supports only format {Format}.");
         }
@@ -61,7 +62,13 @@ internal static class RecordFrame
     }
 
     private static RecordWrite[] ReadWrites(BinaryReader reader) =>
-        ReadList(reader, () => new RecordWrite(reader.ReadString(), reader.ReadInt32() is >= 0 and var length ? reader.ReadBytes(length) : null));
+        ReadList(reader, () => new RecordWrite(reader.ReadString(), ReadContent(reader)));
+
+    private static byte[]? ReadContent(BinaryReader reader)
+    {
+        var length = reader.ReadInt32();
+        return length >= 0 ? reader.ReadBytes(length) : null;
+    }
 
     private static T[] ReadList<T>(BinaryReader reader, Func<T> read) => [.. Enumerable.Range(0, reader.ReadInt32()).Select(_ => read())];
 }

@@ -82,10 +82,13 @@ public sealed class RecordSet
     }
 
     private static ImmutableSortedDictionary<string, Value> Put<T>(ImmutableSortedDictionary<string, Value> folder, RecordKind<T> kind, T record)
-        where T : class =>
-        kind.NameOf(record) is var name && ReferenceEquals(folder.GetValueOrDefault(name)?.Parsed, record)
+        where T : class
+    {
+        var name = kind.NameOf(record);
+        return ReferenceEquals(folder.GetValueOrDefault(name)?.Parsed, record)
             ? folder
             : Put(folder, name, new Value(JsonSerializer.SerializeToUtf8Bytes(record, kind.Type)) { Parsed = record });
+    }
 
     private static ImmutableSortedDictionary<string, Value> Put(ImmutableSortedDictionary<string, Value> folder, string name, Value value) =>
         value.IsSame(folder.GetValueOrDefault(name)) ? folder : folder.SetItem(name, value);

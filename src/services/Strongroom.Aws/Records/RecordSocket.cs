@@ -45,10 +45,11 @@ public sealed class RecordSocket(Func<string> findPath) : IRecordKeeper
     /// <summary>Lets the servers run an operation. They have all records in memory, so its time does not depend on the number of users.</summary>
     /// <returns>The output. Null if the servers do not run.</returns>
     /// <exception cref="IdentityException">The operation is refused, or was not committed.</exception>
-    public async Task<Dictionary<string, string>?> RunAsync(IdentityOperation operation, CancellationToken cancel) =>
-        await AskAsync(new(0, [], operation), cancel) is var answer && answer.Outcome == CommitOutcome.Failed
-            ? throw new IdentityException(answer.Cause)
-            : answer.Output;
+    public async Task<Dictionary<string, string>?> RunAsync(IdentityOperation operation, CancellationToken cancel)
+    {
+        var answer = await AskAsync(new(0, [], operation), cancel);
+        return answer.Outcome == CommitOutcome.Failed ? throw new IdentityException(answer.Cause) : answer.Output;
+    }
 
     private static CommitAnswer Answer(Func<Dictionary<string, string>> run)
     {

@@ -17,11 +17,15 @@ public sealed record ServiceSettings(string Service, string Machine, int Port)
     public string? Key { get; init; }
 
     /// <summary>Returns this machine's own settings, or else those of another machine. Returns null if the service is off.</summary>
-    public static ServiceSettings? Find(DeploymentRecords records, string service) =>
-        records.Read().All(Kind).Where(one => one.Service == service).ToArray() switch
+    public static ServiceSettings? Find(DeploymentRecords records, string service)
+    {
+        var all = records.Read().All(Kind).Where(one => one.Service == service).ToArray();
+        if (all.Length <= 1)
         {
-            [] => null,
-            [var only] => only,
-            var all => records.Machine is var own && Array.Find(all, one => one.Machine == own) is { } found ? found : all[0],
-        };
+            return all.FirstOrDefault();
+        }
+
+        var own = records.Machine;
+        return Array.Find(all, one => one.Machine == own) ?? all[0];
+    }
 }

@@ -80,7 +80,7 @@ internal sealed class CborInput
     {
         var read = new JsonObject();
         _reader.ReadStartMap();
-        while (Peek() is var found and not CborReaderState.EndMap)
+        for (var found = Peek(); found != CborReaderState.EndMap; found = Peek())
         {
             var name = found is CborReaderState.TextString or CborReaderState.StartIndefiniteLengthTextString
                 ? _reader.ReadTextString()
@@ -156,26 +156,13 @@ internal sealed class CborInput
             return _reader.ReadInt64();
         }
 
-        if (_reader.ReadDouble() is var number && double.IsInteger(number))
-        {
-            return checked((long)number);
-        }
-
-        throw Malformed("A number is not an integer.");
+        var number = _reader.ReadDouble();
+        return double.IsInteger(number) ? checked((long)number) : throw Malformed("A number is not an integer.");
     }
 
     private double ReadFraction()
     {
-        if (IsInteger(Peek()))
-        {
-            return _reader.ReadInt64();
-        }
-
-        if (_reader.ReadDouble() is var number && double.IsFinite(number))
-        {
-            return number;
-        }
-
-        throw Malformed("A number is not finite.");
+        var number = IsInteger(Peek()) ? _reader.ReadInt64() : _reader.ReadDouble();
+        return double.IsFinite(number) ? number : throw Malformed("A number is not finite.");
     }
 }

@@ -23,12 +23,12 @@ public static class PageToken
     public static string? Read(AwsCall call, string token)
     {
         var bytes = new byte[token.Length];
-        return
-            Convert.TryFromBase64String(token, bytes, out var length)
-            && length > ChecksumSize
-            && Encoding.UTF8.GetString(bytes, ChecksumSize, length - ChecksumSize) is var last
-            && Write(call, last) == token
-            ? last
-            : null;
+        if (!Convert.TryFromBase64String(token, bytes, out var length) || length <= ChecksumSize)
+        {
+            return null;
+        }
+
+        var last = Encoding.UTF8.GetString(bytes, ChecksumSize, length - ChecksumSize);
+        return Write(call, last) == token ? last : null;
     }
 }

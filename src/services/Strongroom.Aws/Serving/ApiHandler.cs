@@ -14,7 +14,6 @@ namespace Strongroom.Aws.Serving;
 /// </summary>
 public sealed class ApiHandler : IDisposable
 {
-    private readonly AccessKeyUses _uses;
     private readonly WebOrigins _origins;
 
     /// <param name="unknown">Null except in development mode.</param>
@@ -31,8 +30,8 @@ public sealed class ApiHandler : IDisposable
         IOwnPath? own = null
     )
     {
-        _uses = new AccessKeyUses(identities.Records.Folder, time);
-        var authentication = new Authentication(identities, _uses, time) { UnknownCallers = unknown };
+        Uses = new AccessKeyUses(identities.Records.Folder, time);
+        var authentication = new Authentication(identities, Uses, time) { UnknownCallers = unknown };
         var iam = new IamProtocol(identities, authentication, time);
         var services = new ServedServices(apis, () => iam.IsOn);
         var json = new JsonProtocol(apis, services, authentication, time);
@@ -53,9 +52,9 @@ public sealed class ApiHandler : IDisposable
 
     public Task AnswerAsync(HttpContext http) => _origins.AnswerAsync(http);
 
-    public AccessKeyUses Uses => _uses;
+    public AccessKeyUses Uses { get; }
 
-    public void Dispose() => _uses.Dispose();
+    public void Dispose() => Uses.Dispose();
 
     private static async Task<Trouble?> FindTroubleAsync(IdentityStore identities, IReadOnlyList<IAwsApi> apis, CancellationToken cancel)
     {
@@ -90,7 +89,8 @@ public sealed class ApiHandler : IDisposable
         ILogger log
     )
     {
-        var requestId = call.RequestId = RequestId.Next();
+        var requestId = RequestId.Next();
+        call.RequestId = requestId;
         http.Response.Headers["x-amzn-RequestId"] = requestId;
         var isCbor = CborProtocol.IsMeant(http.Request);
         try

@@ -33,7 +33,7 @@ internal sealed class Authentication(IdentityStore identities, AccessKeyUses use
     public async ValueTask<Authenticated> RunAsync(HttpRequest http, string service, bool mayBePresigned)
     {
         await identities.Records.FollowAsync(needsKms: service == "kms", http.HttpContext.RequestAborted);
-        if (UnknownCallers?.Admit(http, mayBePresigned, identities.Read(), _sessions) is var (admin, region))
+        if (UnknownCallers?.Admit(http, mayBePresigned, identities.Read(), _sessions) is (var admin, var region))
         {
             return new Authenticated(admin.Caller, admin.AccessKeyId, false, region, await ReadBodyAsync(http), identities.Read());
         }
@@ -67,54 +67,35 @@ internal sealed class Authentication(IdentityStore identities, AccessKeyUses use
             throw Unknown();
         }
 
+        var owner = known.FindKey(session.ParentKeyId);
+        if (session.RoleId is null)
+        {
+            var user = owner?.Caller ?? throw Unknown();
+            return CredentialOf(user with { AccessKeyId = session.KeyId, SessionBegan = session.Began });
+        }
+
         // In earlier releases, a session that was begun by another session contains the id of that session instead of the access key. Such
         // a session ends within an hour. The same holds for ConsoleCredentials.
-        var owner = known.FindKey(session.ParentKeyId);
-        if (
-            owner is null
-            && (
-                session.RoleId is null
-                || !(
-                    session.ParentKeyId.StartsWith(SessionTokens.KeyPrefix, StringComparison.Ordinal)
-                    || known.Record.AllProviders().Any(provider => provider.Id == session.ParentKeyId)
-                )
-            )
-        )
+        var hasParent =
+            owner is not null
+            || session.ParentKeyId.StartsWith(SessionTokens.KeyPrefix, StringComparison.Ordinal)
+            || known.Record.AllProviders().Any(provider => provider.Id == session.ParentKeyId);
+        if (!hasParent || Array.Find(known.Record.AllRoles(), one => one.Id == session.RoleId) is not { } role)
         {
             throw Unknown();
         }
 
-        if (session.RoleId is null)
-        {
-            return new Credential(
-                session.ParentKeyId,
-                session.Secret,
-                owner!.Caller with
-                {
-                    SessionBegan = session.Began,
-                    AccessKeyId = session.KeyId,
-                },
-                IsSession: true
-            );
-        }
+        return CredentialOf(
+            RoleSessions.CallerOf(role, session.Name!) with
+            {
+                AccessKeyId = session.KeyId,
+                TakenOnBy = session.TakenOnBy,
+                Scope = session.Scope,
+                SessionBegan = session.Began,
+            }
+        );
 
-        if (Array.Find(known.Record.AllRoles(), role => role.Id == session.RoleId) is { } role)
-        {
-            return new Credential(
-                session.ParentKeyId,
-                session.Secret,
-                RoleSessions.CallerOf(role, session.Name!) with
-                {
-                    AccessKeyId = session.KeyId,
-                    TakenOnBy = session.TakenOnBy,
-                    Scope = session.Scope,
-                    SessionBegan = session.Began,
-                },
-                IsSession: true
-            );
-        }
-
-        throw Unknown();
+        Credential CredentialOf(Caller caller) => new(session.ParentKeyId, session.Secret, caller, IsSession: true);
     }
 
     private static SignatureException Unknown() => new(SignatureProblem.UnknownKey, "The security token included in the request is invalid.");

@@ -61,16 +61,9 @@ internal sealed class BodyQuota(long limit)
     }
 
     /// <summary>The memory of one incomplete body. It is released on disposal.</summary>
-    internal sealed class Place : IDisposable
+    internal sealed class Place(BodyQuota quota, CancellationToken aborted) : IDisposable
     {
-        private readonly BodyQuota _quota;
-        private readonly CancellationTokenSource _refused;
-
-        public Place(BodyQuota quota, CancellationToken aborted)
-        {
-            _quota = quota;
-            _refused = CancellationTokenSource.CreateLinkedTokenSource(aborted);
-        }
+        private readonly CancellationTokenSource _refused = CancellationTokenSource.CreateLinkedTokenSource(aborted);
 
         /// <summary>Cancelled when the body is refused.</summary>
         public CancellationToken Refused => _refused.Token;
@@ -78,7 +71,7 @@ internal sealed class BodyQuota(long limit)
         public long Bytes { get; set; }
 
         /// <summary>Sets how much memory the body uses now.</summary>
-        public void Take(long bytes) => _quota.Take(this, bytes);
+        public void Take(long bytes) => quota.Take(this, bytes);
 
         public void Refuse()
         {
@@ -94,9 +87,9 @@ internal sealed class BodyQuota(long limit)
 
         public void Dispose()
         {
-            lock (_quota._lock)
+            lock (quota._lock)
             {
-                _quota.Remove(this);
+                quota.Remove(this);
             }
 
             _refused.Dispose();

@@ -91,17 +91,23 @@ internal sealed class CborProtocol(IReadOnlyList<IAwsApi> apis, StsProtocol sts,
 
     private static void CheckHeaders(HttpRequest request)
     {
-        // Smithy requires the refusal of a target, because a proxy could check another operation than the one that runs.
-        var fault =
-            request.Headers[ProtocolHeader] != Name ? $"The header {ProtocolHeader} must be {Name}."
-            : request.Headers.ContainsKey(JsonProtocol.TargetHeader) || request.Headers.ContainsKey("X-Amzn-Target")
-                ? $"A request in {Name} must not have the header X-Amz-Target or X-Amzn-Target."
-            : !HasMediaType(request) && (request.ContentType is not null || request.ContentLength > 0) ? $"The header Content-Type must be {MediaType}."
-            : null;
-        if (fault is not null)
+        if (request.Headers[ProtocolHeader] != Name)
         {
-            throw new AwsException("SerializationException", fault);
+            throw Malformed($"The header {ProtocolHeader} must be {Name}.");
         }
+
+        // Smithy requires the refusal of a target, because a proxy could check another operation than the one that runs.
+        if (request.Headers.ContainsKey(JsonProtocol.TargetHeader) || request.Headers.ContainsKey("X-Amzn-Target"))
+        {
+            throw Malformed($"A request in {Name} must not have the header X-Amz-Target or X-Amzn-Target.");
+        }
+
+        if (!HasMediaType(request) && (request.ContentType is not null || request.ContentLength > 0))
+        {
+            throw Malformed($"The header Content-Type must be {MediaType}.");
+        }
+
+        static AwsException Malformed(string message) => new("SerializationException", message);
     }
 
     private static Task WriteAsync(HttpContext http, int status, ReadOnlyMemory<byte> content)

@@ -92,12 +92,8 @@ internal sealed class JsonProtocol(IReadOnlyList<IAwsApi> apis, ServedServices s
             return StatusCodes.Status503ServiceUnavailable;
         }
 
-        if (code == Failure || model?.Errors.GetValueOrDefault(code) is { IsFault: true })
-        {
-            return StatusCodes.Status500InternalServerError;
-        }
-
-        return StatusCodes.Status400BadRequest;
+        var isFault = code == Failure || model?.Errors.GetValueOrDefault(code) is { IsFault: true };
+        return isFault ? StatusCodes.Status500InternalServerError : StatusCodes.Status400BadRequest;
     }
 
     // The models spell this member differently: CloudHSM has Message, KMS has message.

@@ -22,12 +22,9 @@ public sealed class ListedProxies(DeploymentRecords records, ILogger log)
             return network;
         }
 
-        if (IPAddress.TryParse(text, out var address) && address.ToString() == text)
-        {
-            return new IPNetwork(address, 8 * address.GetAddressBytes().Length);
-        }
-
-        return null;
+        return IPAddress.TryParse(text, out var address) && address.ToString() == text
+            ? new IPNetwork(address, 8 * address.GetAddressBytes().Length)
+            : null;
     }
 
     public static IPNetwork[] In(RecordSet all) => [.. (Setting.Read(all, Setting.Proxies)?.Split(',') ?? []).Select(Parse).OfType<IPNetwork>()];

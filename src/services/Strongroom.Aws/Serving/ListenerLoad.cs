@@ -14,8 +14,9 @@ public sealed class ListenerLoad
     /// <param name="name">The listener's name in the metrics and in the log.</param>
     public ListenerLoad(string name, int max = RequestLimits.Connections, int maxFromOneAddress = int.MaxValue)
     {
-        // The process must still be able to open its logs, and to reach the HSMs.
         Name = name;
+
+        // The process must still be able to open its logs, and to reach the HSMs.
         Max = Math.Min(max, OpenFiles.Max / 3 * 2);
         Connections = new(Max, maxFromOneAddress);
     }

@@ -24,7 +24,8 @@ public static class ProxyHeader
         if (bytes.AsSpan().StartsWith(Signature))
         {
             await connection.ReadExactlyAsync(bytes.AsMemory(15, 1), cancel);
-            var content = new byte[BinaryPrimitives.ReadUInt16BigEndian(bytes.AsSpan(14)) is <= MaxContentLength and var length ? length : throw Invalid()];
+            var length = BinaryPrimitives.ReadUInt16BigEndian(bytes.AsSpan(14));
+            var content = length <= MaxContentLength ? new byte[length] : throw Invalid();
             await connection.ReadExactlyAsync(content, cancel);
             return (bytes[12], bytes[13], content.Length) switch
             {

@@ -34,8 +34,9 @@ public sealed class UnknownCallers(string user, string region)
         var signed = isUnsigned ? null : Authorization.Read(SignedRequest.Of(http), mayBePresigned);
         Note(known.Record);
         var users = known.Record.Users;
+        var id = signed is null ? null : Unquoted(signed.AccessKeyId);
         var isKnown =
-            (signed is not null && Unquoted(signed.AccessKeyId) is var id && (UniqueId.IsIssued(id) || _issued.ContainsKey(id)))
+            (id is not null && (UniqueId.IsIssued(id) || _issued.ContainsKey(id)))
             || ((signed?.Token ?? http.Headers["X-Amz-Security-Token"].FirstOrDefault()) is { } token && sessions.IsIssued(token));
         var keys = users.Where(one => one.Account == known.Record.Accounts[0] && one.Name == user).SelectMany(one => one.Keys);
         return !isKnown && keys.Select(key => known.FindKey(key.Id)).FirstOrDefault(found => found is not null) is { } credential

@@ -190,12 +190,9 @@ internal sealed record Authorization(
             return null;
         }
 
-        if (DateTimeOffset.TryParseExact(date, "r", CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var parsed))
-        {
-            return parsed.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture);
-        }
-
-        return date;
+        return DateTimeOffset.TryParseExact(date, "r", CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var parsed)
+            ? parsed.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture)
+            : date;
     }
 
     private static SignatureException Incomplete(string message) => new(SignatureProblem.Incomplete, message);

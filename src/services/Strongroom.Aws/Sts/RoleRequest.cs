@@ -129,7 +129,8 @@ internal sealed partial class RoleRequest
                 return null;
             }
 
-            if (PackedSize(scope) is > 100 and var size)
+            var size = PackedSize(scope);
+            if (size > 100)
             {
                 throw Invalid($"The session's policies and tags take {size}% of the allowed size. Shorten them, or use PolicyArns.", "PackedPolicyTooLarge");
             }
@@ -142,18 +143,32 @@ internal sealed partial class RoleRequest
         }
     }
 
-    public TimeSpan Lifetime(Role role, bool isChained) =>
-        TimeSpan.FromSeconds(
-            !_parameters.TryGetValue("DurationSeconds", out var asked) ? DefaultSeconds
-            : !int.TryParse(asked, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds) || seconds < MinSeconds
-                ? throw Invalid(
-                    $"1 validation error detected: Value '{asked}' at 'durationSeconds' failed to satisfy constraint: Member must have value greater than or equal to {MinSeconds}"
-                )
-            : seconds > role.LongestSession ? throw Invalid("The requested DurationSeconds exceeds the MaxSessionDuration set for this role.")
-            : isChained && seconds > MaxChainedSeconds
-                ? throw Invalid("The requested DurationSeconds exceeds the 1 hour session limit for roles assumed by role chaining.")
-            : seconds
-        );
+    public TimeSpan Lifetime(Role role, bool isChained)
+    {
+        if (!_parameters.TryGetValue("DurationSeconds", out var asked))
+        {
+            return TimeSpan.FromSeconds(DefaultSeconds);
+        }
+
+        if (!int.TryParse(asked, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds) || seconds < MinSeconds)
+        {
+            throw Invalid(
+                $"1 validation error detected: Value '{asked}' at 'durationSeconds' failed to satisfy constraint: Member must have value greater than or equal to {MinSeconds}"
+            );
+        }
+
+        if (seconds > role.LongestSession)
+        {
+            throw Invalid("The requested DurationSeconds exceeds the MaxSessionDuration set for this role.");
+        }
+
+        if (isChained && seconds > MaxChainedSeconds)
+        {
+            throw Invalid("The requested DurationSeconds exceeds the 1 hour session limit for roles assumed by role chaining.");
+        }
+
+        return TimeSpan.FromSeconds(seconds);
+    }
 
     [GeneratedRegex(@"\A[A-Za-z0-9_+=,.@-]{2,64}\z")]
     private static partial Regex SessionName();

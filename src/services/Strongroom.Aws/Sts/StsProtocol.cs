@@ -205,14 +205,13 @@ internal sealed class StsProtocol(IdentityStore identities, ServedServices servi
     private async Task<(Authentication.Authenticated?, Dictionary<string, string>)> ReadAsync(HttpContext http, ServedCall call)
     {
         var request = http.Request;
-        if (
-            request.Headers.Authorization.Count == 0
-            && !request.Query.ContainsKey(Authorization.SignatureParameter)
-            && QueryInput.Parameters(request, await Unsigned.ReadAsync(http)) is var unsigned
-            && IsForWebIdentity(unsigned)
-        )
+        if (request.Headers.Authorization.Count == 0 && !request.Query.ContainsKey(Authorization.SignatureParameter))
         {
-            return (null, unsigned);
+            var unsigned = QueryInput.Parameters(request, await Unsigned.ReadAsync(http));
+            if (IsForWebIdentity(unsigned))
+            {
+                return (null, unsigned);
+            }
         }
 
         var authenticated = await authentication.RunAsync(request, "sts", mayBePresigned: true);

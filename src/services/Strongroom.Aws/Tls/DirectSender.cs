@@ -8,25 +8,17 @@ namespace Strongroom.Aws.Tls;
 /// Sends TLS records on the caller's thread, which saves the work of Kestrel's pipe and its loop. If the socket is full or fails, this and all later output
 /// goes through the pipe. So the order stays, and Kestrel still handles slow and lost clients.
 /// </summary>
-internal sealed class DirectSender : PipeWriter
+/// <param name="pipe">Writes to the same socket. It must not have been used.</param>
+internal sealed class DirectSender(Socket socket, PipeWriter pipe) : PipeWriter
 {
     private const int BufferSize = 8192;
 
-    private readonly PipeWriter _pipe;
-
     // Null after the pipe has taken over.
-    private Socket? _socket;
+    private Socket? _socket = socket;
 
     // Rented only while records wait for a flush.
     private byte[]? _records;
     private int _length;
-
-    /// <param name="pipe">Writes to the same socket. It must not have been used.</param>
-    public DirectSender(Socket socket, PipeWriter pipe)
-    {
-        _socket = socket;
-        _pipe = pipe;
-    }
 
     public override Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;
 
@@ -39,7 +31,7 @@ internal sealed class DirectSender : PipeWriter
 
         if (_socket is null)
         {
-            return _pipe.GetMemory(sizeHint);
+            return pipe.GetMemory(sizeHint);
         }
 
         _records ??= ArrayPool<byte>.Shared.Rent(Math.Max(sizeHint, BufferSize));
@@ -50,7 +42,7 @@ internal sealed class DirectSender : PipeWriter
     {
         if (_socket is null)
         {
-            _pipe.Advance(bytes);
+            pipe.Advance(bytes);
             return;
         }
 
@@ -60,15 +52,15 @@ internal sealed class DirectSender : PipeWriter
     public override ValueTask<FlushResult> FlushAsync(CancellationToken cancellationToken = default)
     {
         Send();
-        return _socket is null ? _pipe.FlushAsync(cancellationToken) : default;
+        return _socket is null ? pipe.FlushAsync(cancellationToken) : default;
     }
 
-    public override void CancelPendingFlush() => _pipe.CancelPendingFlush();
+    public override void CancelPendingFlush() => pipe.CancelPendingFlush();
 
     public override void Complete(Exception? exception = null)
     {
         Send();
-        _pipe.Complete(exception);
+        pipe.Complete(exception);
     }
 
     // Returns how many bytes the socket has taken without waiting.
@@ -103,7 +95,7 @@ internal sealed class DirectSender : PipeWriter
         if (sent < waiting.Length)
         {
             _socket = null;
-            _pipe.Write(waiting[sent..]);
+            pipe.Write(waiting[sent..]);
         }
 
         ArrayPool<byte>.Shared.Return(records);

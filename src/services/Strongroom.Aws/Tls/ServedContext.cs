@@ -25,7 +25,8 @@ public sealed class ServedContext(Func<SslStreamCertificateContext> certificate,
             var served = _served;
             if (served.Certificate != current || served.Second != other || Stopwatch.GetElapsedTime(served.LoadedAt) > Lifetime)
             {
-                _served = served = Load(current, other, options);
+                served = Load(current, other, options);
+                _served = served;
             }
 
             return served.Context;

@@ -40,12 +40,9 @@ internal sealed class TlsReader(TlsSession session, PipeReader network, Func<boo
             return ValueTask.FromCanceled<ReadResult>(cancellationToken);
         }
 
-        if (_hasUnexamined || _hasEnded || Decrypt())
-        {
-            return new(Result(isCanceled: false));
-        }
-
-        return ReadMoreAsync(cancellationToken);
+        return _hasUnexamined || _hasEnded || Decrypt()
+            ? new(Result(isCanceled: false))
+            : ReadMoreAsync(cancellationToken);
     }
 
     public override bool TryRead(out ReadResult result)

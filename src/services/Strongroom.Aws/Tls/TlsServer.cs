@@ -48,7 +48,8 @@ public sealed class TlsServer
     public async Task ServeAsync(ConnectionContext connection, ConnectionDelegate next, Action<ConnectionContext, string> failed)
     {
         var socket = connection.Features.GetRequiredFeature<IConnectionSocketFeature>().Socket;
-        var network = connection.Transport = new Pipes(connection.Transport.Input, new DirectSender(socket, connection.Transport.Output));
+        connection.Transport = new Pipes(connection.Transport.Input, new DirectSender(socket, connection.Transport.Output));
+        var network = connection.Transport;
         using var session = new TlsSession(_context.Current);
         try
         {

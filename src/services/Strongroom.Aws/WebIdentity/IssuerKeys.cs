@@ -173,7 +173,8 @@ public sealed class IssuerKeys(IdentityStore identities, TimeProvider time)
             if (entry is null || (entry.Next.IsCompleted && time.GetElapsedTime(entry.Last!.Ended) >= pause))
             {
                 var last = entry?.Last;
-                _entries[source] = entry = new(provider, last, Task.Run(() => FetchAsync(provider, last?.Published, time)));
+                entry = new(provider, last, Task.Run(() => FetchAsync(provider, last?.Published, time)));
+                _entries[source] = entry;
             }
 
             return entry;

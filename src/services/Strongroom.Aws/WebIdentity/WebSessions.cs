@@ -25,10 +25,10 @@ internal sealed class WebSessions(IdentityStore identities, SessionTokens sessio
         var token = WebToken.Parse(RoleRequest.Required(parameters, "WebIdentityToken"));
         call.Parameters!["issuer"] = token.Issuer;
         call.Parameters["subject"] = token.Subject;
-        var (partition, account) =
-            request.Arn.Split(':', 6) is ["arn", var named, "iam", "", var number, _] && IdentityChanges.IsAccount(number)
-                ? (named, number)
-                : throw RoleRequest.Invalid("RoleArn must have the form arn:aws:iam::ACCOUNT:role/NAME.");
+        if (request.Arn.Split(':', 6) is not ["arn", var partition, "iam", "", var account, _] || !IdentityChanges.IsAccount(account))
+        {
+            throw RoleRequest.Invalid("RoleArn must have the form arn:aws:iam::ACCOUNT:role/NAME.");
+        }
 
         var (record, provider) = await ValidateAsync(token, account, http.RequestAborted);
         var audience = token.AudiencesOf(provider)[0];

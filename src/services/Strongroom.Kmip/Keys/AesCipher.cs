@@ -43,11 +43,13 @@ internal static class AesCipher
 
         var associated = payload.Find(AuthenticatedEncryptionAdditionalData, ItemType.ByteString)?.Bytes ?? default;
         var tag = payload.Find(AuthenticatedEncryptionTag, ItemType.ByteString)?.Bytes;
+        var tagSize = parameters.Count(TagLength) ?? tag?.Length ?? Aead.TagSize;
+        if (tagSize is < MinTagSize or > Aead.TagSize)
+        {
+            // OASIS's test cases expect this reason.
+            throw Refusals.Of(Reason.GeneralFailure, $"A tag has {MinTagSize} to {Aead.TagSize} bytes.");
+        }
 
-        // OASIS's test cases expect this reason.
-        var tagSize = (parameters.Count(TagLength) ?? tag?.Length ?? Aead.TagSize) is >= MinTagSize and <= Aead.TagSize and var size
-            ? size
-            : throw Refusals.Of(Reason.GeneralFailure, $"A tag has {MinTagSize} to {Aead.TagSize} bytes.");
         if (encrypts)
         {
             return CipherInParts.Begin(request, parameters, new AeadSealStream(key, iv.Span, associated.Span), tagSize, generated);
@@ -59,9 +61,12 @@ internal static class AesCipher
         }
 
         byte[] whole = [.. payload.Require(Data, ItemType.ByteString).Bytes.Span, .. tag.GetValueOrDefault().Span];
-        var output = request.Batch.NewSecret(
-            whole.Length >= tagSize && (tag?.Length ?? tagSize) == tagSize ? whole.Length - tagSize : throw KmipCipher.Failure
-        );
+        if (whole.Length < tagSize || (tag?.Length ?? tagSize) != tagSize)
+        {
+            throw KmipCipher.Failure;
+        }
+
+        var output = request.Batch.NewSecret(whole.Length - tagSize);
         return Aead.TryOpen(key, iv.Span, associated.Span, whole, output) ? [Ttlv.Of(Data, output)] : throw KmipCipher.Failure;
     }
 

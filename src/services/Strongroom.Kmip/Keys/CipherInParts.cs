@@ -15,7 +15,8 @@ internal sealed class CipherInParts(IDisposable cipher, (Operation, string) purp
     public static Ttlv?[] Begin(KmipRequest request, Ttlv parameters, IDisposable cipher, int tagSize, Ttlv? iv)
     {
         request.Peer.EndCipher();
-        var parts = request.Peer.Cipher = new CipherInParts(cipher, (request.Operation, request.Id), TtlvCodec.Write(parameters), tagSize);
+        var parts = new CipherInParts(cipher, (request.Operation, request.Id), TtlvCodec.Write(parameters), tagSize);
+        request.Peer.Cipher = parts;
         return parts.Run(request, isLast: !request.Payload.Flag(InitIndicator) || request.Payload.Flag(FinalIndicator), iv);
     }
 
@@ -50,8 +51,6 @@ internal sealed class CipherInParts(IDisposable cipher, (Operation, string) purp
         gcm?.Finish(output.AsSpan(length, tagSize));
         var isRight = block?.TryFinish(output.AsSpan(length), out end) ?? true;
         request.Peer.EndCipher();
-
-        // Before KMIP 1.4, the tag follows the ciphertext.
         if (!isRight)
         {
             throw KmipCipher.Failure;
@@ -62,6 +61,7 @@ internal sealed class CipherInParts(IDisposable cipher, (Operation, string) purp
             return [Ttlv.Of(Data, output.AsMemory(0, length)), iv, Ttlv.Of(AuthenticatedEncryptionTag, output.AsMemory(length, tagSize))];
         }
 
+        // Before KMIP 1.4, the tag follows the ciphertext.
         return [Ttlv.Of(Data, output.AsMemory(0, length + end + tagSize)), iv];
     }
 }

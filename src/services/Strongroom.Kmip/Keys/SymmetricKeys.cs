@@ -31,13 +31,16 @@ public static class SymmetricKeys
         return ObjectContent.OfKey(KeyFormat.Raw, key, attributes);
     }
 
-    internal static int SizeOf(AttributeSet attributes) =>
-        (int)attributes.Require(KmipTag.CryptographicLength).Number switch
+    internal static int SizeOf(AttributeSet attributes)
+    {
+        var bits = (int)attributes.Require(KmipTag.CryptographicLength).Number;
+        return bits switch
         {
-            (112 or 168) and var bits when IsDes3(attributes) => bits / 7,
-            > 0 and var bits when bits % 8 == 0 => bits / 8,
+            112 or 168 when IsDes3(attributes) => bits / 7,
+            > 0 when bits % 8 == 0 => bits / 8,
             _ => throw Refusals.Invalid("The Cryptographic Length of a symmetric key is a positive multiple of 8."),
         };
+    }
 
     private static bool IsDes3(AttributeSet attributes) => attributes[KmipTag.CryptographicAlgorithm]?.Number == (int)Algorithm.Des3;
 }

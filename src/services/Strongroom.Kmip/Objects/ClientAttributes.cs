@@ -40,10 +40,8 @@ public static class ClientAttributes
                 : payload.Only(UniqueIdentifier, CurrentAttribute, NewAttribute, AttributeReference);
         if (request.Operation == Operation.DeleteAttribute)
         {
-            var reference =
-                request.Version < 20 ? payload.Require(AttributeName, null)
-                : current is null ? payload.Require(AttributeReference, null)
-                : payload.Find(AttributeReference, null);
+            var referenceTag = request.Version < 20 ? AttributeName : AttributeReference;
+            var reference = current is null ? payload.Require(referenceTag, null) : payload.Find(referenceTag, null);
             var name = reference is null ? current!.Name : KmipAttribute.ReadName(reference);
             var gone = Find(set, name, request.Version < 20 ? payload.Count(AttributeIndex) ?? 0 : null, current);
             set.Remove(gone.Contains);
@@ -92,20 +90,13 @@ public static class ClientAttributes
             ),
         ];
 
-    private static KmipAttribute? Inner(Ttlv? wrapper)
-    {
-        if (wrapper is null)
+    private static KmipAttribute? Inner(Ttlv? wrapper) =>
+        wrapper switch
         {
-            return null;
-        }
-
-        if (wrapper.Items is [var only])
-        {
-            return KmipAttribute.Read(only);
-        }
-
-        throw Refusals.Invalid($"{wrapper.Tag} must have exactly one attribute.");
-    }
+            null => null,
+            { Items: [var only] } => KmipAttribute.Read(only),
+            _ => throw Refusals.Invalid($"{wrapper.Tag} must have exactly one attribute."),
+        };
 
     private static bool IsSettable(AttributeSet set, KmipAttribute given, DateTimeOffset now) =>
         given.Rule?.Settable switch
@@ -135,7 +126,8 @@ public static class ClientAttributes
             throw Refusals.Of(Reason.ServerLimitExceeded, $"The attributes of an object can have at most {MaxSize} bytes.");
         }
 
-        if (set.Names is var names && (Array.Exists(names, name => name.Length is 0 or > MaxNameLength) || names.Distinct().Count() < names.Length))
+        var names = set.Names;
+        if (Array.Exists(names, name => name.Length is 0 or > MaxNameLength) || names.Distinct().Count() < names.Length)
         {
             throw Refusals.Invalid($"The names of an object must differ, and have 1 to {MaxNameLength} characters.");
         }

@@ -148,7 +148,8 @@ public static class Lifecycle
 
     internal static void RequireState(this AttributeSet set, DateTimeOffset now, string act, params ObjectState[] allowed)
     {
-        if (set.StateAt(now) is var state && !allowed.Contains(state))
+        var state = set.StateAt(now);
+        if (!allowed.Contains(state))
         {
             throw Refusals.Of(Reason.WrongKeyLifecycleState, $"The object is {state}, so it can't {act}.");
         }

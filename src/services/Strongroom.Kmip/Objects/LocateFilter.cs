@@ -23,7 +23,8 @@ public sealed class LocateFilter
             .. request.Choice<GroupMember>(ObjectGroupMember) is null ? [] : new[] { Ttlv.Of(Fresh, true) },
         ];
         _wanted = conditions.Select(KmipAttribute.Read).ToLookup(one => one.Name, one => one.Value);
-        _storage = request.Count(StorageStatusMask) is > 0 and var mask ? mask : Online;
+        var mask = request.Count(StorageStatusMask) ?? 0;
+        _storage = mask > 0 ? mask : Online;
         if (conditions.Length > MaxConditions || _storage >= 2 * Destroyed || _wanted.Contains("Usage Limits"))
         {
             throw Refusals.Of(
@@ -78,13 +79,10 @@ public sealed class LocateFilter
 
     public bool Matches(byte[] attributes, bool isDestroyed, DateTimeOffset now) =>
         (_storage & (isDestroyed ? Destroyed : Online)) != 0
-        && (
-            _wanted.Count == 0
-            || (
-                new ShownAttributes(attributes, now) is var shown
-                && _wanted.All(same => Matches([.. shown.Named(same.Key).Select(one => one.Value)], [.. same]))
-            )
-        );
+        && (_wanted.Count == 0 || HasWanted(new ShownAttributes(attributes, now)));
+
+    private bool HasWanted(ShownAttributes shown) =>
+        _wanted.All(same => Matches([.. shown.Named(same.Key).Select(one => one.Value)], [.. same]));
 
     // Two dates are a range.
     private static bool Matches(Ttlv[] values, Ttlv[] wanted) =>

@@ -53,11 +53,12 @@ internal sealed class GrantSummary
             return "is empty";
         }
 
-        if ((grant.ContextEquals ?? grant.ContextSubset) is { Count: > 0 } wanted)
+        if ((grant.ContextEquals ?? grant.ContextSubset) is not { Count: > 0 } wanted)
         {
-            return $"{(grant.ContextEquals is null ? "contains" : "is")} {string.Join(", ", wanted.Select(entry => $"{entry.Key}={entry.Value}").Order(StringComparer.Ordinal))}";
+            return null;
         }
 
-        return null;
+        var entries = string.Join(", ", wanted.Select(entry => $"{entry.Key}={entry.Value}").Order(StringComparer.Ordinal));
+        return grant.ContextEquals is null ? $"contains {entries}" : $"is {entries}";
     }
 }

@@ -40,12 +40,12 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
             throw KmsErrors.IncorrectKey;
         }
 
-        if (rule.Usage is null || rule.Usage == key.Record.Usage)
+        if (rule.Usage is not null && rule.Usage != key.Record.Usage)
         {
-            return key;
+            throw KmsErrors.Usage(key.Arn, key.Record.Usage, operation);
         }
 
-        throw KmsErrors.Usage(key.Arn, key.Record.Usage, operation);
+        return key;
     }
 
     /// <summary>
@@ -70,7 +70,8 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
         call.IsAbout(key.Arn);
         SetConditions(call, "CreateGrant", key.Record, null, alias);
         call.Rights.Context["kms:GrantOperations"] = ["Decrypt", "GenerateDataKey", "GenerateDataKeyPair"];
-        if (Decide(call, "kms:CreateGrant", key) is var (own, byKey) && (own == Decision.Denied || byKey.IsDenied || !IsAllowed(call, key, own, byKey)))
+        var (own, byKey) = Decide(call, "kms:CreateGrant", key);
+        if (own == Decision.Denied || byKey.IsDenied || !IsAllowed(call, key, own, byKey))
         {
             throw call.Rights.Denied("kms:CreateGrant", key.Arn, "which encrypts the objects of the KMIP scope");
         }
@@ -93,25 +94,26 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
             throw KmsErrors.Invalid($"{key.Arn} has imported key material, which can expire or be deleted at once. KMIP needs another key.");
         }
 
-        if (key.Record.Spec == KeyKinds.Symmetric)
+        if (key.Record.Spec != KeyKinds.Symmetric)
         {
-            return key;
+            throw KmsErrors.Algorithm(KeyKinds.Symmetric, key.Record.Spec);
         }
 
-        throw KmsErrors.Algorithm(KeyKinds.Symmetric, key.Record.Spec);
+        return key;
     }
 
     /// <summary>Returns the key of a KMIP object. As with a grant, no policy needs to allow its use, but a denial takes precedence.</summary>
     public KnownKey RequireForKmip(AwsCall call, string id, EncryptionContext context)
     {
-        var key = state.Key(new KeyName(call.Region, id)) ?? throw KmsErrors.NotFound($"Key '{id}' does not exist");
+        var key = state.Key(new KeyName(call.Region, id)) ?? throw KmsErrors.NoKey(id);
         call.IsAbout(key.Arn);
         if (call.Rights.NeedsValues || key.Policy.NeedsValues)
         {
             SetConditions(call, call.Operation, key.Record, context, null);
         }
 
-        if (OperationRule.Of(call.Operation).Action is var action && Decide(call, action, key) is { Own: Decision.Denied } or { ByKey.IsDenied: true })
+        var action = OperationRule.Of(call.Operation).Action;
+        if (Decide(call, action, key) is { Own: Decision.Denied } or { ByKey.IsDenied: true })
         {
             throw call.Rights.Denied(action, key.Arn, "with an explicit deny");
         }
@@ -291,17 +293,17 @@ internal sealed class KeyAccess(KmsState state, LastUses uses, TimeProvider time
             return null;
         }
 
-        if (byKey.AllowsAccount)
-        {
-            return $"because no identity-based policy allows the kms:{operation} action";
-        }
-
-        return $"because no resource-based policy allows the kms:{operation} action";
+        return byKey.AllowsAccount
+            ? $"because no identity-based policy allows the kms:{operation} action"
+            : $"because no resource-based policy allows the kms:{operation} action";
     }
 
     /// <summary>Whether policies allow an operation without any grant. The values of the request's condition keys must already be set.</summary>
-    public static bool IsAllowedWithoutGrant(AwsCall call, string operation, KnownKey key) =>
-        Decide(call, $"kms:{operation}", key) is var (own, byKey) && IsAllowed(call, key, own, byKey);
+    public static bool IsAllowedWithoutGrant(AwsCall call, string operation, KnownKey key)
+    {
+        var (own, byKey) = Decide(call, $"kms:{operation}", key);
+        return IsAllowed(call, key, own, byKey);
+    }
 
     /// <summary>
     /// Returns what the caller's own policies and the key's policy say about an action, without any grant. The values of the request's

@@ -96,14 +96,14 @@ internal sealed class KeyAccessReport(KmsState state, KeyAccess access)
                 {
                     ["Principal"] = same.Key.Principal,
                     ["Through"] = same.Key.Through,
-                    ["Actions"] = Members.Array(same.Distinct().Order(StringComparer.Ordinal).Select(name => (JsonNode)name)),
-                    ["Conditions"] =
-                        same.Key.Conditions is "" ? null
-                        : same.Key.Conditions.Length > MaxConditionsLength ? $"{same.Key.Conditions[..MaxConditionsLength]}… and more conditions"
-                        : same.Key.Conditions,
+                    ["Actions"] = Members.TextArray(same.Distinct().Order(StringComparer.Ordinal)),
+                    ["Conditions"] = same.Key.Conditions is "" ? null : Shorten(same.Key.Conditions),
                 }
             )
         );
+
+    private static string Shorten(string conditions) =>
+        conditions.Length > MaxConditionsLength ? $"{conditions[..MaxConditionsLength]}… and more conditions" : conditions;
 
     // Returns what the first list permits and the second does not. A permission on another basis counts, unless the second list has it without a condition.
     private static KeyPermission[] Beyond(KeyPermission[] first, KeyPermission[] second)
@@ -160,8 +160,8 @@ internal sealed class KeyAccessReport(KmsState state, KeyAccess access)
             ["OtherAccounts"] = Show(others),
             ["DeletedPrincipals"] = Members.Array(DeletedPrincipal.AllIn(call, next.Key.Record).Select(one => one.Show(call.Region))),
             ["IsPublic"] = next.Key.Policy.IsPublic,
-            ["Notes"] = Members.Array(NotesOn(now.Key.Record, own).Select(note => (JsonNode)note)),
-            ["MissingPermissions"] = Members.Array(hidden.Select(name => (JsonNode)name)),
+            ["Notes"] = Members.TextArray(NotesOn(now.Key.Record, own)),
+            ["MissingPermissions"] = Members.TextArray(hidden),
         };
         if (page is not null)
         {

@@ -39,7 +39,8 @@ internal sealed class KeyPermissions
         foreach (var (caller, isAnySession) in callers)
         {
             cancel.ThrowIfCancellationRequested();
-            var (name, role) = isAnySession ? (caller.RoleArn!, null) : (caller.Arn, caller.RoleArn);
+            var name = isAnySession ? caller.RoleArn! : caller.Arn;
+            var role = isAnySession ? null : caller.RoleArn;
             var known = isAnySession ? Facts : Facts | Known.Session;
             found.AddRange(
                 from rule in _access.FindPossible(CallOf(caller), _rules, _view, known)
@@ -131,15 +132,23 @@ internal sealed class KeyPermissions
         var clients = kmip.Clients.Where(client => (client.Account, client.Region) == (Key.Account, Key.Region) && client.HasUser(_asking)).ToArray();
         var scopes = clients is [] ? [] : kmip.Objects.Where(one => one.Key == Key.Id).Select(one => one.Scope).ToHashSet();
         return from client in clients
-            from operation in client.Key == Key.Id ? ["Decrypt", "GenerateDataKey"]
-            : scopes.Contains(client.Place) ? ["Decrypt"]
-            : Array.Empty<string>()
+            from operation in OperationsOf(client)
             let call = CallOf(new(client.Account, client.UserArn, client.UserId))
             let outlook = new Outlook(Facts | Known.Session, $"kms:{operation}")
             where !_access.IsDeniedToKmip(call, operation, _view, null)
             let denials = OpenConditions(call, outlook).SelectMany(source => source).Where(IsDenial)
             let words = string.Join("; ", denials.Prepend($"only for the KMIP objects of the scope {client.Scope}, as the user's policies allow"))
             select new KeyPermission(Shown(client.UserArn), $"The KMIP client {client.Name}", operation, words, client.Name + words);
+
+        string[] OperationsOf(Kmip.KmipClient client)
+        {
+            if (client.Key == Key.Id)
+            {
+                return ["Decrypt", "GenerateDataKey"];
+            }
+
+            return scopes.Contains(client.Place) ? ["Decrypt"] : [];
+        }
     }
 
     public static bool IsDenial(string words) => words.StartsWith("not ", StringComparison.Ordinal);

@@ -44,7 +44,8 @@ internal sealed partial class KmsForecast(KmsState state, KeyAccess access)
             throw new AwsException("AlreadyExistsException", $"Another key already has {alias}.");
         }
 
-        if (name is not null && access.RequireWithoutPolicy(call) is var key && access.Forecast(call, call.Operation, key, Known.All) is { } reason)
+        var key = name is null ? null : access.RequireWithoutPolicy(call);
+        if (key is not null && access.Forecast(call, call.Operation, key, Known.All) is { } reason)
         {
             throw call.Rights.Denied(action, key.Arn, reason);
         }

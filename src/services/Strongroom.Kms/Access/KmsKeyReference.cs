@@ -45,14 +45,15 @@ internal sealed record KmsKeyReference(string Account, string? Id, string? Alias
             resource = rest.StartsWith(KeyPrefix, StringComparison.Ordinal) ? rest[KeyPrefix.Length..] : rest;
         }
 
-        if (resource.StartsWith(AliasPrefix, StringComparison.Ordinal) && !takesAlias)
+        var isAlias = resource.StartsWith(AliasPrefix, StringComparison.Ordinal);
+        if (isAlias && !takesAlias)
         {
             throw call.Operation is "CreateAlias" or "UpdateAlias"
                 ? KmsErrors.Invalid("Aliases must refer to keys. Not aliases")
                 : new AwsException("InvalidArnException", "Key Aliases are not supported for this operation.");
         }
 
-        if (resource.StartsWith(AliasPrefix, StringComparison.Ordinal))
+        if (isAlias)
         {
             return new KmsKeyReference(account, null, resource);
         }
@@ -62,12 +63,9 @@ internal sealed record KmsKeyReference(string Account, string? Id, string? Alias
             return new KmsKeyReference(account, resource, null);
         }
 
-        if (seeded?.Key(new KeyName(call.Region, IdOfName(resource))) is { } key)
-        {
-            return new KmsKeyReference(account, key.Record.Id, null);
-        }
-
-        throw KmsErrors.NotFound($"Invalid keyId '{resource}'");
+        return seeded?.Key(new KeyName(call.Region, IdOfName(resource))) is { } key
+            ? new KmsKeyReference(account, key.Record.Id, null)
+            : throw KmsErrors.NotFound($"Invalid keyId '{resource}'");
     }
 
     /// <summary>Whether a test can choose this text as a key's id.</summary>

@@ -159,8 +159,10 @@ internal static class RequestConditions
     public static void AddKey(AwsCall call, KeyRecord key)
     {
         var context = call.Rights.Context;
-        context["kms:KeySpec"] = context["kms:CustomerMasterKeySpec"] = [key.Spec];
-        context["kms:KeyUsage"] = context["kms:CustomerMasterKeyUsage"] = [key.Usage];
+        context["kms:CustomerMasterKeySpec"] = [key.Spec];
+        context["kms:KeySpec"] = [key.Spec];
+        context["kms:CustomerMasterKeyUsage"] = [key.Usage];
+        context["kms:KeyUsage"] = [key.Usage];
         context["kms:KeyOrigin"] = [key.Origin];
         context["aws:ResourceAccount"] = [key.Account];
         context["kms:MultiRegion"] = [key.IsMultiRegion ? "true" : "false"];

@@ -85,17 +85,8 @@ internal sealed class AliasOperations(RecordStore records, KmsState state, KeyAc
         var account = call.Caller.AccountId;
         if (call.Input.ContainsKey("KeyId"))
         {
-            return Task.FromResult(
-                Paging.Of(
-                    call,
-                    "Aliases",
-                    50,
-                    state.AliasesOf(access.RequireWithoutPolicy(call).Record.Name).Order(StringComparer.Ordinal),
-                    name => name,
-                    name => Show(region, account, name)!,
-                    most: 100
-                )
-            );
+            var names = state.AliasesOf(access.RequireWithoutPolicy(call).Record.Name).Order(StringComparer.Ordinal);
+            return Task.FromResult(Paging.Of(call, "Aliases", 50, names, name => name, name => Show(region, account, name)!, most: 100));
         }
 
         // The aliases of services are listed even while they have no key.
@@ -125,12 +116,9 @@ internal sealed class AliasOperations(RecordStore records, KmsState state, KeyAc
             };
         }
 
-        if (ManagedKeys.ServiceOf(name) is null)
-        {
-            return null;
-        }
-
-        return new JsonObject { ["AliasName"] = name, ["AliasArn"] = AliasRecord.ArnOf(region, account, name) };
+        return ManagedKeys.ServiceOf(name) is null
+            ? null
+            : new JsonObject { ["AliasName"] = name, ["AliasArn"] = AliasRecord.ArnOf(region, account, name) };
     }
 
     private async Task<JsonObject> WriteAsync(Func<ChangeSet, AliasRecord> change, KeyRecord key, CancellationToken cancel)
@@ -145,7 +133,7 @@ internal sealed class AliasOperations(RecordStore records, KmsState state, KeyAc
             set =>
             {
                 var alias = change(set);
-                KeyStates.Require(set.Key(key.Name) ?? throw KmsErrors.NotFound($"Key '{key.Arn}' does not exist"), KeyNeed.NotEnding);
+                KeyStates.Require(set.Key(key.Name) ?? throw KmsErrors.NoKey(key.Arn), KeyNeed.NotEnding);
                 if (set.State.AliasesOf(key.Name) is { Count: >= MaxPerKey } names && !names.Contains(alias.Name))
                 {
                     throw KmsErrors.Limit($"A key has at most {MaxPerKey} aliases.");

@@ -107,9 +107,9 @@ internal sealed record AttestationDocument(IReadOnlyDictionary<int, byte[]> Meas
             var reader = new CborReader(message.Content.GetValueOrDefault(), CborConformanceMode.Lax);
             var time = DateTimeOffset.MinValue;
             var measurements = new Dictionary<int, byte[]>();
-            var certificate = (byte[]?)null;
+            byte[]? certificate = null;
             var bundle = new List<byte[]>();
-            var publicKey = (byte[]?)null;
+            byte[]? publicKey = null;
             reader.ReadStartMap();
             while (reader.PeekState() != CborReaderState.EndMap)
             {

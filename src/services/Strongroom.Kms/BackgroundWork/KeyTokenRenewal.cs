@@ -39,7 +39,8 @@ internal sealed class KeyTokenRenewal(
     private sealed record Refused(KeyRecord Key, byte[] Token, string Cause);
 
     /// <summary>Describes the keys that the HSMs can't use; null if there are none. Keys that are scheduled for deletion do not count.</summary>
-    public string? Trouble => Unusable().Length is > 0 and var count ? $"the HSMs can't use {count} of its keys, which {check.ResultFile} lists" : null;
+    public string? Trouble =>
+        Unusable() is { Length: > 0 } keys ? $"the HSMs can't use {keys.Length} of its keys, which {check.ResultFile} lists" : null;
 
     /// <param name="isAsked">Whether a command waits for a check of all keys.</param>
     public async Task RunAsync(bool isAsked, CancellationToken cancel)
@@ -125,8 +126,8 @@ internal sealed class KeyTokenRenewal(
             }
 
             portion.Add(key);
-            bytes = bytes + more;
-            tokens = tokens + count;
+            bytes += more;
+            tokens += count;
         }
 
         if (portion.Count > 0)
@@ -164,11 +165,13 @@ internal sealed class KeyTokenRenewal(
             {
                 foreach (var key in keys)
                 {
-                    if (
-                        set.Key(key.Name) is { } now
-                        && Array.ConvertAll(now.Materials, material => Renewed(key, material)) is var materials
-                        && !materials.SequenceEqual(now.Materials)
-                    )
+                    if (set.Key(key.Name) is not { } now)
+                    {
+                        continue;
+                    }
+
+                    var materials = Array.ConvertAll(now.Materials, material => Renewed(key, material));
+                    if (!materials.SequenceEqual(now.Materials))
                     {
                         set.Put(now with { Materials = materials });
                     }

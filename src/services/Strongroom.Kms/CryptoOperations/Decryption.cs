@@ -40,12 +40,9 @@ internal sealed record Decryption(KnownKey Key, Material? Material, string Algor
             return access.Find(call, named);
         }
 
-        if (call.Input.Blob("CiphertextBlob") is { } ciphertext && CiphertextName.Read(ciphertext) is { } name)
-        {
-            return state.Key(new KeyName(call.Region, name.Key));
-        }
-
-        return null;
+        return call.Input.Blob("CiphertextBlob") is { } ciphertext && CiphertextName.Read(ciphertext) is { } name
+            ? state.Key(new KeyName(call.Region, name.Key))
+            : null;
     }
 
     /// <summary>Finds the key and checks that the caller can decrypt with it.</summary>

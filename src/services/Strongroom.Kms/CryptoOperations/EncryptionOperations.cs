@@ -121,12 +121,9 @@ internal sealed class EncryptionOperations(KmsState state, KeyAccess access, Key
             return fleet.UseAsync(UseRequest.Current(call, key), Wire.Use.Encrypt, algorithm, isDigest: false, plaintext, cancel);
         }
 
-        if (key.Record.Store is null)
-        {
-            return fleet.EncryptAsync(UseRequest.Current(call, key), context.Canonical, plaintext, cancel);
-        }
-
-        return symmetric.EncryptAsync(UseRequest.Current(call, key), context.Canonical, plaintext, cancel);
+        return key.Record.Store is null
+            ? fleet.EncryptAsync(UseRequest.Current(call, key), context.Canonical, plaintext, cancel)
+            : symmetric.EncryptAsync(UseRequest.Current(call, key), context.Canonical, plaintext, cancel);
     }
 
     private Task<ReadOnlyMemory<byte>> DecryptAsync(AwsCall call, Decryption from, CancellationToken cancel) =>

@@ -24,10 +24,13 @@ internal sealed class SigningOperations(KeyAccess access, KeyFleet fleet, LastUs
     public async Task<JsonObject> VerifyAsync(AwsCall call, CancellationToken cancel)
     {
         var (key, algorithm, isDigest, message) = Read(call);
-        var scheme =
-            (bool?)call.Input["AnySaltLength"] != true ? algorithm
-            : algorithm.StartsWith("RSASSA_PSS_", StringComparison.Ordinal) ? algorithm + KeyFleet.AnySalt
-            : throw KmsErrors.Invalid($"AnySaltLength is not valid for algorithm {algorithm}.");
+        var allowsAnySalt = call.Input.Flag("AnySaltLength");
+        if (allowsAnySalt && !algorithm.StartsWith("RSASSA_PSS_", StringComparison.Ordinal))
+        {
+            throw KmsErrors.Invalid($"AnySaltLength is not valid for algorithm {algorithm}.");
+        }
+
+        var scheme = allowsAnySalt ? algorithm + KeyFleet.AnySalt : algorithm;
         if (!await fleet.VerifyAsync(UseRequest.Current(call, key), scheme, isDigest, message, call.Input.Blob("Signature"), cancel))
         {
             throw new AwsException("KMSInvalidSignatureException", "");

@@ -78,12 +78,15 @@ internal sealed class KeyStoreConnector(RecordStore records, KeyStoreConnections
 
         foreach (var store in found)
         {
-            if (!all.TryGetValue(store.Place, out var last))
+            all.TryAdd(store.Place, (Task.CompletedTask, now + (long)first.TotalMilliseconds));
+            var last = all[store.Place];
+            if (!last.Work.IsCompleted)
             {
-                all[store.Place] = last = (Task.CompletedTask, now + (long)first.TotalMilliseconds);
+                continue;
             }
 
-            if (last.Work.IsCompleted && isAsked(store) is var asked && (asked || now >= last.Until))
+            var asked = isAsked(store);
+            if (asked || now >= last.Until)
             {
                 all[store.Place] = (work(store, asked), now + (long)again.TotalMilliseconds);
             }

@@ -39,6 +39,6 @@ public sealed record ProxyNetwork(IReadOnlyDictionary<string, IPEndPoint> Addres
         new()
         {
             CertificateChainPolicy = Authorities is null ? null : PrivateCa.Policy(File.ReadAllText(Authorities)),
-            ClientCertificateContext = Client is var (certificate, key) ? ClientCertificateFiles.Read(certificate, key) : null,
+            ClientCertificateContext = Client is { } files ? ClientCertificateFiles.Read(files.Certificate, files.Key) : null,
         };
 }

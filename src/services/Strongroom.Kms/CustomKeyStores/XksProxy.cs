@@ -6,21 +6,16 @@ using Strongroom.Files;
 namespace Strongroom.Kms.CustomKeyStores;
 
 /// <summary>Sends requests to an external key store proxy, as AWS's specification for such proxies defines them.</summary>
-internal sealed class XksProxy : IDisposable
+internal sealed class XksProxy(ProxySettings settings, string region, ProxyNetwork network) : IDisposable
 {
     private const string Service = "kms-xks-proxy";
     private const int MaxAnswerLength = 32 * 1024;
 
-    private readonly ProxySettings _settings;
-    private readonly string _region;
-    private readonly HttpClient _http;
-
-    public XksProxy(ProxySettings settings, string region, ProxyNetwork network)
+    private readonly HttpClient _http = new(network.CreateHandler())
     {
-        _settings = settings;
-        _region = region;
-        _http = new HttpClient(network.CreateHandler()) { Timeout = network.AnswerWithin, MaxResponseContentBufferSize = MaxAnswerLength };
-    }
+        Timeout = network.AnswerWithin,
+        MaxResponseContentBufferSize = MaxAnswerLength,
+    };
 
     /// <exception cref="ProxyRefusal">The proxy is not healthy, or is not what the settings say.</exception>
     public async Task CheckHealthAsync(string request, string operation, CancellationToken cancel)
@@ -55,8 +50,8 @@ internal sealed class XksProxy : IDisposable
 
     private async Task<JsonObject> AskAsync(string path, JsonObject body, CancellationToken cancel)
     {
-        var target = new Uri($"{_settings.Endpoint}{_settings.Path}/{path}");
-        using var request = new RequestSigner(_settings.AccessKeyId, _settings.Secret, _region, Service).Post(
+        var target = new Uri($"{settings.Endpoint}{settings.Path}/{path}");
+        using var request = new RequestSigner(settings.AccessKeyId, settings.Secret, region, Service).Post(
             target,
             JsonText.Bytes(body),
             DateTimeOffset.UtcNow

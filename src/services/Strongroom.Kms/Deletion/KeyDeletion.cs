@@ -73,7 +73,7 @@ internal sealed class KeyDeletion(KmsState kmsState, KeyAccess access, KeyChange
         // The background work deletes the key within a minute, and may have begun already.
         if (IsOver(key, passedTime))
         {
-            throw KmsErrors.NotFound($"Key '{key.Arn}' does not exist");
+            throw KmsErrors.NoKey(key.Arn);
         }
 
         await CancelAsync(key, call.RequestId, kmsState, changes, fleet, cancel);

@@ -21,7 +21,7 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
             wanted.Name is null ? wanted.Path : key.Name.Path,
             set =>
             {
-                KeyStates.Require(set.Key(key.Name) ?? throw KmsErrors.NotFound($"Key '{key.Arn}' does not exist"), KeyNeed.Usable);
+                KeyStates.Require(set.Key(key.Name) ?? throw KmsErrors.NoKey(key.Arn), KeyNeed.Usable);
                 var grants = set.State.GrantsOf(key.Name);
 
                 // If a request with a name is repeated, it returns the same grant.
@@ -49,14 +49,18 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
         var grants = state.GrantsOf(key.Name);
         var id = call.Input.OptionalText("GrantId");
         var grantee = PrincipalIn(call.Input, "GranteePrincipal");
-        IEnumerable<GrantRecord> all =
-            call.Input.ContainsKey("GranteeServicePrincipal") ? []
-            : id is not null
-                ? grants.ById.TryGetValue(id, out var one) && (grantee ?? one.Grantee) == one.Grantee ? [one]
-                    : []
-            : grantee is null ? grants.ById.Values
-            : grants.Of(grantee).OrderBy(grant => grant.Id, StringComparer.Ordinal);
+        var all = call.Input.ContainsKey("GranteeServicePrincipal") ? [] : Filter(grants, id, grantee);
         return Task.FromResult(Paging.Of(call, "Grants", 50, all, grant => grant.Id, grant => Show(call, grant), most: 100));
+    }
+
+    private static IEnumerable<GrantRecord> Filter(KeyGrants grants, string? id, string? grantee)
+    {
+        if (id is not null)
+        {
+            return grants.ById.TryGetValue(id, out var one) && (grantee is null || grantee == one.Grantee) ? [one] : [];
+        }
+
+        return grantee is null ? grants.ById.Values : grants.Of(grantee).OrderBy(grant => grant.Id, StringComparer.Ordinal);
     }
 
     public Task<JsonObject> ListRetirableAsync(AwsCall call, CancellationToken cancel)
@@ -242,7 +246,7 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
                 ["GranteePrincipal"] = call.Rights.ShowPrincipal(grant.Grantee, grant.GranteeId, grant.Region),
                 ["RetiringPrincipal"] = grant.Retirer is null ? null : call.Rights.ShowPrincipal(grant.Retirer, grant.RetirerId, grant.Region),
                 ["IssuingAccount"] = Partitions.Shown($"arn:aws:iam::{grant.Issuer}:root", grant.Region),
-                ["Operations"] = Members.Array(grant.Operations.Select(operation => (JsonNode)operation)),
+                ["Operations"] = Members.TextArray(grant.Operations),
                 ["Constraints"] = (grant.ContextEquals ?? grant.ContextSubset) is null
                     ? null
                     : Members.Compact(

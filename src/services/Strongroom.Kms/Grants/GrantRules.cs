@@ -59,10 +59,11 @@ internal static class GrantRules
 
     // Whether the caller itself can use the operation. A grant to a whole account allows only what the users' own policies allow too. A
     // denial takes precedence over any grant.
-    private static bool MayUse(AwsCall call, string operation, KnownKey key, bool needsOwnPolicy) =>
-        KeyAccess.Decide(call, $"kms:{operation}", key) is var (own, byKey)
-        && !byKey.IsDenied
-        && (needsOwnPolicy ? own == Decision.Allowed : own != Decision.Denied);
+    private static bool MayUse(AwsCall call, string operation, KnownKey key, bool needsOwnPolicy)
+    {
+        var (own, byKey) = KeyAccess.Decide(call, $"kms:{operation}", key);
+        return !byKey.IsDenied && (needsOwnPolicy ? own == Decision.Allowed : own != Decision.Denied);
+    }
 
     private static bool Covers(GrantRecord grant, string operation, EncryptionContext? context) =>
         grant.Operations.Contains(operation)

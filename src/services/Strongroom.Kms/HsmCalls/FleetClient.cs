@@ -32,12 +32,15 @@ internal sealed class FleetClient(HsmClient first) : IAsyncDisposable
 
     public async Task SwitchAsync(HsmClientOptions options, CancellationToken cancel)
     {
-        HsmClient? unused = new(options);
+        var next = new HsmClient(options);
+        var unused = next;
         try
         {
             // After this answer, no HSM answers the new client from a state that lacks its enrolment.
-            await unused.CallAsync<KeepTokensFromRequest, KeepTokensFromReply>(new(0), cancel);
-            (_current, _replaced, unused) = (unused, _current, _replaced);
+            await next.CallAsync<KeepTokensFromRequest, KeepTokensFromReply>(new(0), cancel);
+            unused = _replaced;
+            _replaced = _current;
+            _current = next;
         }
         finally
         {

@@ -39,16 +39,9 @@ internal sealed partial class KeyFleet
     /// <summary>Whether the deletion of a key with this id was ever scheduled, as far as the HSMs remember.</summary>
     public async Task<bool> KnowsEndAsync(string key, CancellationToken cancel)
     {
-        try
-        {
-            // The list is ordered, and begins after the given text.
-            var page = await Hsms.CallAsync<ListKeyEndsRequest, ListKeyEndsReply>(new(key[..^1]), cancel);
-            return Array.Exists(page.Ends, end => end.Key == key);
-        }
-        catch (Exception failed) when (ErrorOf(failed) is { } error)
-        {
-            throw error;
-        }
+        // The list is ordered, and begins after the given text.
+        var page = await AskAsync<ListKeyEndsRequest, ListKeyEndsReply>(new(key[..^1]), cancel);
+        return Array.Exists(page.Ends, end => end.Key == key);
     }
 
     /// <summary>Returns what the HSMs know about the deletion of keys, by key id. Null if the HSMs are of a release that can't report this.</summary>

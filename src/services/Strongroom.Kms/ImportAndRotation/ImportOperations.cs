@@ -133,12 +133,9 @@ internal sealed class ImportOperations(KeyAccess access, KeyChange changes, KeyF
             throw KmsErrors.Invalid("A validTo date must not be set if the ExpirationModel is KEY_MATERIAL_DOES_NOT_EXPIRE");
         }
 
-        if (seconds > now.ToUnixTimeSeconds() && seconds <= (now + MaxValidity).ToUnixTimeSeconds())
-        {
-            return DateTimeOffset.FromUnixTimeMilliseconds((long)(seconds * 1000));
-        }
-
-        throw KmsErrors.Invalid("ValidTo must be in the future, and within 365 days.");
+        return seconds > now.ToUnixTimeSeconds() && seconds <= (now + MaxValidity).ToUnixTimeSeconds()
+            ? DateTimeOffset.FromUnixTimeMilliseconds((long)(seconds * 1000))
+            : throw KmsErrors.Invalid("ValidTo must be in the future, and within 365 days.");
     }
 
     private KeyRecord Require(AwsCall call)

@@ -13,12 +13,16 @@ public sealed class KeyVersions : IKeyVersions
 
     public int? RotationDaysOf(string region, string keyId) => Find(region, keyId)?.RotationDays;
 
-    public int? VersionOf(string region, ReadOnlySpan<byte> ciphertext) =>
-        CiphertextName.Read(ciphertext) is { } name
-        && Find(region, name.Key) is { } key
-        && Array.FindIndex(key.Materials, material => material.Id == name.Material) is >= 0 and var index
-            ? index + 1
-            : null;
+    public int? VersionOf(string region, ReadOnlySpan<byte> ciphertext)
+    {
+        if (CiphertextName.Read(ciphertext) is not { } name || Find(region, name.Key) is not { } key)
+        {
+            return null;
+        }
+
+        var index = Array.FindIndex(key.Materials, material => material.Id == name.Material);
+        return index >= 0 ? index + 1 : null;
+    }
 
     internal void Follow(KmsState state) => _state = state;
 

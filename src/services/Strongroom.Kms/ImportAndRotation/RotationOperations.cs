@@ -14,18 +14,10 @@ internal sealed class RotationOperations(KmsState state, KeyAccess access, KeyCh
     public Task<JsonObject> EnableAsync(AwsCall call, CancellationToken cancel)
     {
         var days = call.Input.Number("RotationPeriodInDays"); // AWS's model in Aws/ApiModels limits the range.
-        return ChangeAsync(
-            call,
-            key =>
-                (days ?? key.RotationDays ?? DefaultDays) is var period && period == key.RotationDays
-                    ? key
-                    : key with
-                    {
-                        RotationDays = period,
-                        NextRotation = time.GetUtcNow().AddDays(period),
-                    },
-            cancel
-        );
+        return ChangeAsync(call, key => WithPeriod(key, days ?? key.RotationDays ?? DefaultDays), cancel);
+
+        KeyRecord WithPeriod(KeyRecord key, int period) =>
+            period == key.RotationDays ? key : key with { RotationDays = period, NextRotation = time.GetUtcNow().AddDays(period) };
     }
 
     public Task<JsonObject> DisableAsync(AwsCall call, CancellationToken cancel) =>
@@ -103,36 +95,37 @@ internal sealed class RotationOperations(KmsState state, KeyAccess access, KeyCh
         return [];
     }
 
-    private JsonObject Show(KeyRecord key, Material material) =>
-        Members.Compact(
+    private JsonObject Show(KeyRecord key, Material material)
+    {
+        var isImported = key.Origin == KeyRecord.Imported;
+        var importState = material.IsThere ? "IMPORTED" : "PENDING_IMPORT";
+        var expiration = material.ValidTo is null ? "KEY_MATERIAL_DOES_NOT_EXPIRE" : "KEY_MATERIAL_EXPIRES";
+        var rotationType = material.IsOnDemand ? "ON_DEMAND" : "AUTOMATIC";
+        return Members.Compact(
             new JsonObject
             {
                 ["KeyId"] = key.Arn,
                 ["KeyMaterialId"] = material.Id,
                 ["KeyMaterialDescription"] = material.Description,
-                ["ImportState"] =
-                    key.Origin != KeyRecord.Imported ? null
-                    : material.IsThere ? "IMPORTED"
-                    : "PENDING_IMPORT",
-                ["KeyMaterialState"] = material.IsPending
-                    ? IsEverywhere(key, material)
-                        ? "PENDING_ROTATION"
-                        : "PENDING_MULTI_REGION_IMPORT_AND_ROTATION"
-                    : material == key.Current
-                        ? "CURRENT"
-                        : "NON_CURRENT",
-                ["ExpirationModel"] =
-                    key.Origin != KeyRecord.Imported ? null
-                    : material.ValidTo is null ? "KEY_MATERIAL_DOES_NOT_EXPIRE"
-                    : "KEY_MATERIAL_EXPIRES",
+                ["ImportState"] = isImported ? importState : null,
+                ["KeyMaterialState"] = StateOf(key, material),
+                ["ExpirationModel"] = isImported ? expiration : null,
                 ["ValidTo"] = material.ValidTo is { } end ? Members.Seconds(end) : null,
                 ["RotationDate"] = material.Rotated is { } rotated ? Members.Seconds(rotated) : null,
-                ["RotationType"] =
-                    material.Rotated is null ? null
-                    : material.IsOnDemand ? "ON_DEMAND"
-                    : "AUTOMATIC",
+                ["RotationType"] = material.Rotated is null ? null : rotationType,
             }
         );
+    }
+
+    private string StateOf(KeyRecord key, Material material)
+    {
+        if (material.IsPending)
+        {
+            return IsEverywhere(key, material) ? "PENDING_ROTATION" : "PENDING_MULTI_REGION_IMPORT_AND_ROTATION";
+        }
+
+        return material == key.Current ? "CURRENT" : "NON_CURRENT";
+    }
 
     private KeyRecord Require(AwsCall call, bool imported)
     {

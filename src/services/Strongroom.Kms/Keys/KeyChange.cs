@@ -22,20 +22,14 @@ internal sealed class KeyChange(RecordStore records, KeyAccess access, NeededKey
         records.ChangeAsync(
             set =>
             {
-                var old = set.Key(name) ?? throw KmsErrors.NotFound($"Key '{name.Id}' does not exist");
+                var old = set.Key(name) ?? throw KmsErrors.NoKey(name.Id);
                 KeyStates.Require(set.State.Key(name)!.Record, need);
                 var changed = change(old);
                 if (changed != old)
                 {
                     needed.Check(set, set.State.Key(name)!.Record, changed);
                     set.Put(changed);
-                    foreach (var other in changed.IsMultiRegion ? RegionsOf(changed).Where(region => region != changed.Region) : [])
-                    {
-                        if (set.Key(name with { Region = other }) is { } replica && Shared(replica, changed) is var synced && synced != replica)
-                        {
-                            set.Put(synced);
-                        }
-                    }
+                    UpdateOtherRegions(set, changed);
                 }
 
                 return changed;
@@ -61,13 +55,37 @@ internal sealed class KeyChange(RecordStore records, KeyAccess access, NeededKey
             },
         ];
 
+    private static void UpdateOtherRegions(ChangeSet set, KeyRecord changed)
+    {
+        foreach (var other in changed.IsMultiRegion ? RegionsOf(changed).Where(region => region != changed.Region) : [])
+        {
+            if (set.Key(changed.Name with { Region = other }) is not { } replica)
+            {
+                continue;
+            }
+
+            var synced = Shared(replica, changed);
+            if (synced != replica)
+            {
+                set.Put(synced);
+            }
+        }
+    }
+
+    private static Material[] SharedMaterials(KeyRecord replica, KeyRecord changed)
+    {
+        if (changed.Origin != KeyRecord.Imported)
+        {
+            return changed.Materials;
+        }
+
+        return changed.IsPrimary ? WithOwnTokens(changed.Materials, replica.Materials) : replica.Materials;
+    }
+
     private static KeyRecord Shared(KeyRecord replica, KeyRecord changed) =>
         replica with
         {
-            Materials =
-                changed.Origin != KeyRecord.Imported ? changed.Materials
-                : changed.IsPrimary ? WithOwnTokens(changed.Materials, replica.Materials)
-                : replica.Materials,
+            Materials = SharedMaterials(replica, changed),
             Decisions = Math.Max(replica.Decisions, changed.Decisions),
             RotationDays = changed.RotationDays,
             NextRotation = changed.NextRotation,

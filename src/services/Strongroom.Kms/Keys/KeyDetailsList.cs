@@ -9,7 +9,7 @@ namespace Strongroom.Kms.Keys;
 /// Without SortBy, it reads only the keys of the page. With SortBy, it reads all keys, counts the matches, and begins the page at Offset.
 /// WithRegions adds the regions in which the account has keys.
 /// </summary>
-internal sealed class KeyDetailsList(KmsState kmsState, KeyAccess access, LastUses uses)
+internal sealed class KeyDetailsList(KmsState state, KeyAccess access, LastUses uses)
 {
     private const int DefaultLimit = 50;
     private const int Batch = 1000;
@@ -19,7 +19,7 @@ internal sealed class KeyDetailsList(KmsState kmsState, KeyAccess access, LastUs
     public Task<JsonObject> ListAsync(AwsCall call, CancellationToken cancel)
     {
         // People in the console may find the keys that they can use. A program's stolen access key must not be enough for that.
-        var visible = new VisibleKeyDetails(call, kmsState, access, uses);
+        var visible = new VisibleKeyDetails(call, state, access, uses);
         if (!visible.OnlyUsable || call.Rights.Origin is not { IsConsole: true } || call.Rights.Decide("kms:ListKeys", "*") == Decision.Denied)
         {
             call.Rights.Require("kms:ListKeys", "*");
@@ -36,13 +36,13 @@ internal sealed class KeyDetailsList(KmsState kmsState, KeyAccess access, LastUs
             throw KmsErrors.Invalid("Offset and Descending need SortBy. NextToken and WithRegions can't be combined with SortBy.");
         }
 
-        var search = new KeyDetailsFilter(kmsState, call.Input.OptionalText("Text") ?? "", call.Input.OptionalText("KeyState"));
+        var search = new KeyDetailsFilter(state, call.Input.OptionalText("Text") ?? "", call.Input.OptionalText("KeyState"));
         var few = search.FewMatches(call.Region, call.Caller.AccountId);
         if (column is not null)
         {
-            var all = few ?? kmsState.IndexOf(call.Region, call.Caller.AccountId).Keys.Copy().Select(kmsState.Now);
+            var all = few ?? state.IndexOf(call.Region, call.Caller.AccountId).Keys.Copy().Select(state.Now);
             var matches = all.Where(key => visible.Matches(search, key)).ToArray();
-            var page = visible.Sort(matches, column, (bool?)call.Input["Descending"] == true).Skip(call.Input.Number("Offset") ?? 0).Take(limit);
+            var page = visible.Sort(matches, column, call.Input.Flag("Descending")).Skip(call.Input.Number("Offset") ?? 0).Take(limit);
             return Task.FromResult(new JsonObject { ["Keys"] = Members.Array(page.Select(visible.Show)), ["Count"] = matches.Length });
         }
 
@@ -54,20 +54,19 @@ internal sealed class KeyDetailsList(KmsState kmsState, KeyAccess access, LastUs
                 {
                     ["Keys"] = Members.Array(found.Take(limit).Select(one => visible.Show(one.Key))),
                     ["NextToken"] = found.Length > limit ? found[limit - 1].Marker : null,
-                    ["Regions"] =
-                        (bool?)call.Input["WithRegions"] == true
-                            ? Members.Array(kmsState.RegionsOf(call.Caller.AccountId).Select(region => (JsonNode)region))
-                            : null,
+                    ["Regions"] = call.Input.Flag("WithRegions") ? Members.TextArray(state.RegionsOf(call.Caller.AccountId)) : null,
                 }
             )
         );
     }
 
-    private static string MarkerOf(AwsCall call) =>
-        (call.Input.OptionalText("NextToken") ?? AliasPrefix) is var marker
-        && (marker.StartsWith(IdPrefix, StringComparison.Ordinal) || marker.StartsWith(AliasPrefix, StringComparison.Ordinal))
+    private static string MarkerOf(AwsCall call)
+    {
+        var marker = call.Input.OptionalText("NextToken") ?? AliasPrefix;
+        return marker.StartsWith(IdPrefix, StringComparison.Ordinal) || marker.StartsWith(AliasPrefix, StringComparison.Ordinal)
             ? marker
             : throw new AwsException("InvalidMarkerException", "NextToken is not from ListKeyDetails.");
+    }
 
     private static IEnumerable<string> After(OrderedNames names, string after, CancellationToken cancel)
     {
@@ -89,7 +88,6 @@ internal sealed class KeyDetailsList(KmsState kmsState, KeyAccess access, LastUs
 
     private IEnumerable<(string Marker, KnownKey Key)> InOrder(AwsCall call, string marker, bool seesAliases, CancellationToken cancel)
     {
-        var state = kmsState;
         var region = call.Region;
         var account = call.Caller.AccountId;
         var isAfterAliases = marker.StartsWith(IdPrefix, StringComparison.Ordinal);

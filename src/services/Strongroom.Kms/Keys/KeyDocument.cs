@@ -23,7 +23,7 @@ internal static class KeyDocument
             ["KeyManager"] = key.Service is null ? "CUSTOMER" : "AWS",
             ["CustomerMasterKeySpec"] = key.Spec,
             ["KeySpec"] = key.Spec,
-            [KeyKinds.ListName(key.Usage)] = Members.Array(KeyKinds.AlgorithmsOf(key.Spec, key.Usage).Select(name => (JsonNode)name)),
+            [KeyKinds.ListName(key.Usage)] = Members.TextArray(KeyKinds.AlgorithmsOf(key.Spec, key.Usage)),
             ["MultiRegion"] = key.IsMultiRegion,
             ["MultiRegionConfiguration"] = key.IsMultiRegion ? Regions(key) : null,
             ["CurrentKeyMaterialId"] = key.Spec == KeyKinds.Symmetric ? key.ShownId(key.Current) : null,

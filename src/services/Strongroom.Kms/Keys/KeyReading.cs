@@ -52,7 +52,7 @@ internal sealed class KeyReading(KmsState state, KeyAccess access, LastUses uses
                     ["CustomerMasterKeySpec"] = key.Spec,
                     ["KeySpec"] = key.Spec,
                     ["KeyUsage"] = key.Usage,
-                    [KeyKinds.ListName(key.Usage)] = Members.Array(KeyKinds.AlgorithmsOf(key.Spec, key.Usage).Select(name => (JsonNode)name)),
+                    [KeyKinds.ListName(key.Usage)] = Members.TextArray(KeyKinds.AlgorithmsOf(key.Spec, key.Usage)),
                 }
             );
     }

@@ -74,12 +74,16 @@ internal sealed class KeySeeding(
             if (isNew)
             {
                 set.Put(set.State.AnyKey(key.Id) is null ? key : throw KeyCreation.Taken(key.Id));
+                continue;
             }
-            else if (old is null)
+
+            if (old is null)
             {
                 throw KmsErrors.Invalid("This key has just been deleted.");
             }
-            else if (Update(call, old, key) is var updated && updated != old)
+
+            var updated = Update(call, old, key);
+            if (updated != old)
             {
                 set.Put(updated);
             }

@@ -67,8 +67,10 @@ internal static class ManagedKeys
             """;
 
     /// <summary>Returns the service whose alias a request names; null if it does not name such an alias.</summary>
-    public static string? ServiceOf(string name) =>
-        name.LastIndexOf(Prefix, StringComparison.Ordinal) is >= 0 and var at && name[(at + Prefix.Length)..] is var service && Services.Contains(service)
-            ? service
-            : null;
+    public static string? ServiceOf(string name)
+    {
+        var at = name.LastIndexOf(Prefix, StringComparison.Ordinal);
+        var service = at >= 0 ? name[(at + Prefix.Length)..] : null;
+        return service is not null && Services.Contains(service) ? service : null;
+    }
 }

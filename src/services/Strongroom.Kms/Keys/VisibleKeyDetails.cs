@@ -16,7 +16,7 @@ internal sealed class VisibleKeyDetails(AwsCall call, KmsState state, KeyAccess 
 
     public bool SeesAliases { get; } = call.Rights.Decide("kms:ListAliases", "*") == Decision.Allowed;
 
-    public bool OnlyUsable { get; } = (bool?)call.Input[nameof(OnlyUsable)] == true;
+    public bool OnlyUsable { get; } = call.Input.Flag(nameof(OnlyUsable));
 
     public bool Matches(KeyDetailsFilter search, KnownKey key) =>
         (!call.Input.ContainsKey("KeyState") || (search.HasState(key.Record) && May("DescribeKey", key)))
@@ -51,7 +51,7 @@ internal sealed class VisibleKeyDetails(AwsCall call, KmsState state, KeyAccess 
             new JsonObject
             {
                 ["KeyId"] = key.Record.Id,
-                ["Aliases"] = SeesAliases ? Members.Array(state.AliasesOf(key.Record.Name).Select(name => (JsonNode)name)) : null,
+                ["Aliases"] = SeesAliases ? Members.TextArray(state.AliasesOf(key.Record.Name)) : null,
                 ["KeyMetadata"] = May("DescribeKey", key) ? KeyDocument.Of(key.Record, state) : null,
                 ["Tags"] = May("ListResourceTags", key)
                     ? Members.Array(key.Record.Tags.Select(tag => new JsonObject { ["TagKey"] = tag.Key, ["TagValue"] = tag.Value }))
@@ -64,7 +64,7 @@ internal sealed class VisibleKeyDetails(AwsCall call, KmsState state, KeyAccess 
                     : null,
 
                 // The answers to these operations would reveal the spec too.
-                ["Operations"] = OnlyUsable ? Members.Array(UsesOf(key).Select(name => (JsonNode)name)) : null,
+                ["Operations"] = OnlyUsable ? Members.TextArray(UsesOf(key)) : null,
                 ["KeySpec"] = OnlyUsable ? key.Record.Spec : null,
             }
         );

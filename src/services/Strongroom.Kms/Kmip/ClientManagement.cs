@@ -36,37 +36,34 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
         }
 
         var act = KmipActs.CreateClient(wanted, call.Input.Blob("Certificate")!);
-        var client = await rights.RunAsync(
-            act,
-            () =>
-                records.ChangeInTurnAsync(
-                    Turn,
-                    set =>
-                    {
-                        KeyStates.Require(set.Key(key.Name) ?? throw KmsErrors.NotFound($"Key '{key.Arn}' does not exist"), KeyNeed.NotEnding);
-                        access.RequireForKmipScope(call, scope, keyName);
-                        RequireKeyOf(scope, key.Id);
-                        return set.KmipClient(wanted.Path) switch
-                        {
-                            null when set.State.Kmip.Clients.Count(other => other.Account == account) >= MaxClientsOfAccount => throw KmsErrors.Limit(
-                                $"An account can have at most {MaxClientsOfAccount} KMIP clients."
-                            ),
-                            null when !call.Input.ContainsKey("Scope") && IsOfEarlierUser(wanted, user.Created) => throw KmsErrors.Invalid(
-                                $"The scope {wanted.Scope} has objects that are older than this user. Name the scope to confirm that the user gets them."
-                            ),
-                            null => Add(set, wanted, certificate),
-                            var old when IsRepeat(old) => old,
-                            _ => throw new AwsException(
-                                "AlreadyExistsException",
-                                $"The KMIP client {wanted.Name} exists with another user, scope, key or certificate."
-                            ),
-                        };
-                    },
-                    cancel
-                ),
-            cancel
-        );
-        return Show(call, client);
+        return Show(call, await rights.RunAsync(act, () => records.ChangeInTurnAsync(Turn, Create, cancel), cancel));
+
+        KmipClient Create(ChangeSet set)
+        {
+            KeyStates.Require(set.Key(key.Name) ?? throw KmsErrors.NoKey(key.Arn), KeyNeed.NotEnding);
+            access.RequireForKmipScope(call, scope, keyName);
+            RequireKeyOf(scope, key.Id);
+            if (set.KmipClient(wanted.Path) is { } old)
+            {
+                return IsRepeat(old)
+                    ? old
+                    : throw new AwsException("AlreadyExistsException", $"The KMIP client {wanted.Name} exists with another user, scope, key or certificate.");
+            }
+
+            if (set.State.Kmip.Clients.Count(other => other.Account == account) >= MaxClientsOfAccount)
+            {
+                throw KmsErrors.Limit($"An account can have at most {MaxClientsOfAccount} KMIP clients.");
+            }
+
+            if (!call.Input.ContainsKey("Scope") && IsOfEarlierUser(wanted, user.Created))
+            {
+                throw KmsErrors.Invalid(
+                    $"The scope {wanted.Scope} has objects that are older than this user. Name the scope to confirm that the user gets them."
+                );
+            }
+
+            return Add(set, wanted, certificate);
+        }
 
         bool IsRepeat(KmipClient old) => old == wanted with { Certificates = old.Certificates } && old.Certificate(certificate.Fingerprint) is not null;
     }
@@ -83,47 +80,37 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
         }
 
         var act = KmipActs.RenewClient(present, call.Input.Blob("Certificate")!);
-        var client = await rights.RunAsync(
-            act,
-            () =>
-                records.ChangeInTurnAsync(
-                    Turn,
-                    set =>
-                    {
-                        var old = Find(call, set.KmipClient);
-                        RequireCredential(call, old.UserArn);
-                        if ((old.UserId, old.Scope) != (present.UserId, present.Scope))
-                        {
-                            throw KmsErrors.NotFound($"The KMIP client {old.Name} was replaced during its renewal. Check its user and scope, and try again.");
-                        }
+        return Show(call, await rights.RunAsync(act, () => records.ChangeInTurnAsync(Turn, Renew, cancel), cancel));
 
-                        if (!old.HasUser(call))
-                        {
-                            throw KmsErrors.NotFound($"The user {old.UserName} was deleted. Create a client for another user, with the scope {old.Scope}.");
-                        }
+        KmipClient Renew(ChangeSet set)
+        {
+            var old = Find(call, set.KmipClient);
+            RequireCredential(call, old.UserArn);
+            if ((old.UserId, old.Scope) != (present.UserId, present.Scope))
+            {
+                throw KmsErrors.NotFound($"The KMIP client {old.Name} was replaced during its renewal. Check its user and scope, and try again.");
+            }
 
-                        if (old.Certificate(certificate.Fingerprint) is not null)
-                        {
-                            return old;
-                        }
+            if (!old.HasUser(call))
+            {
+                throw KmsErrors.NotFound($"The user {old.UserName} was deleted. Create a client for another user, with the scope {old.Scope}.");
+            }
 
-                        if (old.Certificates.Length < MaxCertificates)
-                        {
-                            return Add(set, old, certificate);
-                        }
+            if (old.Certificate(certificate.Fingerprint) is not null)
+            {
+                return old;
+            }
 
-                        if (Array.Find(old.Certificates, one => one.NotAfter < time.GetUtcNow()) is { } expired)
-                        {
-                            return Add(set, old with { Certificates = [.. old.Certificates.Except([expired])] }, certificate);
-                        }
+            if (old.Certificates.Length < MaxCertificates)
+            {
+                return Add(set, old, certificate);
+            }
 
-                        throw KmsErrors.Limit($"A KMIP client can have at most {MaxCertificates} certificates. Revoke an old one by its fingerprint.");
-                    },
-                    cancel
-                ),
-            cancel
-        );
-        return Show(call, client);
+            var expired =
+                Array.Find(old.Certificates, one => one.NotAfter < time.GetUtcNow())
+                ?? throw KmsErrors.Limit($"A KMIP client can have at most {MaxCertificates} certificates. Revoke an old one by its fingerprint.");
+            return Add(set, old with { Certificates = [.. old.Certificates.Except([expired])] }, certificate);
+        }
     }
 
     public Task<JsonObject> RevokeAsync(AwsCall call, CancellationToken cancel)
@@ -139,16 +126,13 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
                 {
                     set.Delete(old.Path);
                 }
+                else if (left.Length == old.Certificates.Length)
+                {
+                    throw KmsErrors.NotFound($"The KMIP client {old.Name} has no certificate {fingerprint}.");
+                }
                 else
                 {
-                    set.Put(
-                        left.Length < old.Certificates.Length
-                            ? old with
-                            {
-                                Certificates = left,
-                            }
-                            : throw KmsErrors.NotFound($"The KMIP client {old.Name} has no certificate {fingerprint}.")
-                    );
+                    set.Put(old with { Certificates = left });
                 }
 
                 return new JsonObject();
@@ -179,12 +163,13 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
 
     private static KmipClient Add(ChangeSet set, KmipClient client, KmipCertificate certificate)
     {
+        if (set.State.Kmip.ClientWith(certificate.Fingerprint) is not null)
+        {
+            throw new AwsException("AlreadyExistsException", "Another KMIP client has this certificate.");
+        }
+
         var changed = client with { Certificates = [.. client.Certificates, certificate] };
-        set.Put(
-            set.State.Kmip.ClientWith(certificate.Fingerprint) is null
-                ? changed
-                : throw new AwsException("AlreadyExistsException", "Another KMIP client has this certificate.")
-        );
+        set.Put(changed);
         return changed;
     }
 
@@ -238,12 +223,9 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
                 throw KmsErrors.Invalid("The certificate has expired.");
             }
 
-            if (rsa?.KeySize >= 2048 || ec?.KeySize >= 256)
-            {
-                return new KmipCertificate(KmipPeer.FingerprintOf(certificate.RawData), certificate.NotAfter.ToUniversalTime());
-            }
-
-            throw KmsErrors.Invalid("The certificate needs an RSA key of at least 2048 bits, or an EC key of at least 256 bits.");
+            return rsa?.KeySize >= 2048 || ec?.KeySize >= 256
+                ? new KmipCertificate(KmipPeer.FingerprintOf(certificate.RawData), certificate.NotAfter.ToUniversalTime())
+                : throw KmsErrors.Invalid("The certificate needs an RSA key of at least 2048 bits, or an EC key of at least 256 bits.");
         }
         catch (Exception unreadable) when (unreadable is CryptographicException or PlatformNotSupportedException)
         {

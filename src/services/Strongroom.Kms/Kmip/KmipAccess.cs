@@ -111,11 +111,8 @@ internal static class KmipAccess
             throw Refusals.Of(Reason.AuthenticationNotSuccessful, "The client was revoked.");
         }
 
-        if (call.Target is { } target)
-        {
-            return Require(call, call.Request.Operation, target.Identifier, set.KmipObject(target.Id));
-        }
-
-        return null;
+        return call.Target is { } target
+            ? Require(call, call.Request.Operation, target.Identifier, set.KmipObject(target.Id))
+            : null;
     }
 }

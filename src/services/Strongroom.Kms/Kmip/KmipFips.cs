@@ -9,14 +9,14 @@ namespace Strongroom.Kms.Kmip;
 /// <summary>Refuses over KMIP what the HSMs refuse in FIPS mode, if the cluster's setting strict-fips is on. Keys of any algorithm can still be stored.</summary>
 internal sealed class KmipFips(ClusterFips cluster)
 {
-    public Task RequireKeyAsync(AttributeSet attributes, CancellationToken cancel) =>
-        attributes[KmipTag.CryptographicAlgorithm]?.Choice<Algorithm>()
-            is (Algorithm.Des3 or Algorithm.ChaCha20 or Algorithm.ChaCha20Poly1305)
-                and var algorithm
+    public Task RequireKeyAsync(AttributeSet attributes, CancellationToken cancel)
+    {
+        var algorithm = attributes[KmipTag.CryptographicAlgorithm]?.Choice<Algorithm>();
+        return algorithm is Algorithm.Des3 or Algorithm.ChaCha20 or Algorithm.ChaCha20Poly1305
             ? RefuseAsync($"In FIPS mode, the server does not generate {algorithm} keys.", cancel)
             : Task.CompletedTask;
+    }
 
-    // SP 800-38D, 8.2.2
     public Task RequireUseAsync(KmipRequest request, AttributeSet attributes, Ttlv content, CancellationToken cancel)
     {
         if (!cluster.IsOtherMode && KmipCipher.HasSmallExponent(request, attributes, content))
@@ -24,18 +24,16 @@ internal sealed class KmipFips(ClusterFips cluster)
             return RefuseAsync("In FIPS mode, the exponent of an RSA key must be at least 65537.", cancel);
         }
 
-        if (
-            request.Operation == Operation.Encrypt
-            && request.Payload.All(KmipTag.IvCounterNonce) is not []
-            && (request.Payload.Find(KmipTag.CryptographicParameters, ItemType.Structure) ?? attributes[KmipTag.CryptographicParameters])?.Choice<BlockMode>(
-                KmipTag.BlockCipherMode
-            ) == BlockMode.Gcm
-        )
+        if (request.Operation != Operation.Encrypt || request.Payload.All(KmipTag.IvCounterNonce) is [])
         {
-            return RefuseAsync("In FIPS mode, the server generates the IV of GCM. Leave out IvCounterNonce.", cancel);
+            return Task.CompletedTask;
         }
 
-        return Task.CompletedTask;
+        // SP 800-38D, 8.2.2
+        var parameters = request.Payload.Find(KmipTag.CryptographicParameters, ItemType.Structure) ?? attributes[KmipTag.CryptographicParameters];
+        return parameters?.Choice<BlockMode>(KmipTag.BlockCipherMode) == BlockMode.Gcm
+            ? RefuseAsync("In FIPS mode, the server generates the IV of GCM. Leave out IvCounterNonce.", cancel)
+            : Task.CompletedTask;
     }
 
     private async Task RefuseAsync(string why, CancellationToken cancel)

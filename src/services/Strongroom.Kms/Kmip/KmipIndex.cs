@@ -186,7 +186,8 @@ internal sealed class KmipIndex
     {
         var counts = CountsIn(one.Scope);
         var kind = (one.Key, one.Deletion is not null);
-        _counts[one.Scope] = counts.GetValueOrDefault(kind) + change is > 0 and var count ? counts.SetItem(kind, count) : counts.Remove(kind);
+        var count = counts.GetValueOrDefault(kind) + change;
+        _counts[one.Scope] = count > 0 ? counts.SetItem(kind, count) : counts.Remove(kind);
     }
 
     private void Forget(KmipObject old)

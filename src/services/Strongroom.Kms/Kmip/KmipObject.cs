@@ -41,14 +41,13 @@ internal sealed record KmipObject(KmipScope Scope, string Id, DateTimeOffset Cre
     public static string PathOf(string id) => $"kmip-objects/{id}";
 
     /// <summary>The halves of a pair can share a name.</summary>
-    public bool IsOtherHalfOf(KmipObject other) =>
-        AttributeSet.Read(Attributes) is var own
-        && (own.Type, AttributeSet.Read(other.Attributes).Type)
-            is
-                (ObjectType.PublicKey, ObjectType.PrivateKey)
-                or
-                (ObjectType.PrivateKey, ObjectType.PublicKey)
-        && (Created == other.Created || own.Values(KmipTag.Link).Any(link => link.Find(KmipTag.LinkedObjectIdentifier, null)?.Text == other.Identifier));
+    public bool IsOtherHalfOf(KmipObject other)
+    {
+        var own = AttributeSet.Read(Attributes);
+        var types = (own.Type, AttributeSet.Read(other.Attributes).Type);
+        return types is (ObjectType.PublicKey, ObjectType.PrivateKey) or (ObjectType.PrivateKey, ObjectType.PublicKey)
+            && (Created == other.Created || own.Values(KmipTag.Link).Any(link => link.Find(KmipTag.LinkedObjectIdentifier, null)?.Text == other.Identifier));
+    }
 
     public KmipObject Without(string[] names)
     {

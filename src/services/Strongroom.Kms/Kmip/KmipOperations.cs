@@ -61,10 +61,7 @@ internal sealed class KmipOperations(KmipIndex index, ObjectEncryption encryptio
         var filter = new LocateFilter(call.Payload);
         var scope = call.Client.Place;
         call.Call.Input["filter"] = filter.Summary;
-        var named =
-            filter.Id is { } id ? [.. new[] { index.Object(scope, id) }.OfType<KmipObject>()]
-            : filter.Name is { } name && KmipIndex.IsUnique(name) ? index.Named(scope, name)
-            : null;
+        var named = FindNamed(scope, filter);
         var found = (named ?? index.Candidates(scope, filter.Texts))
             .Where(one => call.Request.Batch.CountSearched(cancel) && filter.Matches(one.Attributes, one.Deletion is not null, call.Now))
             .Skip(call.Payload.Count(KmipTag.OffsetItems) ?? 0)
@@ -79,6 +76,17 @@ internal sealed class KmipOperations(KmipIndex index, ObjectEncryption encryptio
 
         call.Call.Input["matches"] = $"{found.Length}";
         return found;
+    }
+
+    // Returns null if the filter has neither an identifier nor a unique name.
+    private KmipObject[]? FindNamed(KmipScope scope, LocateFilter filter)
+    {
+        if (filter.Id is { } id)
+        {
+            return index.Object(scope, id) is { } found ? [found] : [];
+        }
+
+        return filter.Name is { } name && KmipIndex.IsUnique(name) ? index.Named(scope, name) : null;
     }
 
     private async Task<Ttlv[]> GetAsync(KmipCall call, CancellationToken cancel)

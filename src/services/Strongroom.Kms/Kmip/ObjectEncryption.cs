@@ -58,11 +58,11 @@ internal sealed class ObjectEncryption(KeyAccess access, KeyFleet fleet, Symmetr
     /// <summary>Opens the key with which Get wraps an object, or with which Import unwraps one.</summary>
     public async Task<(AttributeSet Attributes, Ttlv Content)> OpenWrappingKeyAsync(KmipCall call, KmipIndex index, string id, CancellationToken cancel)
     {
-        var (operation, usage) = call.Request.Operation == Operation.Get ? (Operation.Encrypt, Usage.WrapKey) : (Operation.Decrypt, Usage.UnwrapKey);
+        var wraps = call.Request.Operation == Operation.Get;
         call.Call.Input["wrappingKey"] = id;
-        var key = KmipAccess.Require(call, operation, id, index.Object(call.Client.Place, id));
+        var key = KmipAccess.Require(call, wraps ? Operation.Encrypt : Operation.Decrypt, id, index.Object(call.Client.Place, id));
         var attributes = AttributeSet.Read(key.Attributes);
-        attributes.RequireUse(usage, call.Now);
+        attributes.RequireUse(wraps ? Usage.WrapKey : Usage.UnwrapKey, call.Now);
         return (attributes, await OpenAsync(call, key, cancel));
     }
 

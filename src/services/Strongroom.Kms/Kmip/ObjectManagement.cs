@@ -49,13 +49,13 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
             }
         }
 
-        return
-            Array.Find(index.Named(client.Place, name), one => one.Deletion is null) is { } key
-            && AttributeSet.Read(key.Attributes) is var found
-            && found.StateAt(time.GetUtcNow()) == ObjectState.Active
-            && Array.TrueForAll(kind, value => found[value.Tag]?.IsSameAs(value) == true)
+        return Array.Find(index.Named(client.Place, name), one => one.Deletion is null) is { } key && IsWanted(AttributeSet.Read(key.Attributes))
             ? Show(key)
             : throw new AwsException("AlreadyExistsException", $"The scope {client.Scope} has an object with this name that is not an active AES-256 key.");
+
+        bool IsWanted(AttributeSet found) =>
+            found.StateAt(time.GetUtcNow()) == ObjectState.Active
+            && Array.TrueForAll(kind, value => found[value.Tag]?.IsSameAs(value) == true);
     }
 
     public Task<JsonObject> ListAsync(AwsCall call, CancellationToken cancel)
@@ -138,38 +138,27 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
         }
 
         string[] lost = [];
-        var restored = Show(
-            await rights.RunAsync(
-                act,
-                () =>
-                    ChangeAsync(
-                        call,
-                        (old, attributes) =>
-                        {
-                            lost = old.Deletion is null ? [] : index.TakenNames(old, mayLose: !call.Input.Flag("KeepNames"));
-                            attributes.RemoveNames(lost);
-                            attributes.Remove(KmipTag.DestroyDate);
-                            if (allowsGet)
-                            {
-                                KmipAccess.RequireOperator(call, old.Scope, "UnlockKmipObject");
-                                attributes.AllowGet();
-                            }
-
-                            if (call.Input.Flag("Activate"))
-                            {
-                                attributes.Reactivate(time.GetUtcNow());
-                            }
-                        },
-                        cancel
-                    ),
-                cancel
-            )
-        );
-        restored["LostNames"] = Texts(lost);
+        var restored = Show(await rights.RunAsync(act, () => ChangeAsync(call, Restore, cancel), cancel));
+        restored["LostNames"] = Members.TextArray(lost);
         return restored;
-    }
 
-    private static JsonArray Texts(string[] texts) => Members.Array(texts.Select(text => (JsonNode)text));
+        void Restore(KmipObject old, AttributeSet attributes)
+        {
+            lost = old.Deletion is null ? [] : index.TakenNames(old, mayLose: !call.Input.Flag("KeepNames"));
+            attributes.RemoveNames(lost);
+            attributes.Remove(KmipTag.DestroyDate);
+            if (allowsGet)
+            {
+                KmipAccess.RequireOperator(call, old.Scope, "UnlockKmipObject");
+                attributes.AllowGet();
+            }
+
+            if (call.Input.Flag("Activate"))
+            {
+                attributes.Reactivate(time.GetUtcNow());
+            }
+        }
+    }
 
     private static Ttlv NameOf(string name) => Ttlv.Of(KmipTag.Name, Ttlv.Of(KmipTag.NameValue, name), Ttlv.Of(KmipTag.NameType, ItemType.Enumeration, 1));
 
@@ -230,7 +219,7 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
                 ["UniqueIdentifier"] = one.Identifier,
                 ["ForbidsGet"] = attributes.ForbidsGet(),
                 ["Scope"] = one.Scope.Name,
-                ["Names"] = Texts(one.Names),
+                ["Names"] = Members.TextArray(one.Names),
                 ["ObjectType"] = attributes.Type.ToString(),
                 ["Algorithm"] = (attributes[KmipTag.CryptographicAlgorithm], attributes[KmipTag.CryptographicLength]) is ({ } algorithm, { } length)
                     ? $"{unchecked((Algorithm)algorithm.Number)}-{length.Number}".ToUpperInvariant()

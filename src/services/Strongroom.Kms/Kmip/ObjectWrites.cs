@@ -97,7 +97,7 @@ internal sealed class ObjectWrites(RecordStore records, MissingObjects missing, 
         if (old?.Key != one.Key)
         {
             KeyStates.Require(
-                set.Key(new KeyName(one.Scope.Region, one.Key)) ?? throw KmsErrors.NotFound($"Key '{one.Key}' does not exist"),
+                set.Key(new KeyName(one.Scope.Region, one.Key)) ?? throw KmsErrors.NoKey(one.Key),
                 KeyNeed.NotEnding
             );
         }

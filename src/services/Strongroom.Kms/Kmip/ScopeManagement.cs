@@ -133,7 +133,9 @@ internal sealed class ScopeManagement(
                 || Index.KeysOf(scope).Append(key.Id).Any(id => records.State.Key(new KeyName(scope.Region, id))?.Policy.NeedsValues == true);
             foreach (var (id, present) in hasConditions ? objects : objects.DistinctBy(one => one.Key))
             {
-                if (Forecast(id, present ?? client.Key) is { } before && Forecast(id, key.Id)?.Except(before).ToArray() is var added and not [])
+                var before = Forecast(id, present ?? client.Key);
+                var added = before is null ? [] : Forecast(id, key.Id)?.Except(before).ToArray();
+                if (added is not [])
                 {
                     var cause = added is null
                         ? $"a policy denies it kms:{operation} with {key.Arn}. Change that policy, or revoke the client"
@@ -174,7 +176,7 @@ internal sealed class ScopeManagement(
         {
             ["Scope"] = scope.Name,
             ["ScopeArn"] = scope.Arn,
-            ["KeyIds"] = Members.Array(Index.KeysOf(scope).Select(key => (JsonNode)key)),
+            ["KeyIds"] = Members.TextArray(Index.KeysOf(scope)),
             ["ClientCount"] = Index.ClientsOf(scope).Count(),
             ["ObjectCount"] = Index.CountsIn(scope).Values.Sum(),
         };

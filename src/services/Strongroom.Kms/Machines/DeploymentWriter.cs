@@ -10,6 +10,27 @@ internal sealed class DeploymentWriter(RecordStore store)
     private const int MaxWrites = StoreLimits.Operations - 6;
     private const int MaxBytes = StoreLimits.TransactionBytes - 100_000;
 
+    // A server with shared records needs an HSM to write them. Without this limit, one waiting write would hold up all calls.
+    private static readonly TimeSpan MaxWrite = TimeSpan.FromSeconds(10);
+
+    public static async Task<bool> WithLimitAsync(Func<CancellationToken, Task<bool>> write, CancellationToken cancel)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        limit.CancelAfter(MaxWrite);
+        try
+        {
+            return await write(limit.Token);
+        }
+        catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
+        {
+            throw KmsErrors.Unavailable("no HSM or no store answers");
+        }
+    }
+
+    /// <summary>Like <see cref="WriteAsync"/>, for a change of complete records. It has a time limit.</summary>
+    public Task<bool> CommitAsync(StoredDeployment basis, RecordWrite[] writes, CancellationToken cancel) =>
+        WithLimitAsync(limit => WriteAsync(basis, writes, DeploymentStage.Complete, 0, limit), cancel);
+
     /// <summary>Commits writes in their order, and completes the head. Writes that exceed a transaction take several commits.</summary>
     /// <param name="basis">The records from which the writes were computed.</param>
     /// <param name="meanwhile">The stage until the last commit.</param>

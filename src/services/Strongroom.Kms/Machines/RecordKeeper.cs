@@ -6,14 +6,14 @@ using Strongroom.Files;
 namespace Strongroom.Kms.Machines;
 
 /// <summary>The one place that decides whether this machine's copy of the deployment's records may authenticate a caller. It outlives restarts of the KMS.</summary>
-internal sealed class RecordKeeper(KmsServer kms, DeploymentRecords records) : IRecordKeeper
+internal sealed class RecordKeeper(KmsAvailability kms, DeploymentRecords records) : IRecordKeeper
 {
     private static readonly TimeSpan StartWithin = TimeSpan.FromSeconds(20);
 
     // In case the file can't be written. Cleared when the KMS serves again.
     private volatile bool _isWithdrawn;
 
-    public bool LacksKeyUses => kms.Sync?.HasServerBefore(new(0, 11, 0)) == true;
+    public bool LacksKeyUses => kms.Sync?.Servers.AnyIsBefore(new(0, 11, 0)) == true;
 
     public async Task<CommitAnswer> CommitAsync(long version, RecordWrite[] writes, CancellationToken cancel)
     {
@@ -21,9 +21,12 @@ internal sealed class RecordKeeper(KmsServer kms, DeploymentRecords records) : I
         {
             // A single machine queues the change instead of waiting for its KMS.
             var sync = kms.Sync ?? (records.Local.Home == RecordHome.SharedKms ? await AwaitStartAsync(cancel) : null);
-            return sync is null
-                ? new(CommitOutcome.Away, kms.Status.Text)
-                : new(await sync.CommitAsync(version, writes, cancel) ? CommitOutcome.Committed : CommitOutcome.Outdated);
+            if (sync is null)
+            {
+                return new(CommitOutcome.Away, kms.ReadStatus().Text);
+            }
+
+            return new(await sync.CommitAsync(version, writes, cancel) ? CommitOutcome.Committed : CommitOutcome.Outdated);
         }
         catch (AwsException refusal) when (refusal.Code == RightsApproval.Refused)
         {

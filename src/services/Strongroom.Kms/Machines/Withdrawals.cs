@@ -33,20 +33,20 @@ internal sealed class Withdrawals(RecordStore store, string folder)
     // The rights whose deletion is not in the store's history.
     private HashSet<string> Undone => _undone ??= [.. Deleted.Where(one => store.Excludes(one.Head)).Select(one => one.Right)];
 
-    /// <summary>Records the step from one state of the records to the next. The writes of <see cref="Repeat"/> must be committed by then.</summary>
-    public void Note(RecordSet before, RecordSet after)
+    /// <summary>Records the rights that a change of the records has revoked. The writes of <see cref="Repeat"/> must be committed by then.</summary>
+    public void RecordRevokedRights(RecordSet before, RecordSet after)
     {
         var changed = Array.FindAll(before.WritesTo(after), HasRights);
-        var earlier = changed.SelectMany(write => RightsIn(write.Path, before.ContentOf(write.Path)));
-        var present = changed.SelectMany(write => RightsIn(write.Path, write.Content)).ToHashSet();
-        var gone = earlier.Except(present).Concat(Undone).ToHashSet();
-        var kept = Array.FindAll(Deleted, one => !present.Contains(one.Right) && !gone.Contains(one.Right));
-        if (gone.Count == 0 && kept.Length == Deleted.Length)
+        var rightsBefore = changed.SelectMany(write => RightsIn(write.Path, before.ContentOf(write.Path)));
+        var rightsAfter = changed.SelectMany(write => RightsIn(write.Path, write.Content)).ToHashSet();
+        var revoked = rightsBefore.Except(rightsAfter).Concat(Undone).ToHashSet();
+        var revokedEarlier = Array.FindAll(Deleted, one => !rightsAfter.Contains(one.Right) && !revoked.Contains(one.Right));
+        if (revoked.Count == 0 && revokedEarlier.Length == Deleted.Length)
         {
             return;
         }
 
-        _deleted = [.. kept.Concat(gone.Select(right => (right, store.NewestHead))).TakeLast(MaxKept)];
+        _deleted = [.. revokedEarlier.Concat(revoked.Select(right => (right, store.NewestHead))).TakeLast(MaxKept)];
         _undone = [];
         var lines = _deleted.Select(one => $"{one.Right} {one.Head}");
         try

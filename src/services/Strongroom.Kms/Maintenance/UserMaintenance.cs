@@ -32,7 +32,7 @@ internal sealed class UserMaintenance(RecordStore records, KeyAccess access)
     }
 
     private static AwsCall? ViewerIn(string? region, UserRequest request, UserCalls users) =>
-        request.Viewer is var (caller, origin) ? users.Begin(caller, "", [], origin with { Region = region! }) : null;
+        request.Viewer is { } viewer ? users.Begin(viewer.Caller, "", [], viewer.Origin with { Region = region! }) : null;
 
     private static bool IsAllowed(AwsCall? viewer, string action) => viewer is null || viewer.Rights.ForOtherResource().Decide(action, "*") == Decision.Allowed;
 

@@ -34,7 +34,7 @@ internal sealed class RegionOperations(RecordStore records, KmsState state, KeyA
         replica = await records.ChangeAsync(
             set =>
             {
-                var primary = set.Key(key.Name) ?? throw KmsErrors.NotFound($"Key '{key.Arn}' does not exist");
+                var primary = set.Key(key.Name) ?? throw KmsErrors.NoKey(key.Arn);
                 KeyStates.Require(primary, KeyNeed.Usable);
                 if (!primary.IsPrimary)
                 {
@@ -89,21 +89,27 @@ internal sealed class RegionOperations(RecordStore records, KmsState state, KeyA
             access.Authorise(call, call.Operation, next, context: null);
         }
 
-        await changes.ChangeAsync(
-            key.Name,
-            KeyNeed.Usable,
-            old =>
-                old is { IsPrimary: false, PrimaryAccount: null } ? throw KmsErrors.NotPrimary(key.Arn)
-                : old.ReplicaRegions.Contains(region)
-                    ? old with
-                    {
-                        PrimaryRegion = region,
-                        PrimaryAccount = null,
-                        ReplicaRegions = [.. old.ReplicaRegions.Append(old.Region).Distinct().Where(name => name != region)],
-                    }
-                : throw KmsErrors.NotFound($"Key '{old.ArnIn(region)}' does not exist"),
-            cancel
-        );
+        await changes.ChangeAsync(key.Name, KeyNeed.Usable, WithNewPrimary, cancel);
         return [];
+
+        KeyRecord WithNewPrimary(KeyRecord old)
+        {
+            if (old is { IsPrimary: false, PrimaryAccount: null })
+            {
+                throw KmsErrors.NotPrimary(key.Arn);
+            }
+
+            if (!old.ReplicaRegions.Contains(region))
+            {
+                throw KmsErrors.NoKey(old.ArnIn(region));
+            }
+
+            return old with
+            {
+                PrimaryRegion = region,
+                PrimaryAccount = null,
+                ReplicaRegions = [.. old.ReplicaRegions.Append(old.Region).Distinct().Where(name => name != region)],
+            };
+        }
     }
 }

@@ -60,7 +60,7 @@ internal sealed record KeyGrants(
                 : new Subject(grant.Grantee);
 
         private static readonly IComparer<(string? Name, string? Value)> OfNames = Comparer<(string? Name, string? Value)>.Create(
-            (one, other) => string.CompareOrdinal(one.Name, other.Name) is not 0 and var names ? names : string.CompareOrdinal(one.Value, other.Value)
+            (one, other) => one.Name == other.Name ? string.CompareOrdinal(one.Value, other.Value) : string.CompareOrdinal(one.Name, other.Name)
         );
     }
 }

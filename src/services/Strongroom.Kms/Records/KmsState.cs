@@ -121,7 +121,8 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
         {
             case KeyRecord key:
                 _regions.TryAdd(key.Region, true);
-                var known = _keys[key.Name] = new KnownKey(key) { Version = version };
+                var known = new KnownKey(key) { Version = version };
+                _keys[key.Name] = known;
                 IndexOf(key.Region, key.Account).Put(known);
                 break;
             case AliasRecord same when same == _aliases.GetValueOrDefault(path):
@@ -166,7 +167,8 @@ internal sealed class KmsState(TimeProvider time) : IRecordConsumer
             case ["aliases", ..]:
                 RemoveAlias(path);
                 break;
-            case ["grants", .., var id] when KeyName.OfPath(path) is var name && GrantsOf(name).ById.GetValueOrDefault(id) is { } grant:
+            case ["grants", .., var id] when GrantsOf(KeyName.OfPath(path)).ById.GetValueOrDefault(id) is { } grant:
+                var name = KeyName.OfPath(path);
                 _grants[name] = GrantsOf(name).Without(id);
                 if (grant.Retirer is { } retirer)
                 {

@@ -24,10 +24,18 @@ internal sealed class KnownKey(KeyRecord record)
     /// <summary>
     /// Returns the key without imported material that has expired. The background work deletes that material from the record up to a minute later.
     /// </summary>
-    public KnownKey Now(TimeProvider time) =>
-        _firstExpiry is not { } first || time.GetUtcNow() is var now && now < first
+    public KnownKey Now(TimeProvider time)
+    {
+        if (_firstExpiry is not { } first)
+        {
+            return this;
+        }
+
+        var now = time.GetUtcNow();
+        return now < first
             ? this
             : new KnownKey(record.Materials.Where(material => material.ValidTo <= now).Aggregate(record, (key, expired) => key.Without(expired.Id)));
+    }
 
     private ResourcePolicy ReadPolicy()
     {

@@ -70,7 +70,8 @@ internal sealed class MetadataKeys : IDisposable
         {
             for (; !entries.IsEmpty; entries = entries[EntrySize..])
             {
-                if (BinaryPrimitives.ReadUInt64BigEndian(entries) is var epoch && !Keys.Has(epoch))
+                var epoch = BinaryPrimitives.ReadUInt64BigEndian(entries);
+                if (!Keys.Has(epoch))
                 {
                     Keys.Add(epoch, SecretBuffer.CopyOf(entries[sizeof(ulong)..EntrySize]));
                 }

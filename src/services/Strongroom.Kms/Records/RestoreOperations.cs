@@ -61,7 +61,7 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, Ob
             },
             cancel
         );
-        answer["Warnings"] = Members.Array(warnings.OfType<string>().Select(text => (JsonNode)text));
+        answer["Warnings"] = Members.TextArray(warnings.OfType<string>());
         return answer;
     }
 
@@ -111,8 +111,10 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, Ob
         return key with
         {
             Materials = Array.ConvertAll(key.Materials, material =>
-                Array.IndexOf(there, material) is >= 0 and var at ? material with { Token = renewed[at].Token.ToArray() } : material
-            ),
+            {
+                var at = Array.IndexOf(there, material);
+                return at >= 0 ? material with { Token = renewed[at].Token.ToArray() } : material;
+            }),
         };
     }
 

@@ -59,7 +59,7 @@ public sealed partial record SeedKey(
                 ),
                 [nameof(Material)] = Material,
                 [nameof(PrivateKey)] = PrivateKey,
-                [nameof(OlderMaterials)] = Members.Array((OlderMaterials ?? []).Select(older => (JsonNode)older)),
+                [nameof(OlderMaterials)] = Members.TextArray(OlderMaterials ?? []),
                 [nameof(Policy)] = Policy?.ToString(),
                 ["BypassPolicyLockoutSafetyCheck"] = Policy is not null,
                 [nameof(Tags)] = Members.Array((Tags ?? []).Select(tag => new JsonObject { ["TagKey"] = tag.Key, ["TagValue"] = tag.Value ?? "" })),

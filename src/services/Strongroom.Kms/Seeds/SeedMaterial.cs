@@ -28,12 +28,8 @@ public static class SeedMaterial
         {
             if (spec.ParameterSet is null)
             {
-                using var key = FileKey.FromText(
-                    privateKey,
-                    spec.IsEd25519 ? Ckk.EcEdwards
-                        : spec.Curve is null ? Ckk.Rsa
-                        : Ckk.Ec
-                );
+                var rsaOrEc = spec.Curve is null ? Ckk.Rsa : Ckk.Ec;
+                using var key = FileKey.FromText(privateKey, spec.IsEd25519 ? Ckk.EcEdwards : rsaOrEc);
                 return Fits(spec, key) ? [.. key.PrivateKey] : throw new CryptographicException("it has another size or curve");
             }
 
@@ -56,12 +52,9 @@ public static class SeedMaterial
             throw new FormatException("a secret key takes \"material\", not \"private_key\"; check \"spec\"");
         }
 
-        if (material?.Length == 2 * length && material.All(char.IsAsciiHexDigit))
-        {
-            return Convert.FromHexString(material);
-        }
-
-        throw new FormatException($"its material must be {2 * length} hexadecimal digits");
+        return material?.Length == 2 * length && material.All(char.IsAsciiHexDigit)
+            ? Convert.FromHexString(material)
+            : throw new FormatException($"its material must be {2 * length} hexadecimal digits");
     }
 
     private static bool Fits(KmsKeySpec spec, FileKey key)

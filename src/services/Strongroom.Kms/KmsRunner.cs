@@ -1,0 +1,225 @@
+using System.Net;
+using Microsoft.Extensions.Logging;
+using Strongroom.Aws.Records;
+using Strongroom.Aws.Serving;
+using Strongroom.Client;
+using Strongroom.Files;
+using Strongroom.Kms.CustomKeyStores;
+using Strongroom.Kms.HsmCalls;
+using Strongroom.Kms.ImportAndRotation;
+using Strongroom.Kms.Machines;
+using Strongroom.Kms.Trail;
+using Strongroom.Kms.Upgrades;
+using Strongroom.Store;
+using Strongroom.Store.Anchors;
+using Strongroom.Store.Sealing;
+using Strongroom.Trail;
+
+namespace Strongroom.Kms;
+
+/// <summary>Starts the KMS of a <see cref="KmsServer"/>. It starts the KMS again after a failure, and after a change of the setup.</summary>
+internal sealed class KmsRunner(
+    Func<CancellationToken, Task<KmsSetup?>> setup,
+    KmsAvailability availability,
+    ILogger log,
+    TimeProvider time
+)
+{
+    // HSMs that are just starting serve within a second.
+    private static readonly RetryPause FirstPause = new(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(5));
+
+    // Replaced before the setup is read.
+    private volatile TaskCompletionSource _setupChanged = new();
+
+    /// <summary>Null if the deployment's records stay in their file.</summary>
+    public RecordKeeper? Keeper { get; set; }
+
+    /// <inheritdoc cref="KmsServer.Calls"/>
+    public Aws.Logging.CallLog? Calls { get; set; }
+
+    public KeyVersions Versions { get; } = new();
+
+    public WatchedLoops Loops { get; } = new(log, TimeProvider.System);
+
+    public async Task RunAsync(CancellationToken stop)
+    {
+        for (var pause = FirstPause; !stop.IsCancellationRequested; pause = pause.Next)
+        {
+            try
+            {
+                _setupChanged = new(TaskCreationOptions.RunContinuationsAsynchronously);
+                var found = await setup(stop);
+                availability.IsAbsent = found is null;
+                if (found is { } known)
+                {
+                    await ServeAsync(known, stop);
+                }
+                else
+                {
+                    availability.Outage = new("the deployment has no KMS; strongroom kms create makes it");
+                }
+            }
+            catch (OperationCanceledException) when (stop.IsCancellationRequested)
+            {
+                return;
+            }
+#pragma warning disable CA1031 // Whatever keeps the KMS from serving, this loop continues, and callers get the cause.
+            catch (Exception failed)
+#pragma warning restore CA1031
+            {
+                availability.Outage = failed switch
+                {
+                    // In the first seconds, the HSMs may still be starting too.
+                    HsmUnreachableException when !pause.IsLongest => KmsOutage.Starting,
+                    HsmRefusedException refusal => new(refusal.Cause),
+                    DamagedRecordsException => new($"{failed.Message} Run: strongroom kms set-aside"),
+                    KmsObstacleException known => new(known.Message, known.Obstacle),
+                    _ => new(failed.Message),
+                };
+                if (pause.IsLongest)
+                {
+                    log.CannotServe(availability.Outage.Text, pause.Length.TotalSeconds);
+                }
+            }
+
+            await availability.PauseAsync(pause.Length, stop);
+        }
+    }
+
+    public void Restart()
+    {
+        _setupChanged.TrySetResult();
+        availability.Wake();
+    }
+
+    public static async Task<RecordStore> OpenRecordsAsync(KmsSetup known, KeyFleet fleet, MetadataKeys keys, TimeProvider time, CancellationToken stop)
+    {
+        var orders = await fleet.FollowRotationAsync(0, stop);
+        await keys.FetchAsync(orders.Epoch, stop);
+        using var anchorKey = RecordOpening.DeriveAnchorKey((known.FirstInstanceKey ?? known.Hsms.InstanceKey!.Value).Span);
+        try
+        {
+            return await RecordStore.OpenAsync(
+                Path.Combine(known.Folder, "records"),
+                known.Shared,
+                keys.Keys,
+                orders.Reached,
+                anchorKey,
+                known.AnchorCopy,
+                time,
+                stop,
+                known.Machine is null ? [] : await known.Machine.ListHeadsAsync(stop)
+            );
+        }
+        catch (StoreException unread) when (unread.Fatal)
+        {
+            // These records may need every epoch, whatever this server has reported before.
+            await ((Task)fleet.KeepFromAsync(1, stop)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (unread.GetBaseException() is UnknownEpochException)
+            {
+                throw new KmsObstacleException(KmsObstacle.KeyMissing, KmsServer.KeyMissing, unread);
+            }
+
+            throw;
+        }
+    }
+
+    private async Task ServeAsync(KmsSetup known, CancellationToken stop)
+    {
+        await using var fleet = new KeyFleet(
+            new HsmClient(known.Hsms),
+            areOthers: async () => await ListedHsmsAsync(stop) is { } now && !now.SetEquals(known.Hsms.Hsms),
+            areGone: async () => await ListedHsmsAsync(stop) is { } now && !now.Overlaps(known.Hsms.Hsms)
+        );
+        using var own = Calls is null ? new TrailLog(known.Trail, known.TrailPart, time) : null;
+        var trail = own ?? Calls!.Open();
+        if (await fleet.GetMetadataKeyAsync(stop) is not { } metadataKey)
+        {
+            Keeper?.Withdraw();
+            throw new KmsObstacleException(KmsObstacle.NotEnrolled, KmsServer.NotEnrolled);
+        }
+
+        using var keys = new MetadataKeys(fleet, known.Hsms.ClusterId!, metadataKey, stop);
+
+        var provider = new ProviderWatch(Crypto.SelfTests.FipsProvider, new ClusterFips(fleet).RequiresProviderAsync);
+        await provider.RequireAsync(stop);
+        availability.Outage = KmsOutage.Reading;
+        await using var records = await OpenRecordsAsync(known, fleet, keys, time, stop);
+
+        var enrolment = new Enrolment(fleet, records.IsShared);
+        records.RequirePermission = enrolment.RequireAsync;
+        var forks = new ForkWatch(records, known.Machine, known.Machine is not null && await known.Machine.HasForkedHsmAsync(stop));
+        var sync = availability.Records is { } copy ? CreateSync(known, fleet, records, copy, trail) : null;
+        await (sync?.StartAsync(stop) ?? Task.CompletedTask);
+        await using var running = new RunningKms(known, fleet, keys, records, availability.Records, trail, time, log);
+        using var ending = CancellationTokenSource.CreateLinkedTokenSource(stop);
+        availability.Sync = sync;
+        var working = Loops.RunAsync(
+            ending.Token,
+            [
+                .. running.Loops,
+                ("checking the enrolment", enrolment.RunAsync),
+                ("looking for a fork", forks.RunAsync),
+                ("following the setting require-fips-provider", provider.RunAsync),
+                .. sync?.Loops ?? [],
+            ]
+        );
+        Versions.Follow(records.State);
+        log.Serves(known.Hsms.ClusterId!, records.State.Keys.Count());
+        if (LoggedSecrets.Advise(records.State.Stores) is { } advice)
+        {
+            log.MustAct(advice);
+        }
+
+        Keeper?.Enrol();
+        availability.BeginServing(running);
+        try
+        {
+            Task[] endings =
+            [
+                records.Stopped,
+                fleet.Unknown,
+                enrolment.Withdrawn,
+                running.Rotation.Outdated,
+                forks.Found,
+                provider.Missing,
+                _setupChanged.Task,
+            ];
+            if (await Task.WhenAny(endings).WaitAsync(stop) == records.Stopped)
+            {
+                var cause = await records.Stopped;
+                throw new StoreException(cause.Message, cause);
+            }
+
+            if (enrolment.Withdrawn.IsCompleted)
+            {
+                availability.Outage = new(KmsServer.NotEnrolled, KmsObstacle.NotEnrolled);
+                Keeper?.Withdraw();
+                return;
+            }
+
+            // The cluster has another TLS key or other HSMs now, the setup has changed, or the records must be checked again. So the KMS starts again.
+            availability.Outage = KmsOutage.Starting;
+        }
+        finally
+        {
+            availability.Outage = stop.IsCancellationRequested ? new("it is stopped") : availability.Outage;
+            availability.EndServing();
+            await ending.CancelAsync();
+            await working;
+        }
+    }
+
+    private RecordSync CreateSync(KmsSetup known, KeyFleet fleet, RecordStore store, DeploymentRecords copy, TrailLog trail)
+    {
+        var servers = new EnrolledServers(store, copy, known.Machine);
+        var earlier = new EarlierServers(store, copy, known.Machine);
+        var rights = new RightsGate(store, new RightsApproval(fleet, store), Calls is null ? null : new OwnEvents(trail, time));
+        var withdrawals = new Withdrawals(store, Path.Combine(known.Folder, "records"));
+        var reconciler = new CopyReconciler(store, copy, earlier, rights, withdrawals, known.Machine, time, log);
+        return new RecordSync(store, copy, servers, earlier, rights, reconciler, log);
+    }
+
+    // The HSMs that the deployment lists now. Null if it has no KMS any more.
+    private async Task<HashSet<IPEndPoint>?> ListedHsmsAsync(CancellationToken stop) => (await setup(stop))?.Hsms.Hsms.ToHashSet();
+}

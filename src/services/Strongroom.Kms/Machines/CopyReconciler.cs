@@ -1,0 +1,154 @@
+using Microsoft.Extensions.Logging;
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Records;
+using Strongroom.Kms.Upgrades;
+
+namespace Strongroom.Kms.Machines;
+
+/// <summary>
+/// Removes the differences between this machine's copy of the deployment's records and the KMS's store. The store decides. The copy gives it
+/// something only in three cases: the machine's first import, changes that were queued, and a store that went back. Not thread-safe.
+/// </summary>
+internal sealed class CopyReconciler(
+    RecordStore store,
+    DeploymentRecords records,
+    EarlierServers earlier,
+    RightsGate rights,
+    Withdrawals withdrawals,
+    IMachine? machine,
+    TimeProvider time,
+    ILogger log
+)
+{
+    private readonly DeploymentWriter _writer = new(store);
+
+    /// <summary>Returns the copy if it is up to date. Each other step changes the store or the copy, and can be repeated after a crash.</summary>
+    public async Task<LocalRecords?> TakeStepAsync(StoredDeployment stored, RecordHome home, CancellationToken cancel)
+    {
+        var local = records.TryReadLocal() ?? Replace(stored);
+        if (stored.Head is null && local.Revision == 0 && earlier.WaitsFor is not null)
+        {
+            return earlier.Receive(stored.Identities, home);
+        }
+
+        if (local.Home == RecordHome.File)
+        {
+            // From now on, commands no longer change the records that are about to be imported.
+            records.Update(now => now with { Home = home });
+            return null;
+        }
+
+        var isImported = stored.Records.Find(Receipt.Imports, records.Machine) is not null;
+        var isAhead = local.Revision > (stored.Head?.Revision ?? 0) && IsSameDeployment(stored.Records, local.Committed);
+        switch (stored.Head?.Stage)
+        {
+            case null or DeploymentStage.WentBack or DeploymentStage.Recovered when isAhead:
+            case DeploymentStage.Complete when isAhead && isImported && !store.IsShared:
+                var newer = stored.Records.WritesTo(machine?.KeepSecrets(local.Committed, stored.Records) ?? local.Committed);
+                if (await _writer.WriteAsync(stored, newer, DeploymentStage.WentBack, local.Revision, cancel))
+                {
+                    log.BroughtForward(newer.Length);
+                }
+
+                return null;
+            case null or DeploymentStage.Importing or DeploymentStage.WentBack:
+                var shared = stored.Identities is null ? [] : stored.Records.WritesTo(EarlierServers.RecordsOf(stored.Identities));
+                await _writer.WriteAsync(stored, shared, stored.Head?.Stage ?? DeploymentStage.Importing, 0, cancel);
+                return null;
+        }
+
+        if (!isImported)
+        {
+            await ImportAsync(stored, local, cancel);
+            return null;
+        }
+
+        if (IsSameDeployment(local.Committed, stored.Records) && machine?.KeepSecrets(stored.Records, local.Committed) is { } kept && kept != stored.Records)
+        {
+            await BringForwardAsync(stored, stored.Records.WritesTo(kept), cancel);
+            return null;
+        }
+
+        if (withdrawals.Repeat(stored.Records) is [_, ..] deletions)
+        {
+            await BringForwardAsync(stored, deletions, cancel);
+            return null;
+        }
+
+        if (Array.Find(local.Queue, change => stored.Records.Find(Receipt.QueuedChanges, change.Id) is null) is { } queued)
+        {
+            await DeploymentWriter.WithLimitAsync(limit => ApplyAsync(stored, queued, limit), cancel);
+            return null;
+        }
+
+        withdrawals.RecordRevokedRights(local.Committed, stored.Records);
+        var copied = records.Update(now => now.Version == local.Version ? CopyOf(stored, now, home) : now);
+        return copied.Queue is [] && IsEqual(copied, stored) ? copied : null;
+    }
+
+    // The machine may have belonged to another KMS before. Records of the same deployment have an import in common.
+    private static bool IsSameDeployment(RecordSet first, RecordSet second) =>
+        !first.All(Receipt.Imports).Any() || first.All(Receipt.Imports).Any(receipt => second.Find(Receipt.Imports, receipt.Id) == receipt);
+
+    private static bool IsEqual(LocalRecords local, StoredDeployment stored) =>
+        local.Revision == stored.Head!.Revision && local.Committed.WritesTo(stored.Records) is [];
+
+    // Returns equal content if nothing has changed, so that a start needs no room on the disk.
+    private static LocalRecords CopyOf(StoredDeployment stored, LocalRecords local, RecordHome home) =>
+        local with
+        {
+            Committed = IsEqual(local, stored) ? local.Committed : stored.Records,
+            Revision = stored.Head!.Revision,
+            Home = home,
+            IsWithdrawn = false,
+            Queue = local.Queue is [] ? local.Queue : [],
+        };
+
+    private async Task BringForwardAsync(StoredDeployment stored, RecordWrite[] writes, CancellationToken cancel)
+    {
+        if (await _writer.CommitAsync(stored, writes, cancel))
+        {
+            log.BroughtForward(writes.Length);
+        }
+    }
+
+    private async Task ImportAsync(StoredDeployment stored, LocalRecords local, CancellationToken cancel)
+    {
+        var id = records.Machine;
+        var now = time.GetUtcNow();
+        var joined = RecordImport.Join(stored.Records, local, id, machine?.IsUnused(local.WithQueue()) == true, now);
+        var writes = stored.Records.WritesTo(joined.Without(Receipt.AwaitedImports, awaited => awaited.Id == machine?.Server));
+        await rights.RequireForImportAsync(stored.Records, writes, cancel);
+        if (await _writer.WriteAsync(stored, [.. writes, Receipt.Write(Receipt.Imports, id, now)], DeploymentStage.Complete, 0, cancel))
+        {
+            log.Imported(id, writes.Length);
+        }
+    }
+
+    private async Task<bool> ApplyAsync(StoredDeployment stored, QueuedChange change, CancellationToken cancel)
+    {
+        var fits = change.Fits(stored.Records) && !await rights.LacksApprovalAsync(stored.Records, change, cancel);
+        var paths = string.Join(", ", change.Writes.Select(write => write.Path));
+        var receipt = Receipt.Write(Receipt.QueuedChanges, change.Id, time.GetUtcNow());
+        var act = fits ? RightsGain.Describe(stored.Records, change.Writes) : null;
+        RecordWrite[] writes = fits ? [.. change.Writes, receipt] : [receipt];
+        if (!await rights.WriteLoggedAsync(act, () => _writer.WriteAsync(stored, writes, DeploymentStage.Complete, 0, cancel)))
+        {
+            return false;
+        }
+
+        (fits ? log.QueuedChangeApplied : (Action<string>)log.QueuedChangeRefused)(paths);
+        return true;
+    }
+
+    // Before the import, the damaged file is the only copy. So it stays, and its error is reported.
+    private LocalRecords Replace(StoredDeployment stored)
+    {
+        if (stored.Records.Find(Receipt.Imports, records.Machine) is not null)
+        {
+            records.SetAsideIfDamaged();
+        }
+
+        return records.Update(local => local);
+    }
+}

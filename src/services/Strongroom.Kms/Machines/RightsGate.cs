@@ -1,0 +1,60 @@
+using Strongroom.Aws.Identities;
+using Strongroom.Aws.Records;
+using Strongroom.Kms.Trail;
+
+namespace Strongroom.Kms.Machines;
+
+/// <summary>Applies the setting approve-rights to writes of the deployment's records, and logs the rights that they give.</summary>
+/// <param name="events">Null if the KMS runs without the other servers.</param>
+internal sealed class RightsGate(RecordStore store, RightsApproval rights, OwnEvents? events)
+{
+    /// <summary>The approval is kept if the trail refuses the change, or if the commit conflicts with another change.</summary>
+    /// <param name="act">Null if the change gives no right.</param>
+    public async Task<bool> WriteApprovedAsync(string? act, Func<Task<bool>> write, CancellationToken cancel)
+    {
+        var approval = act is null ? null : await rights.RequireAsync(act, cancel);
+        var mayBeStored = false;
+        try
+        {
+            return await WriteLoggedAsync(act, async () =>
+            {
+                mayBeStored = true;
+                mayBeStored = await write();
+                return mayBeStored;
+            });
+        }
+        finally
+        {
+            rights.GiveBack(mayBeStored ? null : approval);
+        }
+    }
+
+    public Task<bool> WriteLoggedAsync(string? act, Func<Task<bool>> write) =>
+        act is null || events is null ? write() : events.GiveRightsAsync(act, write);
+
+    public async Task RequireForImportAsync(RecordSet stored, RecordWrite[] writes, CancellationToken cancel)
+    {
+        if (RightsGain.NeedsApproval(stored) && RightsGain.Describe(stored, writes) is { } act)
+        {
+            await rights.RequireAsync(act, cancel);
+        }
+    }
+
+    /// <summary>The command that queued the change may not have known yet that the setting is on.</summary>
+    public async Task<bool> LacksApprovalAsync(RecordSet stored, QueuedChange change, CancellationToken cancel) =>
+        RightsGain.Describe(stored, change.Writes) is not null
+        && (await rights.IsRequiredAsync(cancel) ?? RightsGain.NeedsApproval(stored));
+
+    /// <summary>Copies the cluster's setting into the records.</summary>
+    public async Task FollowSettingAsync(CancellationToken cancel)
+    {
+        if (
+            store.State.Deployment is { Head.Stage: DeploymentStage.Complete } stored
+            && await rights.IsRequiredAsync(cancel) is { } isRequired
+            && RightsApproval.Follow(stored.Records, isRequired) is [_, ..] writes
+        )
+        {
+            await new DeploymentWriter(store).CommitAsync(stored, writes, cancel);
+        }
+    }
+}
