@@ -30,6 +30,10 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
     public Task<DescribeHsmReply> DescribeAsync(CancellationToken cancel = default) =>
         CallAsync<DescribeHsmRequest, DescribeHsmReply>(new(), cancel, DescribeWithin);
 
+    /// <summary>Returns the state as typed facts. See GetHsmReport in docs/reference/protocol.md.</summary>
+    public Task<GetHsmReportReply> GetReportAsync(CancellationToken cancel = default) =>
+        CallAsync<GetHsmReportRequest, GetHsmReportReply>(new(), cancel, DescribeWithin);
+
     /// <summary>Returns the certificate request (PEM) for the HSM's hardware identity. The ceremony signs it.</summary>
     public async Task<string> GetIdentityRequestAsync(CancellationToken cancel = default) =>
         (await CallAsync<GetIdentityRequestsRequest, GetIdentityRequestsReply>(new(), cancel).ConfigureAwait(false)).Csr;

@@ -1,12 +1,11 @@
 using System.ComponentModel;
-using System.Globalization;
 using System.Text.RegularExpressions;
 using Strongroom.Pkcs11;
 
 namespace Strongroom.Client;
 
 /// <summary>
-/// The only class that interprets the texts of HSMs. The protocol can't carry a code instead: released clients reject a refusal with an additional
+/// The only class that interprets the refusals of HSMs. The protocol can't carry a code instead: released clients reject a refusal with an additional
 /// field, and released HSMs send only the text.
 /// </summary>
 [EditorBrowsable(EditorBrowsableState.Never)]
@@ -32,24 +31,6 @@ public static partial class HsmCauses
 
     /// <summary>Returns the code of the request for which the KMS has refused a new right. Null if the message is about something else.</summary>
     public static string? FindRightsCode(string message) => PendingRight().Match(message) is { Success: true } match ? match.Groups["code"].Value : null;
-
-    /// <summary>Whether a sealed HSM with this cause has not finished its first attempt to unseal itself.</summary>
-    public static bool IsStarting(string? cause) => cause == "starts";
-
-    /// <summary>Whether a sealed HSM with this cause asks for its recovery shares.</summary>
-    public static bool WaitsForRecoveryShares(string? cause) => cause is not null && cause.Contains("recovery shares", StringComparison.Ordinal);
-
-    /// <summary>Returns the anchor that the cause of an unaccepted HSM names, or zeros. Release 0.1 has no counters for it.</summary>
-    public static (ulong Epoch, ulong Sequence) AnchorOf(string cause)
-    {
-        var match = Anchor().Match(cause);
-        if (!match.Success)
-        {
-            return default;
-        }
-
-        return (ulong.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture), ulong.Parse(match.Groups[2].Value, CultureInfo.InvariantCulture));
-    }
 
     /// <summary>Splits a refusal into the text that CloudHSM has for it, such as "Quorum Failed", and the details that Strongroom adds.</summary>
     public static (string Headline, string? Detail) Split(ulong rv, string cause)
@@ -96,9 +77,6 @@ public static partial class HsmCauses
 
     [GeneratedRegex(@"request \d+ \(code (?<code>[\d-]+)\) (?<now>now )?waits")]
     private static partial Regex PendingRequest();
-
-    [GeneratedRegex(@"anchor is at epoch (\d{1,19}), sequence (\d{1,19})")]
-    private static partial Regex Anchor();
 
     [GeneratedRegex(@"approve new credentials and rights: request \d+ \(code (?<code>[\d-]+)\) waits")]
     private static partial Regex PendingRight();

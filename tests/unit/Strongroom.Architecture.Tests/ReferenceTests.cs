@@ -48,7 +48,7 @@ public sealed class ReferenceTests
         (
             "programs",
             "AdminCli",
-            "Audit AuditAnalysis Trail KeyFiles Store Store.Etcd Wire Client AuditClient Aws Kmip Kms Vault Xks Volumes Deployment Devices Migration Evidence WebConsole ServiceHost"
+            "Audit AuditAnalysis Metrics Trail KeyFiles Store Store.Etcd Wire Client AuditClient Aws Kmip Kms Vault Xks Volumes Deployment Devices Migration Evidence WebConsole ServiceHost"
         ),
     ];
 

@@ -54,8 +54,9 @@ internal sealed class ListenerCounters(ConnectionLimits limits)
             new("strongroom_malformed_frames_total", Volatile.Read(ref _malformed)),
             new("strongroom_requests_total", Volatile.Read(ref _requests)),
             new("strongroom_refusals_total", Volatile.Read(ref _refused)),
-            .. ConnectionLimit.Read().ToCounters(),
-            .. HandshakeLimit.Read().ToCounters(),
-            .. LimitUse.Of("metrics-connections", OfMetrics.Read()).ToCounters(),
+            .. ReadLimits().SelectMany(limit => limit.ToCounters()),
         ];
+
+    public LimitUse[] ReadLimits() =>
+        [ConnectionLimit.Read(), HandshakeLimit.Read(), LimitUse.Of("metrics-connections", OfMetrics.Read())];
 }

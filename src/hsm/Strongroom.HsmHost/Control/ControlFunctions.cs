@@ -20,6 +20,7 @@ internal static class ControlFunctions
     private static readonly Dictionary<Function, ControlFunction> All = new ControlFunction[]
     {
         Of<DescribeHsmRequest, DescribeHsmReply>(async (hsm, _, cancel) => await hsm.DescribeAsync(cancel)),
+        Of<GetHsmReportRequest, GetHsmReportReply>(async (hsm, _, cancel) => await hsm.ReportAsync(cancel)),
         Of<GetIdentityRequestsRequest, GetIdentityRequestsReply>(
             async (hsm, _, cancel) => new GetIdentityRequestsReply(await hsm.Creation.GetIdentityRequestAsync(cancel))
         ),

@@ -63,6 +63,7 @@ internal sealed class ControlListener : IAsyncDisposable
     private static bool IsRoutine(Function function) =>
         function
             is Function.DescribeHsm
+                or Function.GetHsmReport
                 or Function.GetCertificates
                 or Function.ReadSharedRecords
                 or Function.CountNewKeys

@@ -42,7 +42,7 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
                 }
 
                 var position = running.Cluster?.Module.Position
-                    ?? throw new NotNowException($"the store changed while it was being accepted: {running.WaitsFor}");
+                    ?? throw new NotNowException($"the store changed while it was being accepted: {running.WaitsFor.Text}");
                 return new AcceptStoreReply(asked.Head.Epoch, asked.Head.Sequence, position.Epoch);
             },
             cancel

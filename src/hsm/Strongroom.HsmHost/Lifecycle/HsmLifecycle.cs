@@ -122,57 +122,29 @@ internal sealed class HsmLifecycle : IAsyncDisposable
             cancel
         );
 
-    /// <summary>Returns the HSM's health, state and counters. It reads the store first, so that the position is current.</summary>
+    /// <summary>Returns the HSM's state in the form that all releases read.</summary>
     public async Task<DescribeHsmReply> DescribeAsync(CancellationToken cancel)
     {
-        var state = _running.State;
-        var storeTrouble = state is HsmState.Active or HsmState.Initialized ? await _running.Cluster!.Module.FindStoreTroubleAsync(cancel) : null;
-        var cause = state switch
-        {
-            HsmState.Failed => Failed.Result,
-            HsmState.Sealed or HsmState.Unaccepted => _running.WaitsFor,
-            _ => storeTrouble is null ? "" : StepRunner.Shorten($"it can't read the cluster's store: {storeTrouble}"),
-        };
-        var position = _running.Cluster?.Module.Position ?? default;
+        var report = await ReadReportAsync(cancel);
         return new DescribeHsmReply(
             _state.Hsm.Hsm,
             _running.Cluster?.Identity.Cluster.Value ?? "",
-            (ulong)state,
-            cause,
-            _trust.Name,
-            _state.Hsm.DataEndPoint.ToString(),
-            position.Epoch,
-            position.Sequence,
-            (ulong)_clock.GetElapsedTime(_started).TotalSeconds,
-            [
-                .. _readings
-                    .Counters(state, _running.Cluster)
-                    .Append(new Counter("strongroom_copied_records", _backups.Copied, IsGauge: true))
-                    .Append(new Counter("strongroom_backup_unusable_keys", _backups.UnusableKeys, IsGauge: true))
-                    .Append(new Counter("strongroom_last_change", _running.Cluster?.Module.Cluster.LastChange ?? 0, IsGauge: true))
-                    .Concat(
-                        _trust.Name.StartsWith("tpm2", StringComparison.Ordinal)
-                            ? [new Counter("strongroom_tpm_unused", _trust.IsRecovered || _trust.Trouble is not null ? 1ul : 0, IsGauge: true)]
-                            : []
-                    )
-                    .Concat(_running.Cluster is { UsesFormerMemberKey: true } ? [new Counter("strongroom_former_root_opens_store", 1, IsGauge: true)] : [])
-                    .Concat(_running.Cluster is { Module.KmsServers.IsHolder: false } ? [new Counter("strongroom_kms_keys_missing", 1, IsGauge: true)] : [])
-                    .Concat(_running.Cluster is { Module.Audit.Admits: false } ? [new Counter("strongroom_audit_refusing", 1, IsGauge: true)] : [])
-                    .Concat(FipsSettings.LoadedMark is { } mark ? [new Counter(Files.FipsMark.Counter, mark, IsGauge: true)] : [])
-                    .Concat(
-                        Handed is not null && state == HsmState.Sealed && !Unsealing.HasRefusedHandedKey
-                            ? [new Counter("strongroom_restarting", 1, IsGauge: true)]
-                            : []
-                    )
-                    .Concat(_running.Service?.Receivers?.Failing ?? [])
-                    .Concat(AnchorCounters(_running.Unaccepted))
-                    .Concat(FindLostFiles().Select(item => new Counter($"strongroom_file_lost{{file=\"{item}\"}}", 1, IsGauge: true)))
-                    .Concat(Files.ReplacedCode.Of(null).Take(4).Select(file => new Counter($"strongroom_code_replaced{{file=\"{file}\"}}", 1, IsGauge: true)))
-                    .OrderBy(c => c.Name.StartsWith("strongroom_operation", StringComparison.Ordinal)) // Only these can be too many for the reply.
-                    .Take(256)
-                    .Select(c => new WireCounter(c.Name, c.Value)),
-            ]
+            report.State,
+            report.Cause,
+            report.RootOfTrust,
+            report.Address,
+            report.Epoch,
+            report.Sequence,
+            report.UptimeSeconds,
+            [.. CountersOf(report).Select(counter => new WireCounter(counter.Name, counter.Value))]
         );
+    }
+
+    public async Task<GetHsmReportReply> ReportAsync(CancellationToken cancel)
+    {
+        var report = await ReadReportAsync(cancel);
+        var counters = CountersOf(report).GroupBy(one => one.Name).ToDictionary(same => same.Key, same => same.Last().Value);
+        return new GetHsmReportReply(HsmReport.Format, (report with { Counters = counters }).Encode());
     }
 
     /// <summary>Returns the text of /metrics.</summary>
@@ -260,11 +232,57 @@ internal sealed class HsmLifecycle : IAsyncDisposable
         };
     }
 
-    // With these, `store accept` finds the HSM that has seen the most. After a restore or a rollback of the disk, the anchor is not a real position.
-    private static Counter[] AnchorCounters(Store.Anchors.Acceptance? asked) =>
-        asked is { IsOfBackup: false, IsOfDisk: false, Anchor: var anchor }
-            ? [new("strongroom_anchor_epoch", anchor.Epoch, IsGauge: true), new("strongroom_anchor_sequence", anchor.Sequence, IsGauge: true)]
-            : [];
+    // It reads the store first, so that the position is current.
+    private async Task<HsmReport> ReadReportAsync(CancellationToken cancel)
+    {
+        var state = _running.State;
+        var storeTrouble = state is HsmState.Active or HsmState.Initialized ? await _running.Cluster!.Module.FindStoreTroubleAsync(cancel) : null;
+        var waitsFor = _running.WaitsFor;
+        var module = _running.Cluster?.Module;
+        var position = module?.Position ?? default;
+        var receivers = _running.Service?.Receivers;
+        var hasTpm = _trust.Name.StartsWith("tpm2", StringComparison.Ordinal);
+        return new HsmReport
+        {
+            Version = Product.Version,
+            State = (ulong)state,
+            Cause = state switch
+            {
+                HsmState.Failed => Failed.Result,
+                HsmState.Sealed or HsmState.Unaccepted => waitsFor.Text,
+                _ => storeTrouble is null ? "" : StepRunner.Shorten($"it can't read the cluster's store: {storeTrouble}"),
+            },
+            SealedReason = state == HsmState.Sealed ? waitsFor.Reason : SealedReason.None,
+            IsRestarting = Handed is not null && state == HsmState.Sealed && !Unsealing.HasRefusedHandedKey,
+            RootOfTrust = _trust.Name,
+            Address = _state.Hsm.DataEndPoint.ToString(),
+            Epoch = position.Epoch,
+            Sequence = position.Sequence,
+            UptimeSeconds = (ulong)_clock.GetElapsedTime(_started).TotalSeconds,
+            Anchor = _running.Unaccepted is { IsOfBackup: false, IsOfDisk: false } asked
+                ? new AnchorReport(asked.Anchor.Epoch, asked.Anchor.Sequence)
+                : null,
+            IsTpmUnused = hasTpm ? _trust.IsRecovered || _trust.Trouble is not null : null,
+            FormerRootOpensStore = _running.Cluster is { UsesFormerMemberKey: true },
+            FipsMark = FipsSettings.LoadedMark,
+            CopiedRecords = _backups.Copied,
+            UnusableKeys = _backups.UnusableKeys,
+            FullDisks = [.. _disks.Full()],
+            LostFiles = FindLostFiles(),
+            ReplacedFiles = [.. Files.ReplacedCode.Of(null).Take(4)],
+            FailingReceivers = receivers?.NamesOf(receiver => receiver.Failure is not null) ?? [],
+            RejectingReceivers = receivers?.NamesOf(receiver => receiver.IsRejecting) ?? [],
+            Limits = [.. module?.ReadLimits() ?? [], .. _counters.ReadLimits()],
+            TrustAnchors = (module?.Mtls.Anchors ?? []).ToDictionary(
+                anchor => $"{anchor.Reference}",
+                anchor => CertificateExpiry.Of("client-ca", anchor.Certificates).Min(expiry => expiry.NotAfter)
+            ),
+            Module = module?.ReadReport() ?? new ModuleReport(),
+        };
+    }
+
+    private IEnumerable<Counter> CountersOf(HsmReport report) =>
+        _readings.Counters(report, _running.Cluster, _running.Service?.Receivers);
 
     private string[] FindLostFiles() =>
         _running.Cluster is { Anchor.IsLost: true } ? [AnchoredStore.AnchorItem, .. _state.Used.FindLost()] : _state.Used.FindLost();

@@ -5,6 +5,7 @@ using Strongroom.Audit;
 using Strongroom.HsmHost.Backups;
 using Strongroom.HsmHost.Clusters;
 using Strongroom.HsmHost.Protocol;
+using Strongroom.Metrics;
 using Strongroom.Store.Anchors;
 
 namespace Strongroom.HsmHost.Lifecycle;
@@ -24,8 +25,6 @@ internal sealed class RunningHsm(
     ILogger logger
 )
 {
-    public const string WaitsForPassphrase = "waits for its passphrase";
-
     private static readonly TimeSpan AgainAfter = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan PublishAgainAfter = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan LookForAcceptance = TimeSpan.FromSeconds(1);
@@ -51,11 +50,11 @@ internal sealed class RunningHsm(
     public Store.Heads.HeadId? HandedAnchor { get; set; }
 
     /// <summary>Why the HSM is sealed or unaccepted.</summary>
-    public string WaitsFor
+    public WaitCause WaitsFor
     {
         get => Volatile.Read(ref field);
         set => Volatile.Write(ref field, value);
-    } = "starts";
+    } = new(SealedReason.Starting, "starts");
 
     public HsmState State =>
         this switch
@@ -74,8 +73,9 @@ internal sealed class RunningHsm(
     public HardwareIdentity Unsealed()
     {
         steps.RequireNoFailure();
-        return _identity
-            ?? throw new NotNowException($"this HSM is sealed: {(WaitsFor.StartsWith(WaitsForPassphrase, StringComparison.Ordinal) ? "it " : "")}{WaitsFor}");
+        var (reason, text) = WaitsFor;
+        var subject = reason == SealedReason.Passphrase ? "it " : "";
+        return _identity ?? throw new NotNowException($"this HSM is sealed: {subject}{text}");
     }
 
     /// <exception cref="NotNowException">The HSM is not unsealed, or already has a cluster.</exception>
@@ -201,12 +201,12 @@ internal sealed class RunningHsm(
             catch (Exception passing) when (PassingFault.Is(passing))
             {
                 var cause = PassingFault.Describe(passing);
-                if (!_isWaiting || cause != WaitsFor)
+                if (!_isWaiting || cause != WaitsFor.Text)
                 {
                     Log.Waits(logger, cause);
                 }
 
-                WaitsFor = cause;
+                WaitsFor = new(SealedReason.Opening, cause);
                 _isWaiting = true;
 
                 await Task.Delay(AgainAfter, clock, cancel);
@@ -224,7 +224,7 @@ internal sealed class RunningHsm(
             Log.Unaccepted(logger, cause);
         }
 
-        WaitsFor = StepRunner.Shorten(cause);
+        WaitsFor = new(SealedReason.Opening, StepRunner.Shorten(cause));
         _unaccepted = acceptable;
         _ = FollowAcceptanceAsync(acceptable, root);
     }

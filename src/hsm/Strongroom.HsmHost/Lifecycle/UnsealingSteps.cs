@@ -5,6 +5,7 @@ using Strongroom.HsmHost.Membership;
 using Strongroom.HsmHost.RootsOfTrust.External;
 using Strongroom.HsmHost.RootsOfTrust.Shares;
 using Strongroom.HsmHost.RootsOfTrust.Tpm;
+using Strongroom.Metrics;
 
 namespace Strongroom.HsmHost.Lifecycle;
 
@@ -42,7 +43,7 @@ internal sealed class UnsealingSteps(
             {
                 if (running.Root is not null || !trust.Current.Kind.HasPassphrase())
                 {
-                    throw new NotNowException(running.Root is null ? $"this HSM has no passphrase: {running.WaitsFor}" : NotSealed);
+                    throw new NotNowException(running.Root is null ? $"this HSM has no passphrase: {running.WaitsFor.Text}" : NotSealed);
                 }
 
                 if (await TryPassphraseAsync(passphrase, cancel) is not { } root)
@@ -73,7 +74,7 @@ internal sealed class UnsealingSteps(
             {
                 if (running.Root is not null || trust.Current.Described?.Shares?.Set is not { } set)
                 {
-                    throw new NotNowException(running.Root is null ? $"this HSM has no shares: {running.WaitsFor}" : NotSealed);
+                    throw new NotNowException(running.Root is null ? $"this HSM has no shares: {running.WaitsFor.Text}" : NotSealed);
                 }
 
                 var given = _given ?? new GivenShares(set);
@@ -187,7 +188,7 @@ internal sealed class UnsealingSteps(
         running.WaitsFor = SealedCause();
         if (earlierTrouble is null || earlierTrouble != trust.Trouble)
         {
-            Log.Sealed(logger, running.WaitsFor, state.Path);
+            Log.Sealed(logger, running.WaitsFor.Text, state.Path);
         }
     }
 
@@ -220,7 +221,7 @@ internal sealed class UnsealingSteps(
         {
             trust.Trouble = refused.Message;
             running.WaitsFor = SealedCause();
-            throw new NotNowException(running.WaitsFor);
+            throw new NotNowException(running.WaitsFor.Text);
         }
     }
 
@@ -265,7 +266,7 @@ internal sealed class UnsealingSteps(
     // Opens the HSM after a passphrase or shares were entered. It does not wait for the store, because a person is waiting for the answer.
     private async Task OpenOnceAsync(RootKey root, CancellationToken cancel)
     {
-        running.WaitsFor = "is being opened";
+        running.WaitsFor = new(SealedReason.Opening, "is being opened");
         try
         {
             await running.FindStoreAsync(cancel);
@@ -274,7 +275,9 @@ internal sealed class UnsealingSteps(
         catch (Exception passing) when (PassingFault.Is(passing) && running.Cluster is null)
         {
             root.Dispose();
-            running.WaitsFor = StepRunner.Shorten($"{SealedCause()}. It was unsealed, but could not open the cluster: {PassingFault.Describe(passing)}");
+            var (reason, text) = SealedCause();
+            text += $". It was unsealed, but could not open the cluster: {PassingFault.Describe(passing)}";
+            running.WaitsFor = new(reason, StepRunner.Shorten(text));
             throw new NotNowException($"{PassingFault.Describe(passing)}. Unseal this HSM again then");
         }
     }
@@ -291,19 +294,23 @@ internal sealed class UnsealingSteps(
         counting.Begin();
     }
 
-    // Clients (HsmCauses) distinguish a sealed HSM from a starting one by the words "recovery shares".
-    private string SealedCause()
+    // Programs up to release 0.10.0 distinguish a sealed HSM from a starting one by the words "recovery shares".
+    private WaitCause SealedCause()
     {
         if (trust.Current.Described?.Shares?.Set is not { } set || (trust.Current.Kind.HasPassphrase() && trust.Trouble is null && _given is null))
         {
-            return RunningHsm.WaitsForPassphrase;
+            return new(SealedReason.Passphrase, "waits for its passphrase");
         }
 
         var shares = _given is null ? set.Summary : $"{set.Summary}; given so far by {string.Join(", ", _given.Holders)}";
-        return StepRunner.Shorten(
-            !trust.Current.Kind.HasRecoveryShares() ? $"waits for shares of {shares}"
-            : trust.Trouble is null ? $"waits for recovery shares of {shares}"
-            : $"{trust.Trouble}. To start without the {trust.Current.Kind.Unsealer()}, enter recovery shares of {shares}: strongroom unseal --shares"
-        );
+        if (!trust.Current.Kind.HasRecoveryShares())
+        {
+            return new(SealedReason.Shares, StepRunner.Shorten($"waits for shares of {shares}"));
+        }
+
+        var text = trust.Trouble is null
+            ? $"waits for recovery shares of {shares}"
+            : $"{trust.Trouble}. To start without the {trust.Current.Kind.Unsealer()}, enter recovery shares of {shares}: strongroom unseal --shares";
+        return new(SealedReason.RecoveryShares, StepRunner.Shorten(text));
     }
 }

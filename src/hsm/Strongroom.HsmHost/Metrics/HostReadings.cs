@@ -40,11 +40,8 @@ internal static class HostReadings
     }
 
     /// <summary>Returns whether each disk is full.</summary>
-    public static IEnumerable<Counter> Fullness(Disks disks)
-    {
-        var full = disks.Full();
-        return disks.All.Select(disk => new Counter($"strongroom_disk_full{{disk=\"{disk.Name}\"}}", full.Contains(disk.Name) ? 1UL : 0UL, IsGauge: true));
-    }
+    public static IEnumerable<Counter> Fullness(Disks disks, IReadOnlyList<string> full) =>
+        disks.All.Select(disk => new Counter($"strongroom_disk_full{{disk=\"{disk.Name}\"}}", full.Contains(disk.Name) ? 1UL : 0UL, IsGauge: true));
 
     private static ulong? Free(string path)
     {

@@ -22,17 +22,41 @@ internal sealed class MetricsCollector(StateDirectory directory, ListenerCounter
         return Text(state, cluster, identity, receivers, store);
     }
 
-    /// <summary>Returns the metrics that <c>strongroom status</c> shows.</summary>
-    public IEnumerable<Counter> Counters(HsmState state, OpenCluster? cluster) =>
+    /// <summary>Returns the metrics that DescribeHsm and <c>strongroom status --json</c> show.</summary>
+    public IEnumerable<Counter> Counters(HsmReport report, OpenCluster? cluster, Receivers? receivers)
+    {
+        Counter[] all =
         [
             new($"strongroom_info{{version=\"{Product.Version}\"}}", 1, IsGauge: true),
-            IsUp(state),
+            IsUp((HsmState)report.State),
             LastBackup(),
             .. HostReadings.Expiries(Vouching.ExpiriesOf(cluster?.Identity, null, cluster?.Module), clock.GetUtcNow()),
-            .. HostReadings.Fullness(disks),
+            .. HostReadings.Fullness(disks, report.FullDisks),
             .. cluster?.Module.ReadCounters() ?? [],
             .. listener.Read(),
+            .. Gauge("strongroom_copied_records", report.CopiedRecords),
+            .. Gauge("strongroom_backup_unusable_keys", report.UnusableKeys),
+            .. Gauge("strongroom_last_change", report.Module.LastChange),
+            .. Gauge("strongroom_tpm_unused", report.IsTpmUnused is { } isUnused ? Convert.ToUInt64(isUnused) : null),
+            .. Flag("strongroom_former_root_opens_store", report.FormerRootOpensStore),
+            .. Flag("strongroom_kms_keys_missing", report.Module.LacksKmsKeys),
+            .. Flag("strongroom_audit_refusing", report.Module.Audit.IsRefusing),
+            .. Gauge(Files.FipsMark.Counter, report.FipsMark),
+            .. Flag("strongroom_restarting", report.IsRestarting),
+            .. receivers?.Failing ?? [],
+            .. Gauge("strongroom_anchor_epoch", report.Anchor?.Epoch),
+            .. Gauge("strongroom_anchor_sequence", report.Anchor?.Sequence),
+            .. report.LostFiles.SelectMany(file => Gauge($"strongroom_file_lost{{file=\"{file}\"}}", 1)),
+            .. report.ReplacedFiles.SelectMany(file => Gauge($"strongroom_code_replaced{{file=\"{file}\"}}", 1)),
         ];
+
+        // The operations come last, because only they can be too many for the reply.
+        return all.OrderBy(one => one.Name.StartsWith("strongroom_operation", StringComparison.Ordinal)).Take(256);
+    }
+
+    private static Counter[] Gauge(string name, ulong? value) => value is { } known ? [new(name, known, IsGauge: true)] : [];
+
+    private static Counter[] Flag(string name, bool isSet) => isSet ? Gauge(name, 1) : [];
 
     private string Text(HsmState state, OpenCluster? cluster, HardwareIdentity? identity, Receivers? receivers, Counter[] store) =>
         MetricsText.Render(
@@ -49,7 +73,7 @@ internal sealed class MetricsCollector(StateDirectory directory, ListenerCounter
                 LastBackup(),
                 .. HostReadings.Expiries(Vouching.ExpiriesOf(cluster?.Identity, identity, cluster?.Module), clock.GetUtcNow()),
                 .. HostReadings.Room(disks),
-                .. HostReadings.Fullness(disks),
+                .. HostReadings.Fullness(disks, disks.Full()),
                 .. cluster?.Module.ReadMetrics() ?? [],
                 .. receivers?.Read() ?? [],
                 .. listener.Read(),

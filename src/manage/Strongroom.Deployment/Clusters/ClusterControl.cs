@@ -3,6 +3,9 @@ using System.Security.Cryptography.X509Certificates;
 using Strongroom.Client;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Hsms;
+using Strongroom.Deployment.Upgrades;
+using Strongroom.Metrics;
+using Strongroom.Pkcs11;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Clusters;
@@ -78,10 +81,35 @@ public sealed class ClusterControl(Layout layout)
         return await control.ApproveRepairAsync(statement, credentials, cancel);
     }
 
+    /// <summary>Returns the state and the position. For all other facts, use <see cref="ReportAsync"/>.</summary>
     public async Task<DescribeHsmReply> DescribeHsmAsync(HsmRecord hsm, CancellationToken cancel)
     {
         await using var control = Control(hsm);
         return await (Liveness?.AskAsync(control.DescribeAsync, cancel) ?? control.DescribeAsync(cancel));
+    }
+
+    public async Task<HsmReport> ReportAsync(HsmRecord hsm, CancellationToken cancel)
+    {
+        await using var control = Control(hsm);
+        return await (Liveness?.AskAsync(limit => ReadReportAsync(control, limit), cancel) ?? ReadReportAsync(control, cancel));
+    }
+
+    /// <summary>Returns the report of an HSM of any release.</summary>
+    internal static async Task<HsmReport> ReadReportAsync(ControlClient control, CancellationToken cancel)
+    {
+        try
+        {
+            if (await control.GetReportAsync(cancel) is { Format: HsmReport.Format } reply)
+            {
+                return HsmReport.Parse(reply.Report.Span);
+            }
+        }
+        catch (HsmRefusedException refused) when (refused.Rv == Ckr.FunctionNotSupported)
+        {
+            // The HSM runs release 0.10.0 or an earlier one.
+        }
+
+        return EarlierReleases.ReportIn(await control.DescribeAsync(cancel));
     }
 
     public async Task<GetCertificatesReply> GetCertificatesAsync(DeployedCluster cluster, CancellationToken cancel)

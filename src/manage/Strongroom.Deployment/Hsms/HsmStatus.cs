@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using Strongroom.Metrics;
 
 namespace Strongroom.Deployment.Hsms;
 
@@ -12,7 +13,7 @@ namespace Strongroom.Deployment.Hsms;
 /// <param name="Starts">How often its supervisor has started it.</param>
 /// <param name="Sequence">The sequence number of the cluster's store.</param>
 /// <param name="UptimeSeconds">The seconds since its process started.</param>
-/// <param name="Counters">The values that /metrics shows too, by metric name.</param>
+/// <param name="Report"><see cref="HsmReport.None"/> if it has not answered.</param>
 public sealed record HsmStatus(
     string Hsm,
     string Cluster,
@@ -27,7 +28,7 @@ public sealed record HsmStatus(
     ulong Epoch,
     ulong Sequence,
     ulong UptimeSeconds,
-    IReadOnlyDictionary<string, ulong> Counters
+    HsmReport Report
 )
 {
     [JsonIgnore]
@@ -55,5 +56,8 @@ public sealed record HsmStatus(
 
     /// <summary>Whether it refuses every use of a key, because it can't log that. Admins can still use it.</summary>
     [JsonIgnore]
-    public bool HasFullLog => Counters.ContainsKey("strongroom_audit_refusing");
+    public bool HasFullLog => Report.Module.Audit.IsRefusing;
+
+    /// <summary>The successful uses of keys since its process started. Null if it has not answered.</summary>
+    public ulong? Operations => Report.Version is null ? null : Report.Module.Operations;
 }

@@ -1,7 +1,7 @@
 using System.Diagnostics;
-using Strongroom.Client;
 using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Processes;
+using Strongroom.Metrics;
 using Strongroom.Store.Trust;
 
 namespace Strongroom.Deployment.Hsms;
@@ -17,9 +17,6 @@ public static class RootsOfTrust
     public const string Tpm = "tpm2";
     public const string TpmAndPassphrase = "tpm2+passphrase";
 
-    /// <summary>An HSM has this counter while it must still replace the cluster key after a change of its root of trust.</summary>
-    internal const string UnfinishedChange = "strongroom_former_root_opens_store";
-
     public static IReadOnlyList<string> All { get; } = [.. Enum.GetValues<RootOfTrustKind>().Select(RootOfTrustKinds.Name)];
 
     /// <summary>Whether a key in a device or in another KMS unseals the HSM.</summary>
@@ -31,12 +28,10 @@ public static class RootsOfTrust
     public static bool NeedsPerson(string name) => name is not (InFile or Tpm) && !IsExternal(name);
 
     /// <summary>Whether an HSM that reports the state Sealed will continue without a person.</summary>
-    /// <param name="name">The HSM's root of trust.</param>
-    /// <param name="cause">The reason that the HSM gives for being sealed.</param>
-    public static bool IsStarting(string name, string cause) => name == InFile || (!NeedsPerson(name) && !HsmCauses.WaitsForRecoveryShares(cause ?? ""));
-
-    /// <summary>Whether an HSM's counters show that recovery shares opened it, or that its TPM has failed since.</summary>
-    public static bool IsTpmUnused(IReadOnlyDictionary<string, ulong> counters) => counters.GetValueOrDefault("strongroom_tpm_unused") != 0;
+    public static bool IsStarting(HsmReport hsm) =>
+        hsm.IsRestarting
+        || hsm.RootOfTrust == InFile
+        || (!NeedsPerson(hsm.RootOfTrust) && hsm.SealedReason != SealedReason.RecoveryShares);
 
     /// <summary>Writes an HSM's present root of trust into strongroom.json and hsm.json. The caller must have the deployment's turn.</summary>
     public static void Follow(Layout layout, HsmRecord hsm)

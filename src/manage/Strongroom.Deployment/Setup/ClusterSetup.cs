@@ -221,7 +221,7 @@ public sealed class ClusterSetup(Layout layout, SetupChoices choices, HsmProvisi
     private async Task AwaitKmsKeysAsync(CancellationToken cancel)
     {
         var status = await new Readiness(layout, time).StartAsync(cancel);
-        foreach (var hsm in Hsms.Where(hsm => status.Hsms.Any(seen => seen.Hsm == hsm.Hsm && seen.Counters.ContainsKey(KmsKeyArrival.Missing))))
+        foreach (var hsm in Hsms.Where(hsm => status.Hsms.Any(seen => seen.Hsm == hsm.Hsm && seen.Report.Module.LacksKmsKeys)))
         {
             await new KmsKeyArrival(layout, time).WaitAsync(hsm, cancel);
         }

@@ -2,6 +2,8 @@ using Strongroom.Aws.Records;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Procedures;
 using Strongroom.Kms;
+using Strongroom.Metrics;
+using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Upgrades;
 
@@ -32,6 +34,9 @@ public sealed class EarlierReleases(Layout layout) : IEarlierFiles
             _files.Retire();
         }
     }
+
+    /// <summary>Returns the report of an HSM that does not know GetHsmReport.</summary>
+    internal static HsmReport ReportIn(DescribeHsmReply reply) => new DescribedHsm(reply).ToReport();
 
     /// <summary>Returns why the KMS does not serve, from a report without a code.</summary>
     internal static KmsObstacle KmsObstacleIn(string cause) => EarlierReports.ObstacleIn(cause);

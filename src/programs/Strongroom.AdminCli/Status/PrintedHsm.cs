@@ -22,12 +22,10 @@ internal sealed record PrintedHsm(
     ulong? CommitsBehind,
     ulong UptimeSeconds,
     IReadOnlyDictionary<string, ulong> Counters,
-    bool IsServing
+    bool IsServing,
+    string? Version
 )
 {
-    /// <summary>The version that it runs. Null if it does not answer.</summary>
-    public string? Version => HsmMetrics.Version(Counters);
-
     public static PrintedHsm Of(DeploymentStatus status, HsmStatus hsm) =>
         new(
             hsm.Hsm,
@@ -43,7 +41,8 @@ internal sealed record PrintedHsm(
             hsm.Sequence,
             status.BehindOf(hsm),
             hsm.UptimeSeconds,
-            hsm.Counters,
-            hsm.IsServing
+            hsm.Report.Counters,
+            hsm.IsServing,
+            hsm.Report.Version
         );
 }

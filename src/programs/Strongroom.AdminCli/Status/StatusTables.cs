@@ -109,10 +109,10 @@ internal static class StatusTables
     private static Cell[] ContentRow(HsmStatus hsm) =>
         [
             hsm.Hsm,
-            Number(HsmMetrics.Users(hsm.Counters)),
-            Number(HsmMetrics.Keys(hsm.Counters)),
-            Number(HsmMetrics.Sessions(hsm.Counters)),
-            Number(HsmMetrics.Signatures(hsm.Counters)),
+            Number(hsm.Report.Module.Users),
+            Number(hsm.Report.Module.Keys),
+            Number(hsm.Report.Module.Sessions),
+            Number(hsm.Report.Version is null ? null : hsm.Report.Module.Signatures),
             $"{hsm.Epoch}/{hsm.Sequence}",
             hsm.Starts.ToString(CultureInfo.InvariantCulture),
         ];

@@ -72,13 +72,13 @@ internal static class DeploymentParts
     // An HSM serves only while it can read its store.
     private static JsonObject Store(IGrouping<string, HsmStatus> hsms)
     {
-        var members = hsms.SelectMany(hsm => HsmMetrics.StoreMembers(hsm.Counters)).GroupBy(member => member.Address).ToArray();
+        var members = hsms.SelectMany(hsm => hsm.Report.Module.StoreMembers).GroupBy(member => member.Address).ToArray();
         var answering = members.Count(member => member.Any(seen => seen.IsUp));
         var state = !hsms.Any(hsm => hsm.IsServing)
             ? hsms.Any(hsm => hsm.State == HsmRunState.Active)
                 ? "Down"
                 : "Unknown"
-            : answering < members.Length || hsms.Any(hsm => HsmMetrics.FullDisks(hsm.Counters).Contains("store"))
+            : answering < members.Length || hsms.Any(hsm => hsm.Report.FullDisks.Contains("store"))
                 ? "Degraded"
                 : "Healthy";
         var kind =

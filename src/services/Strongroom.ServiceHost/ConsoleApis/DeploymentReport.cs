@@ -30,9 +30,9 @@ internal sealed class DeploymentReport(Layout layout, HealthWatch health)
         new()
         {
             ["Hsm"] = hsm.Hsm,
-            ["Keys"] = HsmMetrics.Keys(hsm.Counters),
-            ["Sessions"] = HsmMetrics.Sessions(hsm.Counters),
-            ["Operations"] = HsmMetrics.Operations(hsm.Counters),
+            ["Keys"] = hsm.Report.Module.Keys,
+            ["Sessions"] = hsm.Report.Module.Sessions,
+            ["Operations"] = hsm.Operations,
         };
 
     private JsonArray Usage(DateTimeOffset now)

@@ -27,7 +27,7 @@ internal static class MissingKeys
         var status = await new StatusReader(site.Layout).ReadAsync(CancellationToken.None);
         return status.Kms?.Text == KmsServer.KeyMissing
             || new KeyCheck(new KmsFiles(site.Layout).Folder).Unusable.Count > 0
-            || status.Hsms.All(hsm => hsm.Counters.ContainsKey(KmsKeyArrival.Missing));
+            || status.Hsms.All(hsm => hsm.Report.Module.LacksKmsKeys);
     }
 
     private static async Task<bool> AreMissingForClusterAsync(Site site)

@@ -1,4 +1,5 @@
 using Strongroom.Client;
+using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Kms.Maintenance;
@@ -34,9 +35,8 @@ internal readonly record struct BackupGap(bool Exists, ulong Keys = 0)
         {
             await using var control = new ControlClient(layout.ControlSocket(record.Id));
             var keys = await control.CountNewKeysAsync(backup.Sequence, deadline.Token);
-            var hsm = await control.DescribeAsync(deadline.Token);
-            var isChanged =
-                hsm.Epoch == backup.Epoch && hsm.Counters.Any(counter => counter.Name == "strongroom_last_change" && counter.Value > backup.Sequence);
+            var hsm = await ClusterControl.ReadReportAsync(control, deadline.Token);
+            var isChanged = hsm.Epoch == backup.Epoch && hsm.Module.LastChange > backup.Sequence;
             return new(keys > 0 || isChanged || hsm.Epoch > backup.Epoch, keys);
         }
 

@@ -25,10 +25,8 @@ internal sealed class ClusterBackup(Layout layout, ClusterControl clusters)
         {
             try
             {
-                var counters = (await clusters.DescribeHsmAsync(hsm, cancel)).Counters.ToDictionary(counter => counter.Name, counter => counter.Value);
-                report(
-                    $"backing up: {counters.GetValueOrDefault("strongroom_copied_records")} records; the cluster has {counters.GetValueOrDefault("strongroom_keys")} keys"
-                );
+                var seen = await clusters.ReportAsync(hsm, cancel);
+                report($"backing up: {seen.CopiedRecords} records; the cluster has {seen.Module.Keys ?? 0} keys");
             }
             catch (HsmUnreachableException)
             {
@@ -51,7 +49,7 @@ internal sealed class ClusterBackup(Layout layout, ClusterControl clusters)
         {
             try
             {
-                return (await control.DescribeAsync(cancel)).Counters.FirstOrDefault(counter => counter.Name == "strongroom_backup_unusable_keys").Value;
+                return (await ClusterControl.ReadReportAsync(control, cancel)).UnusableKeys;
             }
             catch (HsmUnreachableException) when (attempt < MaxAttempts)
             {

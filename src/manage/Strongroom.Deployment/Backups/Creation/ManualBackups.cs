@@ -183,8 +183,8 @@ public sealed class ManualBackups(Layout layout)
             return false;
         }
 
-        var described = await _clusters.DescribeHsmAsync(await _clusters.ServingHsmAsync(cluster, null, cancel), cancel);
-        return described.Counters.Any(counter => counter is { Name: "strongroom_kms_servers", Value: > 0 });
+        var hsm = await _clusters.ServingHsmAsync(cluster, null, cancel);
+        return (await _clusters.ReportAsync(hsm, cancel)).Module.HasKmsServers;
     }
 
     // The servers delete the file when it has arrived. Returns why it has not; null if it has.

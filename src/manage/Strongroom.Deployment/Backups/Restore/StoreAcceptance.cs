@@ -131,7 +131,7 @@ public sealed class StoreAcceptance(
     {
         await ClientFiles.WriteMissingAsync(layout, cluster, cancel);
         if (
-            hsms.Any(hsm => HsmMetrics.TrustAnchors(hsm.Counters).Any())
+            hsms.Any(hsm => hsm.Report.TrustAnchors.Count > 0)
             && await MtlsProbe.FindRefusalAsync(await _clusters.ClientOptionsAsync(cluster, cancel), cancel) is { } cause
         )
         {
@@ -150,7 +150,7 @@ public sealed class StoreAcceptance(
     private async Task<bool> AcceptAtHsmsAsync(CancellationToken cancel)
     {
         var found = await LookAsync(IsStarting, cancel);
-        if (WaivesFipsProvider && !found.Any(IsUnaccepted) && found.Any(hsm => FipsTrial.RequiresProvider(hsm.Counters)))
+        if (WaivesFipsProvider && !found.Any(IsUnaccepted) && found.Any(hsm => hsm.Report.Module.Fips is { RequiresProvider: true }))
         {
             throw new RefusalException(
                 "There is nothing to accept, so --waive-fips-provider has no effect.",
@@ -259,9 +259,6 @@ public sealed class StoreAcceptance(
             _ => false,
         };
 
-    // HSMs of release 0.1 report their anchor only in the text.
     private static (ulong Epoch, ulong Sequence) AnchorOf(HsmStatus hsm) =>
-        hsm.Counters.TryGetValue("strongroom_anchor_epoch", out var epoch)
-            ? (epoch, hsm.Counters.GetValueOrDefault("strongroom_anchor_sequence"))
-            : HsmCauses.AnchorOf(hsm.Cause);
+        (hsm.Report.Anchor?.Epoch ?? 0, hsm.Report.Anchor?.Sequence ?? 0);
 }

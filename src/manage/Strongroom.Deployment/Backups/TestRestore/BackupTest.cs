@@ -16,7 +16,6 @@ using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Deployment.Setup.Ceremony;
 using Strongroom.Kms;
 using Strongroom.Store;
-using Strongroom.Wire;
 using static Strongroom.Deployment.Procedures.ProcedureStep;
 
 namespace Strongroom.Deployment.Backups.TestRestore;
@@ -37,7 +36,6 @@ public sealed class BackupTest(
     TimeProvider time
 )
 {
-    private const string Keys = "strongroom_keys";
     private readonly HsmId[] _hsms = [.. new ClusterControl(layout).Hsms(cluster).Select(hsm => hsm.Id)];
     private readonly KmsFiles _restoredKms = new(layout.BackupTest);
 
@@ -85,7 +83,7 @@ public sealed class BackupTest(
         RequireOwnRoots();
         await FailedBackupTest.RecordAsync(layout, cluster.Cluster, time, () => NewestBackup.FindAsync(layout, cluster, time, cancel));
         var status = await new StatusReader(layout, time).ReadHsmsAsync(cancel);
-        RequireUser(status.Hsms.Any(hsm => hsm.Cluster == cluster.Cluster && hsm.Counters.GetValueOrDefault(Keys) > 0));
+        RequireUser(status.Hsms.Any(hsm => hsm.Cluster == cluster.Cluster && hsm.Report.Module.Keys > 0));
     }
 
     /// <summary>Returns only if the keys were used. The temporary HSM and its folder are removed in every case.</summary>
@@ -107,8 +105,6 @@ public sealed class BackupTest(
 
     private static RefusalException Replaced(NewestBackup newest) =>
         new($"The file of {newest.Entry.Backup} contains another backup than was stored.", "Find out who has replaced it, and make a new backup.");
-
-    private static bool Has(DescribeHsmReply hsm, string counter) => hsm.Counters.Any(one => one.Name == counter && one.Value > 0);
 
     private async Task FetchAsync(CancellationToken cancel)
     {
@@ -197,9 +193,9 @@ public sealed class BackupTest(
         }
 
         await using var control = new ControlClient(_hsm.Socket);
-        var restored = await control.DescribeAsync(cancel);
-        RequireKms(Backup, Has(restored, "strongroom_kms_servers"));
-        RequireUser(Has(restored, Keys));
+        var restored = (await ClusterControl.ReadReportAsync(control, cancel)).Module;
+        RequireKms(Backup, restored.HasKmsServers);
+        RequireUser(restored.Keys > 0);
         if (user is null)
         {
             progress.Line("The cluster in the backup has no keys of its own.");

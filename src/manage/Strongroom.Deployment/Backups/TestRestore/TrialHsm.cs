@@ -4,10 +4,11 @@ using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Strongroom.Client;
+using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Processes;
-using Strongroom.Wire;
+using Strongroom.Metrics;
 
 namespace Strongroom.Deployment.Backups.TestRestore;
 
@@ -152,7 +153,7 @@ internal sealed class TrialHsm : IAsyncDisposable
             try
             {
                 await using var control = new ControlClient(Socket);
-                if (await control.DescribeAsync(cancel) is { State: (ulong)HsmState.Sealed } hsm && !HsmCauses.IsStarting(hsm.Cause))
+                if (await ClusterControl.ReadReportAsync(control, cancel) is { SealedReason: SealedReason.Passphrase })
                 {
                     return;
                 }

@@ -1,6 +1,5 @@
 using System.Text;
 using Strongroom.Client;
-using Strongroom.Deployment.Hsms;
 
 namespace Strongroom.Deployment.Clusters.Approvals;
 
@@ -60,8 +59,7 @@ public sealed class EarlierHsms(ClusterControl clusters, DeployedCluster cluster
     {
         try
         {
-            var counters = (await clusters.DescribeHsmAsync(hsm, cancel)).Counters.DistinctBy(counter => counter.Name);
-            return HsmMetrics.Version(counters.ToDictionary(counter => counter.Name, counter => counter.Value));
+            return (await clusters.ReportAsync(hsm, cancel)).Version;
         }
         catch (Exception silent) when (silent is HsmUnreachableException or HsmRefusedException)
         {

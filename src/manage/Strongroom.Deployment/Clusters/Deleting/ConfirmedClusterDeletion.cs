@@ -86,9 +86,8 @@ public sealed class ConfirmedClusterDeletion(Layout layout, IProgress<ProgressRe
             return;
         }
 
-        var counts = hsms.Select(hsm => (Users: HsmMetrics.Users(hsm.Counters), Keys: HsmMetrics.Keys(hsm.Counters)))
-            .FirstOrDefault(count => count.Keys is not null);
-        var content = counts.Keys is null
+        var counts = hsms.Select(hsm => hsm.Report.Module).FirstOrDefault(module => module.Keys is not null);
+        var content = counts is null
             ? "its users and keys (only a running, unsealed HSM can count them)"
             : $"users ({counts.Users}), keys ({counts.Keys})";
         var names = string.Join(", ", hsms.Select(hsm => hsm.Hsm));

@@ -7,37 +7,29 @@ namespace Strongroom.Deployment.Clusters.KeyRotation;
 /// <summary>Describes what remains of a rotation of the cluster key, and when the next one begins.</summary>
 public static class ClusterKeyStatus
 {
-    private const string Prefix = "strongroom_rotation_";
-
     /// <summary>Reports each cluster as its most current HSM sees it. Reports nothing for a cluster with one key and no schedule.</summary>
     public static void Report(IEnumerable<HsmStatus> hsms, IProgress<ProgressReport> progress)
     {
         foreach (var hsm in hsms.GroupBy(hsm => hsm.Cluster, (_, same) => same.MaxBy(hsm => hsm.Sequence)!))
         {
-            if (Read("records_left") is > 0 and var left)
+            var rotation = hsm.Report.Module.Rotation;
+            if (rotation.RecordsLeft > 0)
             {
-                progress.Line($"{hsm.Cluster}: {left} records are not yet encrypted under the newest cluster key.");
+                progress.Line($"{hsm.Cluster}: {rotation.RecordsLeft} records are not yet encrypted under the newest cluster key.");
             }
 
-            if (Read("old_keys") > 0 && AwaitedBy(hsm) is "")
+            if (rotation.OldKeys > 0 && AwaitedBy(hsm) is "")
             {
-                ReportOldKeys(hsm.Cluster, "", Read("destruction_timestamp_seconds"), progress);
+                ReportOldKeys(hsm.Cluster, "", rotation.KeptUntil, progress);
             }
 
-            ReportNext(hsm.Cluster, Read("next_timestamp_seconds"), progress);
-
-            ulong Read(string name) => hsm.Counters.GetValueOrDefault(Prefix + name);
+            ReportNext(hsm.Cluster, rotation.Next, progress);
         }
     }
 
     /// <summary>Lists the HSMs for which an HSM keeps old cluster keys.</summary>
     internal static string AwaitedBy(HsmStatus hsm) =>
-        hsm.Counters.GetValueOrDefault($"{Prefix}old_keys") == 0
-            ? ""
-            : string.Join(
-                ", ",
-                hsm.Counters.Keys.Where(name => name.StartsWith($"{Prefix}waits_for{{", StringComparison.Ordinal)).Select(name => name.Split('"')[1])
-            );
+        hsm.Report.Module.Rotation is { OldKeys: > 0 } rotation ? string.Join(", ", rotation.AwaitedHsms) : "";
 
     internal static void ReportOldKeys(string cluster, string lacking, ulong keptUntil, IProgress<ProgressReport> progress)
     {

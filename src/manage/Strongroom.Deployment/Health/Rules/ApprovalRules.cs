@@ -6,20 +6,12 @@ namespace Strongroom.Deployment.Health.Rules;
 /// <summary>Names what makes a cluster's quorum weaker than it looks.</summary>
 internal static class ApprovalRules
 {
-    private const string SharedKey = "strongroom_shared_approval_key{";
-
     public static IEnumerable<Finding> Find(DeploymentStatus status)
     {
         foreach (var hsms in status.Hsms.GroupBy(hsm => hsm.Cluster))
         {
-            string[] users =
-            [
-                .. hsms.SelectMany(hsm => hsm.Counters.Keys)
-                    .Where(name => name.StartsWith(SharedKey, StringComparison.Ordinal))
-                    .Select(name => name.Split('"')[1])
-                    .Distinct()
-                    .Order(StringComparer.Ordinal),
-            ];
+            var approvals = hsms.Select(hsm => hsm.Report.Module.Approvals).ToArray();
+            string[] users = [.. approvals.SelectMany(one => one.SharingUsers).Distinct().Order(StringComparer.Ordinal)];
             if (users is not [])
             {
                 yield return new(
@@ -30,11 +22,7 @@ internal static class ApprovalRules
             }
 
             // HSMs that don't know the setting don't report it.
-            if (
-                hsms.Any(hsm =>
-                    hsm.Counters.GetValueOrDefault("strongroom_approvals_needed") > 1 && hsm.Counters.GetValueOrDefault("strongroom_named_approvals", 1UL) == 0
-                )
-            )
+            if (approvals.Any(one => one is { Needed: > 1, AreNamed: false }))
             {
                 yield return new(
                     FindingKind.UnnamedApprovals,

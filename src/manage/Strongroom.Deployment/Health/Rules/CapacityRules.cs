@@ -31,9 +31,9 @@ internal static class CapacityRules
             yield break;
         }
 
-        var used = Read(hsm, "audit_used_bytes");
-        var capacity = Read(hsm, "audit_capacity_bytes");
-        if (Read(hsm, "audit_full") == 1 || Read(hsm, "audit_failing") == 1)
+        var used = hsm.Report.Module.Audit.UsedBytes;
+        var capacity = hsm.Report.Module.Audit.CapacityBytes;
+        if (hsm.Report.Module.Audit.IsSkipping)
         {
             yield return new(
                 FindingKind.AuditLogSkipping,
@@ -49,15 +49,15 @@ internal static class CapacityRules
 
     private static IEnumerable<Finding> OfUsers(HsmStatus hsm)
     {
-        var users = Read(hsm, "users");
-        var max = Read(hsm, "users_max");
+        var users = hsm.Report.Module.Users;
+        var max = hsm.Report.Module.MaxUsers;
         if (users + MinSpareUsers > max)
         {
             yield return new(FindingKind.UsersNearLimit, hsm.Cluster, $"{hsm.Cluster} has {users} of at most {max} users");
         }
 
-        var approvers = Read(hsm, "approvers");
-        var needed = Read(hsm, "approvals_needed");
+        var approvers = hsm.Report.Module.Approvals.Approvers;
+        var needed = hsm.Report.Module.Approvals.Needed;
         if (needed > 1 && approvers <= needed)
         {
             yield return new(
@@ -67,6 +67,4 @@ internal static class CapacityRules
             );
         }
     }
-
-    private static ulong? Read(HsmStatus hsm, string counter) => hsm.Counters.TryGetValue($"strongroom_{counter}", out var value) ? value : null;
 }

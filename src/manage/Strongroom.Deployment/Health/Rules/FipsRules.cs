@@ -3,12 +3,9 @@ using Strongroom.Deployment.Hsms;
 
 namespace Strongroom.Deployment.Health.Rules;
 
-/// <summary>The rules for clusters in FIPS mode. Only their HSMs report these counters.</summary>
+/// <summary>The rules for clusters in FIPS mode.</summary>
 internal static class FipsRules
 {
-    private const string Strict = "strongroom_fips_strict";
-    private const string Provider = "strongroom_fips_provider";
-
     public static IEnumerable<Finding> Find(HealthFacts facts) =>
         [.. facts.Status.Hsms.Select(hsm => OfModule(hsm, facts)).OfType<Finding>(), .. facts.Status.Hsms.SelectMany(OfSettings)];
 
@@ -23,8 +20,8 @@ internal static class FipsRules
                 FipsTrial.HowToRepair(facts.Layout)
             ),
             null or { FipsModule: null } => null,
-            _ when Is(hsm, Provider, 0) => NeedsRestart("does not use its FIPS module yet"),
-            var trial when hsm.Counters.TryGetValue(FipsMark.Counter, out var mark) && mark != trial.Mark => NeedsRestart(
+            _ when hsm.Report.Module.Fips is { HasProvider: false } => NeedsRestart("does not use its FIPS module yet"),
+            var trial when hsm.Report.FipsMark is { } mark && mark != trial.Mark => NeedsRestart(
                 "still uses an earlier FIPS module, or its earlier settings"
             ),
             var trial => Finding.Passed($"{hsm.Hsm}: the FIPS module {trial.FipsModule} passes its self-tests"),
@@ -35,7 +32,7 @@ internal static class FipsRules
 
     private static IEnumerable<Finding> OfSettings(HsmStatus hsm)
     {
-        if (Is(hsm, Strict, 0))
+        if (hsm.Report.Module.Fips is { IsStrict: false })
         {
             yield return new(
                 FindingKind.FipsLenient,
@@ -45,7 +42,7 @@ internal static class FipsRules
             );
         }
 
-        if (Is(hsm, Provider, 1) && Is(hsm, FipsTrial.Required, 0))
+        if (hsm.Report.Module.Fips is { HasProvider: true, RequiresProvider: false })
         {
             yield return new(
                 FindingKind.FipsLenient,
@@ -55,6 +52,4 @@ internal static class FipsRules
             );
         }
     }
-
-    private static bool Is(HsmStatus hsm, string counter, ulong value) => hsm.Counters.TryGetValue(counter, out var found) && found == value;
 }

@@ -22,7 +22,7 @@ internal static class HostRules
 
     public static IEnumerable<Finding> OfDisks(DeploymentStatus status, HostFacts host)
     {
-        string[] ofHsms = [.. from hsm in status.Hsms from disk in HsmMetrics.FullDisks(hsm.Counters) select $"{hsm.Hsm}: the disk of its {disk} is full"];
+        string[] ofHsms = [.. from hsm in status.Hsms from disk in hsm.Report.FullDisks select $"{hsm.Hsm}: the disk of its {disk} is full"];
         var free = $"{host.FreeBytes >> 20} MiB are free on the disk of {status.Directory}";
         if (host.IsDiskFull)
         {

@@ -120,7 +120,7 @@ internal static class HsmRules
             );
         }
 
-        if (hsm.Counters.ContainsKey(KmsKeyArrival.Missing))
+        if (hsm.Report.Module.LacksKmsKeys)
         {
             yield return new(FindingKind.HsmLacksKmsKeys, hsm.Hsm, $"{hsm.Hsm} lacks the KMS's domain keys, so it can't replace the other HSMs");
         }
@@ -134,7 +134,7 @@ internal static class HsmRules
             );
         }
 
-        foreach (var receiver in HsmMetrics.RejectingReceivers(hsm.Counters))
+        foreach (var receiver in hsm.Report.RejectingReceivers.Order(StringComparer.Ordinal))
         {
             yield return new(
                 FindingKind.ReceiverRejecting,
@@ -144,7 +144,7 @@ internal static class HsmRules
             );
         }
 
-        foreach (var receiver in HsmMetrics.FailingReceivers(hsm.Counters))
+        foreach (var receiver in hsm.Report.FailingReceivers.Order(StringComparer.Ordinal))
         {
             yield return new(
                 FindingKind.ReceiverFailing,

@@ -6,7 +6,6 @@ using Strongroom.Deployment.Disk.Hsms;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Health.Status;
-using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines;
 using Strongroom.Deployment.Procedures.Reporting;
 using Strongroom.Store;
@@ -34,7 +33,7 @@ internal static class NeededFiles
     {
         foreach (var hsm in status.Hsms.Where(hsm => hsm.IsServing && new HsmClusterFiles(layout, hsm.Id).HasFolder))
         {
-            foreach (var name in HsmMetrics.LostFiles(hsm.Counters))
+            foreach (var name in hsm.Report.LostFiles.Distinct().Order(StringComparer.Ordinal))
             {
                 yield return Lost(Path.Combine(layout.Hsm(hsm.Id), name));
             }

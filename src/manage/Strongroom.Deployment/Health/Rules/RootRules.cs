@@ -29,7 +29,7 @@ internal static class RootRules
             yield return new(FindingKind.StoredPassphraseFailing, hsm.Hsm, $"the service can't unseal {hsm.Hsm} with its credential: {cause.TrimEnd('.')}");
         }
 
-        if (hsm.State != HsmRunState.Sealed && RootsOfTrust.IsTpmUnused(hsm.Counters))
+        if (hsm.State != HsmRunState.Sealed && hsm.Report.IsTpmUnused == true)
         {
             yield return new(
                 FindingKind.TpmUnused,
@@ -42,7 +42,7 @@ internal static class RootRules
 
     private static IEnumerable<Finding> OfOtherKeys(HsmStatus hsm, HealthFacts facts)
     {
-        if (hsm.Counters.ContainsKey(RootsOfTrust.UnfinishedChange))
+        if (hsm.Report.FormerRootOpensStore)
         {
             yield return new(
                 FindingKind.OldRootStillOpens,

@@ -6,13 +6,10 @@ namespace Strongroom.Deployment.Health.Rules;
 /// <summary>Names the trusted keys that the HSMs would not accept now.</summary>
 internal static class TrustedKeyRules
 {
-    private const string Counter = "strongroom_older_trusted_key{";
-
     public static IEnumerable<Finding> Find(DeploymentStatus status) =>
         from hsm in status.Hsms
-        from name in hsm.Counters.Keys
-        where name.StartsWith(Counter, StringComparison.Ordinal)
-        group name.Split('"')[1] by hsm.Cluster into keys
+        from key in hsm.Report.Module.OlderTrustedKeys
+        group key by hsm.Cluster into keys
         select new Finding(
             FindingKind.OlderTrustedKey,
             keys.Key,

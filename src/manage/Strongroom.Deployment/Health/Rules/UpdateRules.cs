@@ -1,5 +1,4 @@
 using Strongroom.Deployment.Health.Findings;
-using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Deployment.Health.Rules;
@@ -14,9 +13,9 @@ internal static class UpdateRules
         var upgrade = $"To restart the machines one at a time, without sealing their HSMs, run:\n{OwnCommand.In(facts.Layout, "upgrade")}";
 
         // VersionRules already asks for the restart of an older version.
-        foreach (var hsm in facts.Status.Hsms.Where(hsm => HsmMetrics.Version(hsm.Counters) == installed))
+        foreach (var hsm in facts.Status.Hsms.Where(hsm => hsm.Report.Version == installed))
         {
-            if (HsmMetrics.ReplacedFiles(hsm.Counters).ToArray() is [_, ..] files)
+            if (hsm.Report.ReplacedFiles is [_, ..] files)
             {
                 yield return new(FindingKind.OlderProgram, hsm.Hsm, $"{hsm.Hsm} still runs code that an update has replaced: {List(files)}", upgrade);
             }

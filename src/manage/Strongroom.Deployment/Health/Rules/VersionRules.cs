@@ -1,6 +1,5 @@
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Health.Status;
-using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Deployment.Health.Rules;
@@ -40,7 +39,7 @@ internal static class VersionRules
 
         foreach (var hsm in status.Hsms)
         {
-            if (Version.TryParse(HsmMetrics.Version(hsm.Counters), out version))
+            if (Version.TryParse(hsm.Report.Version, out version))
             {
                 yield return new(hsm.Hsm, version, IsHere: true);
             }

@@ -51,7 +51,7 @@ public sealed class CertificateTable(Layout layout, Func<IEnumerable<DatedCertif
     }
 
     private static IEnumerable<DatedCertificate> OfTrustAnchors(HsmStatus hsm) =>
-        HsmMetrics.TrustAnchors(hsm.Counters).Select(anchor => new DatedCertificate(Kind.ClientCa, hsm.Cluster, anchor.Reference, anchor.Expires));
+        hsm.Report.TrustAnchors.Select(anchor => new DatedCertificate(Kind.ClientCa, hsm.Cluster, anchor.Key, anchor.Value));
 
     private IEnumerable<Task<DatedCertificate>> OfEtcdMembers(DeployedCluster cluster, CancellationToken cancel) =>
         cluster.Member is null && new ClusterStore(layout, cluster).ForeignAccess is { } access

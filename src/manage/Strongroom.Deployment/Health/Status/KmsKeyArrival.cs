@@ -9,9 +9,6 @@ namespace Strongroom.Deployment.Health.Status;
 /// </summary>
 public sealed class KmsKeyArrival(Layout layout, TimeProvider time)
 {
-    /// <summary>An HSM has this counter while it lacks the keys.</summary>
-    internal const string Missing = "strongroom_kms_keys_missing";
-
     private static readonly TimeSpan Within = TimeSpan.FromSeconds(60);
 
     /// <summary>Waits until an HSM that has joined could be the only HSM of its cluster.</summary>
@@ -21,10 +18,10 @@ public sealed class KmsKeyArrival(Layout layout, TimeProvider time)
         var clusters = new ClusterControl(layout) { Liveness = new(time) };
         for (var poll = new PollTimer(Within, time); ; await poll.PauseAsync(cancel))
         {
-            var seen = await clusters.DescribeHsmAsync(hsm, cancel);
+            var seen = await clusters.ReportAsync(hsm, cancel);
             var state = (HsmState)seen.State;
             var serves = state is HsmState.Active or HsmState.Initialized;
-            if (serves && seen.Counters.All(counter => counter.Name != Missing))
+            if (serves && !seen.Module.LacksKmsKeys)
             {
                 return;
             }
@@ -43,7 +40,7 @@ public sealed class KmsKeyArrival(Layout layout, TimeProvider time)
     public async Task<string[]> FindOthersLackingAsync(HsmRecord hsm, CancellationToken cancel) =>
         [
             .. (await new StatusReader(layout, time).ReadHsmsAsync(cancel))
-                .Hsms.Where(other => other.Cluster == hsm.Cluster && other.Hsm != hsm.Hsm && other.Counters.ContainsKey(Missing))
+                .Hsms.Where(other => other.Cluster == hsm.Cluster && other.Hsm != hsm.Hsm && other.Report.Module.LacksKmsKeys)
                 .Select(other => other.Hsm),
         ];
 }

@@ -15,6 +15,7 @@ using Strongroom.Deployment.Machines.Forks;
 using Strongroom.Deployment.Processes;
 using Strongroom.Deployment.Servers.Endpoint;
 using Strongroom.Kms.Machines;
+using Strongroom.Metrics;
 using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Health.Status;
@@ -183,7 +184,7 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
 
     // The members of an etcd that `up` does not run, as the HSMs see them. If one HSM gets an answer from a member, that member runs.
     private static IEnumerable<EtcdStatus> Foreign(IEnumerable<HsmStatus> hsms) =>
-        from member in hsms.SelectMany(hsm => HsmMetrics.StoreMembers(hsm.Counters))
+        from member in hsms.SelectMany(hsm => hsm.Report.Module.StoreMembers)
         group member.IsUp by (member.Name, member.Address) into seen
         let isUp = seen.Any(one => one)
         let whyDown = seen.Key.Address.Length == 0 ? "it was added, but has not started yet" : "it does not answer the HSMs of this machine"
@@ -223,12 +224,7 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
         try
         {
             var described = await description;
-            var isStarting =
-                (HsmState)described.State == HsmState.Sealed
-                && (
-                    RootsOfTrust.IsStarting(described.RootOfTrust, described.Cause)
-                    || described.Counters.Any(counter => counter.Name == "strongroom_restarting")
-                );
+            var isStarting = (HsmState)described.State == HsmState.Sealed && RootsOfTrust.IsStarting(described);
             var state = isStarting ? HsmRunState.Starting : (HsmRunState)described.State;
 
             // strongroom.json may still contain the address that the HSM had before it started.
@@ -239,8 +235,8 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
                 NextAddress = next == address ? null : next,
                 Epoch = described.Epoch,
                 Sequence = described.Sequence,
-                UptimeSeconds = described.Uptime,
-                Counters = described.Counters.GroupBy(counter => counter.Name).ToDictionary(same => same.Key, same => same.Last().Value),
+                UptimeSeconds = described.UptimeSeconds,
+                Report = described,
             };
         }
         catch (HsmUnreachableException unreachable)
@@ -257,15 +253,15 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
         }
     }
 
-    private async Task<DescribeHsmReply> DescribeAsync(HsmRecord hsm, CancellationToken cancel)
+    private async Task<HsmReport> DescribeAsync(HsmRecord hsm, CancellationToken cancel)
     {
         if (WaitsForBusyHsms)
         {
-            return await new ClusterControl(layout) { Liveness = new(_time) }.DescribeHsmAsync(hsm, cancel);
+            return await new ClusterControl(layout) { Liveness = new(_time) }.ReportAsync(hsm, cancel);
         }
 
         using var deadline = new AnswerDeadline(AnswerWithin, _time, cancel);
-        return await deadline.AskAsync<DescribeHsmReply, HsmUnreachableException>(limit => new ClusterControl(layout).DescribeHsmAsync(hsm, limit));
+        return await deadline.AskAsync<HsmReport, HsmUnreachableException>(limit => new ClusterControl(layout).ReportAsync(hsm, limit));
     }
 
     private static HsmStatus Row(HsmRecord hsm, ChildReport? child, HsmRunState state, string cause) =>
@@ -283,7 +279,7 @@ public sealed class StatusReader(Layout layout, TimeProvider? time = null)
             0,
             0,
             0,
-            new Dictionary<string, ulong>()
+            HsmReport.None
         );
 
     private static string DownCause(ChildReport? child, string unreachable) =>

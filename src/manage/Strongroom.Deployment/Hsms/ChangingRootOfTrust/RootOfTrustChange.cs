@@ -81,7 +81,7 @@ public sealed class RootOfTrustChange(Layout layout, IHsmCommands commands, IPro
     {
         for (var poll = new PollTimer(TimeSpan.FromMinutes(1), time); !poll.IsOver; await poll.PauseAsync(cancel))
         {
-            if (!(await _clusters.DescribeHsmAsync(hsm, cancel)).Counters.Any(counter => counter.Name == RootsOfTrust.UnfinishedChange))
+            if (!(await _clusters.ReportAsync(hsm, cancel)).FormerRootOpensStore)
             {
                 break;
             }
@@ -132,11 +132,8 @@ public sealed class RootOfTrustChange(Layout layout, IHsmCommands commands, IPro
 
     private async Task RequireFinishedAsync(HsmRecord hsm, CancellationToken cancel)
     {
-        var seen = await _clusters.DescribeHsmAsync(hsm, cancel);
-        if (
-            (HsmState)seen.State is HsmState.Sealed or HsmState.Failed or HsmState.Unaccepted
-            || seen.Counters.Any(counter => counter.Name == RootsOfTrust.UnfinishedChange)
-        )
+        var seen = await _clusters.ReportAsync(hsm, cancel);
+        if ((HsmState)seen.State is HsmState.Sealed or HsmState.Failed or HsmState.Unaccepted || seen.FormerRootOpensStore)
         {
             throw new RefusalException(
                 $"{hsm.Hsm} has its new root of trust, but the earlier secret opens the store until the cluster key is replaced. The HSM does that as soon as it can. To see why it waits, run:",

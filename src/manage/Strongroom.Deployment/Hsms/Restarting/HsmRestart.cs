@@ -48,7 +48,7 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
     internal async Task RequireRestartableAsync(HsmRecord hsm, CancellationToken cancel)
     {
         var seen = await ReadAsync(hsm, cancel);
-        var needsPerson = RootsOfTrust.NeedsPerson(seen.RootOfTrust) || RootsOfTrust.IsTpmUnused(seen.Counters);
+        var needsPerson = RootsOfTrust.NeedsPerson(seen.RootOfTrust) || seen.Report.IsTpmUnused == true;
         if (needsPerson && await _handOver.FindObstacleAsync(hsm, cancel) is { } obstacle && !MaySeal)
         {
             throw NeedsPerson(hsm, obstacle);

@@ -131,9 +131,7 @@ public sealed class Invitation(Layout layout, MachineList list, TimeProvider tim
             new KmsFiles(layout).Read()?.Cluster == list.Cluster.Cluster ? new EndpointFiles(layout).Read() : null,
             (await EtcdVersion.FindAsync(cancel))?.ToString() ?? "",
             list.Cluster.Mode == "FIPS",
-            FipsTrial.RequiresProvider(
-                (await new ClusterControl(layout).DescribeHsmAsync(hsm, cancel)).Counters.ToDictionary(counter => counter.Name, counter => counter.Value)
-            )
+            (await new ClusterControl(layout).ReportAsync(hsm, cancel)).Module.Fips is { RequiresProvider: true }
         );
     }
 

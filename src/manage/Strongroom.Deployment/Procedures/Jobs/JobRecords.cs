@@ -67,7 +67,7 @@ internal sealed class JobRecords(Layout layout, DeployedCluster cluster)
             if (member.IsHere)
             {
                 var own = (await new Health.Status.StatusReader(layout).ReadHsmsAsync(member.Hsm, cancel)).Hsms.Single();
-                return member with { Serves = own.IsServing, Version = ParseVersion(HsmMetrics.Version(own.Counters)) };
+                return member with { Serves = own.IsServing, Version = ParseVersion(own.Report.Version) };
             }
 
             var hsm = Array.Find(elsewhere, one => one.Hsm == member.Hsm);

@@ -57,7 +57,7 @@ public sealed class MachineRestart(Layout layout, IHsmCommands commands, IProgre
     private async Task<bool> IsCurrentAsync(HsmRecord hsm, CancellationToken cancel)
     {
         var seen = (await new StatusReader(layout, Time).ReadHsmsAsync(hsm.Hsm, cancel)).Hsms.Single();
-        return !RestartsAll && HsmMetrics.Version(seen.Counters) == InstalledPrograms.Version && !HsmMetrics.ReplacedFiles(seen.Counters).Any();
+        return !RestartsAll && seen.Report.Version == InstalledPrograms.Version && seen.Report.ReplacedFiles is [];
     }
 
     private async Task RestartOthersAsync(CancellationToken cancel)

@@ -3,7 +3,6 @@ using Strongroom.Deployment.Clusters;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Health.Status;
-using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Servers.Kms;
 using Strongroom.Deployment.Servers.Kms.Enrolling;
 
@@ -60,7 +59,7 @@ public sealed class ClusterAnswers(Layout layout, TimeProvider time, KmsGate? ga
     private async Task<HsmLoad[]> ReadLoadAsync(CancellationToken cancel) =>
         [
             .. from hsm in (await new StatusReader(layout, time).ReadHsmsAsync(cancel)).Hsms
-            where hsm.Counters.Count > 0
-            select new HsmLoad(hsm.Hsm, HsmMetrics.Operations(hsm.Counters) ?? 0, hsm.UptimeSeconds),
+            where hsm.Operations is not null
+            select new HsmLoad(hsm.Hsm, hsm.Report.Module.Operations, hsm.UptimeSeconds),
         ];
 }

@@ -20,6 +20,7 @@ public sealed class PersonTests
     private static readonly Function[] OfOperator =
     [
         Function.DescribeHsm,
+        Function.GetHsmReport,
         Function.GetIdentityRequests,
         Function.GetCertificates,
         Function.Backup,

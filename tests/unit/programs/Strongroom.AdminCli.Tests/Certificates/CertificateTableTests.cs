@@ -167,11 +167,8 @@ public sealed class CertificateTableTests : IDisposable
             ],
             End.AddYears(-1)
         );
-        var anchors = new Dictionary<string, ulong>
-        {
-            ["strongroom_certificate_expiry_timestamp_seconds{certificate=\"client-ca-2\"}"] = (ulong)End.ToUnixTimeSeconds(),
-        };
-        return [new HsmStatus(hsm.Value, foreign.Value, HsmRunState.Active, "", "file", "127.0.0.1", null, true, 1, 1, 1, 1, 1, anchors)];
+        var report = new Strongroom.Metrics.HsmReport { TrustAnchors = new() { ["2"] = End } };
+        return [new HsmStatus(hsm.Value, foreign.Value, HsmRunState.Active, "", "file", "127.0.0.1", null, true, 1, 1, 1, 1, 1, report)];
     }
 
     // A member of etcd, as far as the handshake. The client refuses its certificate, as it refuses an expired one.

@@ -3,7 +3,6 @@ using Strongroom.Deployment.Backups.Catalog;
 using Strongroom.Deployment.Disk.Backups;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Health.Status;
-using Strongroom.Deployment.Hsms;
 
 namespace Strongroom.Deployment.Clusters.Usage.Metering;
 
@@ -43,7 +42,7 @@ public sealed class UsageMeter(Layout layout, TimeProvider time, ILogger log)
                 clusters.Select(cluster => new UsageSnapshot(
                     cluster.Cluster,
                     owners.FirstOrDefault(owner => owner.Cluster == cluster.Cluster)?.Account ?? "",
-                    hsms.Where(hsm => hsm.Cluster == cluster.Cluster).ToDictionary(hsm => hsm.Hsm, hsm => HsmMetrics.Operations(hsm.Counters)),
+                    hsms.Where(hsm => hsm.Cluster == cluster.Cluster).ToDictionary(hsm => hsm.Hsm, hsm => hsm.Operations),
                     backups[cluster.Cluster].Sum(backup => backup.Bytes)
                 ))
             )

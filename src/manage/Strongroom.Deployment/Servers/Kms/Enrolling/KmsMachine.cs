@@ -1,6 +1,5 @@
 using Strongroom.Client;
 using Strongroom.Deployment.Clusters;
-using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Upgrades;
 
 namespace Strongroom.Deployment.Servers.Kms.Enrolling;
@@ -25,10 +24,10 @@ internal sealed class KmsMachine(Layout layout, DeployedCluster cluster)
             deadline.CancelAfter(AnswerWithin);
             try
             {
-                var counters = (await _clusters.DescribeHsmAsync(hsm, deadline.Token)).Counters;
-                if (counters.Select(counter => LaggingKmsServers.ServerOf(counter.Name)).OfType<string>().ToArray() is [_, ..] servers)
+                var servers = (await _clusters.ReportAsync(hsm, deadline.Token)).Module.KmsLagSeconds.Keys;
+                if (servers.Count > 0)
                 {
-                    return servers;
+                    return [.. servers];
                 }
             }
             catch (Exception silent)

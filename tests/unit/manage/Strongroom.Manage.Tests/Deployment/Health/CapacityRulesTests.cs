@@ -11,8 +11,7 @@ public sealed class CapacityRulesTests
     public void Only_limits_that_are_nearly_reached_are_named()
     {
         LimitUse[] limits = [new("connections", 95, 100, 3, 1), new("handshakes", 89, 100, 0, 0)];
-        var counters = limits.SelectMany(limit => limit.ToCounters()).ToDictionary(counter => counter.Name, counter => counter.Value);
-        var hsm = new HsmStatus("hsm-a", "cluster-a", HsmRunState.Active, "", "file", "127.0.0.1", "", true, 1, 1, 1, 1, 1, counters);
+        var hsm = new HsmStatus("hsm-a", "cluster-a", HsmRunState.Active, "", "file", "127.0.0.1", "", true, 1, 1, 1, 1, 1, new() { Limits = limits });
 
         var findings = CapacityRules.Find(new DeploymentStatus("/d", 1, [hsm]) { ServerLimits = [new("kmip-connections", 9, 10, 0, 0)] });
 

@@ -252,9 +252,8 @@ public sealed class DiagnosisTests
 
     private static HealthFacts Counting(params (string Name, ulong Value)[] counters)
     {
-        var all = counters.ToDictionary(one => $"strongroom_{one.Name}", one => one.Value);
-        all[$"strongroom_info{{version=\"{InstalledPrograms.Version}\"}}"] = 1;
-        return Of(Healthy.Status with { Hsms = [Healthy.Hsm with { Counters = all }] });
+        var report = Healthy.ReportOf([.. counters.Select(one => new Wire.WireCounter($"strongroom_{one.Name}", one.Value))]);
+        return Of(Healthy.Status with { Hsms = [Healthy.Hsm with { Report = report with { Version = InstalledPrograms.Version } }] });
     }
 
     private static HealthFacts WithOthers(params HsmProbe[] probes) =>

@@ -3,6 +3,9 @@ using Strongroom.Deployment.Health.Status;
 using Strongroom.Deployment.Health.Status.OfMachines;
 using Strongroom.Deployment.Hsms;
 using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Upgrades;
+using Strongroom.Metrics;
+using Strongroom.Wire;
 
 namespace Strongroom.Manage.Tests.Deployment.Health;
 
@@ -10,22 +13,7 @@ namespace Strongroom.Manage.Tests.Deployment.Health;
 internal static class Healthy
 {
     public static HsmStatus Hsm { get; } =
-        new(
-            "hsm-aaaaaaaaaaa",
-            "cluster-aaaaaaaaaaa",
-            HsmRunState.Active,
-            "",
-            "shares",
-            "192.0.2.1",
-            null,
-            true,
-            2,
-            1,
-            1,
-            1,
-            1,
-            new Dictionary<string, ulong>()
-        );
+        new("hsm-aaaaaaaaaaa", "cluster-aaaaaaaaaaa", HsmRunState.Active, "", "shares", "192.0.2.1", null, true, 2, 1, 1, 1, 1, HsmReport.None);
 
     public static DeploymentStatus Status { get; } =
         new("/nonexistent", 1, [Hsm])
@@ -36,6 +24,10 @@ internal static class Healthy
             Machines = MachinesStatus.Of([Machine("a") with { IsOwn = true }, Machine("b"), Machine("c")], 1, null),
             HasAskedOthers = true,
         };
+
+    /// <summary>Returns the report of an earlier release's HSM that has these metrics.</summary>
+    public static HsmReport ReportOf(params WireCounter[] counters) =>
+        EarlierReleases.ReportIn(new(Hsm.Hsm, Hsm.Cluster, (ulong)HsmState.Active, "", "shares", "", 1, 1, 1, counters));
 
     public static ObservedMachine Machine(string name, params FindingKind[] faults) =>
         new(

@@ -36,11 +36,8 @@ public sealed class UpdateRulesTests
         Assert.Matches("run:\n.* upgrade", finding.Remedy);
     }
 
-    private static HealthFacts WithHsm(string version, params string[] replaced)
-    {
-        var names = replaced.Select(file => $"strongroom_code_replaced{{file=\"{file}\"}}").Append($"strongroom_info{{version=\"{version}\"}}");
-        return new(Healthy.Status with { Hsms = [Healthy.Hsm with { Counters = names.ToDictionary(name => name, _ => 1ul) }] }, default);
-    }
+    private static HealthFacts WithHsm(string version, params string[] replaced) =>
+        new(Healthy.Status with { Hsms = [Healthy.Hsm with { Report = new() { Version = version, ReplacedFiles = replaced } }] }, default);
 
     private static IEnumerable<Finding> Find(HealthFacts facts) => facts.Diagnose().Of(FindingKind.OlderProgram);
 }

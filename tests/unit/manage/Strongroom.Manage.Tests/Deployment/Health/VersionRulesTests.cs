@@ -33,7 +33,7 @@ public sealed class VersionRulesTests
 
     [Fact]
     public void HSM_that_answers_without_a_version_runs_the_first_version() =>
-        Assert.Equal("0.1.0", HsmMetrics.Version(new Dictionary<string, ulong> { ["strongroom_up"] = 1 }));
+        Assert.Equal("0.1.0", Healthy.ReportOf().Version);
 
     [Theory]
     [InlineData("strongroom_info{version=\"0.2.0\"}", "hsm-aaaaaaaaaaa runs version 0.2.0")]
@@ -41,11 +41,11 @@ public sealed class VersionRulesTests
     [InlineData("strongroom_audit_forward_rejecting{receiver=\"siem\"}", "siem has rejected")]
     public void Counter_of_an_HSM_causes_one_warning(string counter, string text)
     {
-        var counters = new Dictionary<string, ulong> { [counter] = 1 };
+        var report = Healthy.ReportOf(new Wire.WireCounter(counter, 1));
         var status = new DeploymentStatus(
             "/srv",
             1,
-            [new("hsm-aaaaaaaaaaa", "cluster-a", HsmRunState.Active, "", "file", "127.0.0.1", null, true, 1, 1, 0, 0, 0, counters)]
+            [new("hsm-aaaaaaaaaaa", "cluster-a", HsmRunState.Active, "", "file", "127.0.0.1", null, true, 1, 1, 0, 0, 0, report)]
         );
 
         Assert.Single(new HealthFacts(status, default).Diagnose().AtLeast(Severity.Warning), finding => finding.Text.Contains(text, StringComparison.Ordinal));
@@ -53,11 +53,10 @@ public sealed class VersionRulesTests
 
     private static IEnumerable<Finding> Find(string installed, string? hsm, string? servers, string? remote)
     {
-        Dictionary<string, ulong> counters = hsm is null ? [] : new() { [$"strongroom_info{{version=\"{hsm}\"}}"] = 1 };
         var status = new DeploymentStatus(
             "/srv",
             1,
-            [new("hsm-aaaaaaaaaaa", "cluster-a", HsmRunState.Active, "", "file", "127.0.0.1", null, true, 1, 1, 0, 0, 0, counters)]
+            [new("hsm-aaaaaaaaaaa", "cluster-a", HsmRunState.Active, "", "file", "127.0.0.1", null, true, 1, 1, 0, 0, 0, new() { Version = hsm })]
         )
         {
             ServersVersion = servers,

@@ -17,5 +17,5 @@ public sealed class NextCommandTests
     }
 
     private static HsmStatus Hsm(string id, HsmRunState state) =>
-        new(id, "cluster-a", state, "", "file", "127.0.0.1", "/roots", true, 1, 1, 0, 0, 0, new Dictionary<string, ulong>());
+        new(id, "cluster-a", state, "", "file", "127.0.0.1", "/roots", true, 1, 1, 0, 0, 0, new());
 }

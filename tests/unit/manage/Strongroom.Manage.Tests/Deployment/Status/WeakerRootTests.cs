@@ -41,5 +41,5 @@ public sealed class WeakerRootTests
     }
 
     private static HsmStatus Hsm(string id, string cluster, string root) =>
-        new(id, cluster, HsmRunState.Active, "", root, "127.0.0.1", null, true, 1, 1, 0, 0, 0, new Dictionary<string, ulong>());
+        new(id, cluster, HsmRunState.Active, "", root, "127.0.0.1", null, true, 1, 1, 0, 0, 0, new());
 }
