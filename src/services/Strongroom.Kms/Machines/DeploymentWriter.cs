@@ -11,12 +11,12 @@ internal sealed class DeploymentWriter(RecordStore store)
     private const int MaxBytes = StoreLimits.TransactionBytes - 100_000;
 
     // A server with shared records needs an HSM to write them. Without this limit, one waiting write would hold up all calls.
-    private static readonly TimeSpan MaxWrite = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan WriteWithin = TimeSpan.FromSeconds(10);
 
     public static async Task<bool> WithLimitAsync(Func<CancellationToken, Task<bool>> write, CancellationToken cancel)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        limit.CancelAfter(MaxWrite);
+        limit.CancelAfter(WriteWithin);
         try
         {
             return await write(limit.Token);
