@@ -23,7 +23,8 @@ public sealed class Journal(Layout layout)
                 throw new JsonException($"it does not have format {JournalRecord.CurrentFormat}");
             }
 
-            return [.. record.Procedures.UnionBy(new EarlierReleases(layout).ReadProcedures(), entry => (entry.Command, entry.Cluster))];
+            var entries = record.Procedures.Select(EarlierReleases.WithStepId);
+            return [.. entries.UnionBy(new EarlierReleases(layout).ReadProcedures(), entry => (entry.Command, entry.Cluster))];
         }
         catch (FileNotFoundException)
         {

@@ -5,9 +5,12 @@ namespace Strongroom.Deployment.Procedures;
 
 /// <summary>A procedure that has changed something on this machine, and has not ended.</summary>
 /// <param name="Options">See <see cref="Procedure.OptionsToContinue"/>.</param>
-/// <param name="Step">The name of the step that has begun last.</param>
+/// <param name="Step">The name of the step that has begun last. It is a text for people.</param>
 public sealed record JournalEntry(string Command, string Cluster, string[] Options, string Step)
 {
+    /// <summary>The <see cref="ProcedureStep.Id"/> of that step. It can be null in an entry of release 0.10.0.</summary>
+    public string? StepId { get; init; }
+
     /// <summary>The <see cref="ProcessMark"/> of the command. Null if it has failed or paused.</summary>
     public string? Process { get; init; }
 

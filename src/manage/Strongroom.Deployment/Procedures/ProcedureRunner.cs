@@ -126,6 +126,7 @@ public sealed class ProcedureRunner(Layout layout, IProgress<ProgressReport> pro
                 step.Name
             )
             {
+                StepId = step.Id,
                 Process = ProcessMark.Own,
                 Backup = earlier?.Backup,
             }

@@ -2,7 +2,8 @@ namespace Strongroom.Deployment.Procedures;
 
 /// <summary>One step of a <see cref="Procedure"/>. After an interruption it runs again, unless it says that it is done.</summary>
 /// <param name="Name">Completes "The next step is to".</param>
-public sealed record ProcedureStep(StepKind Kind, string Name, Func<CancellationToken, Task> Run)
+/// <param name="Id">Identifies the step in the journal, so it must never change. Null if the journal can't record the step.</param>
+public sealed record ProcedureStep(StepKind Kind, string Name, Func<CancellationToken, Task> Run, string? Id)
 {
     /// <summary>Asks the HSMs, the store or the files, and not the journal, because a crash can come between a step and its record.</summary>
     public Func<CancellationToken, Task<bool>>? IsDone { get; init; }
@@ -13,21 +14,25 @@ public sealed record ProcedureStep(StepKind Kind, string Name, Func<Cancellation
     /// <summary>Describes the result of a long step. The runner then shows the step while it runs, and its duration.</summary>
     public Func<string>? Result { get; init; }
 
-    public static ProcedureStep Check(string name, Func<CancellationToken, Task> run) => new(StepKind.Check, name, run);
+    public static ProcedureStep Check(string name, Func<CancellationToken, Task> run, string? id = null) =>
+        new(StepKind.Check, name, run, id);
 
-    public static ProcedureStep Check(string name, Action run) => Check(name, AsTask(run));
+    public static ProcedureStep Check(string name, Action run, string? id = null) => Check(name, AsTask(run), id);
 
-    public static ProcedureStep Ensure(string name, Func<CancellationToken, Task> run) => new(StepKind.Ensure, name, run);
+    public static ProcedureStep Ensure(string name, Func<CancellationToken, Task> run, string? id = null) =>
+        new(StepKind.Ensure, name, run, id);
 
-    public static ProcedureStep Ensure(string name, Action run) => Ensure(name, AsTask(run));
+    public static ProcedureStep Ensure(string name, Action run, string? id = null) => Ensure(name, AsTask(run), id);
 
-    public static ProcedureStep Prepare(string name, Func<CancellationToken, Task> run) => new(StepKind.Prepare, name, run);
+    public static ProcedureStep Prepare(string name, Func<CancellationToken, Task> run, string? id = null) =>
+        new(StepKind.Prepare, name, run, id);
 
-    public static ProcedureStep Prepare(string name, Action run) => Prepare(name, AsTask(run));
+    public static ProcedureStep Prepare(string name, Action run, string? id = null) => Prepare(name, AsTask(run), id);
 
-    public static ProcedureStep Change(string name, Func<CancellationToken, Task> run) => new(StepKind.Change, name, run);
+    public static ProcedureStep Change(string name, Func<CancellationToken, Task> run, string? id = null) =>
+        new(StepKind.Change, name, run, id);
 
-    public static ProcedureStep Change(string name, Action run) => Change(name, AsTask(run));
+    public static ProcedureStep Change(string name, Action run, string? id = null) => Change(name, AsTask(run), id);
 
     public ProcedureStep Unless(Func<CancellationToken, Task<bool>> isDone) => this with { IsDone = isDone };
 

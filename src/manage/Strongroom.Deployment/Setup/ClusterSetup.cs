@@ -45,26 +45,26 @@ public sealed class ClusterSetup(Layout layout, SetupChoices choices, HsmProvisi
     private ProcedureStep[] HsmSteps =>
         [
             Ensure("prepare the store", PrepareClusterAsync),
-            Prepare("create the first HSM", CreateHsmAsync).Unless(() => Hsms is not []),
-            Ensure("start and unseal the first HSM", StartHsmAsync),
-            Prepare("certify the HSM", CertifyAsync).Unless(() => _state != HsmRunState.Blank),
+            Prepare("create the first HSM", CreateHsmAsync, id: "create-hsm").Unless(() => Hsms is not []),
+            Ensure("start and unseal the first HSM", StartHsmAsync, id: "start-hsm"),
+            Prepare("certify the HSM", CertifyAsync, id: "certify").Unless(() => _state != HsmRunState.Blank),
         ];
 
     private ProcedureStep[] UnclaimedSteps => [Check("check that the HSM is blank", RequireBlank), Change("create the cluster", CreateUnclaimedAsync)];
 
     private ProcedureStep[] CustomerSteps =>
         [
-            Change("create the cluster", CreateAsync).Unless(() => _state != HsmRunState.Blank),
-            Ensure("start and unseal the other HSMs", StartOthersAsync),
-            Change("get a certificate of the customer's CA", InitializeAsync).Unless(() => _state != HsmRunState.Uninitialized),
-            Change("set the first admin's password", ActivateAsync).Unless(() => _state != HsmRunState.Initialized),
-            Change("add the other HSMs", AddHsmsAsync).Unless(HasAllHsmsAsync),
-            Change("create the users", CreateUsersAsync).Unless(HasAllUsersAsync),
+            Change("create the cluster", CreateAsync, id: "create-cluster").Unless(() => _state != HsmRunState.Blank),
+            Ensure("start and unseal the other HSMs", StartOthersAsync, id: "start-others"),
+            Change("get a certificate of the customer's CA", InitializeAsync, id: "initialize").Unless(() => _state != HsmRunState.Uninitialized),
+            Change("set the first admin's password", ActivateAsync, id: "activate").Unless(() => _state != HsmRunState.Initialized),
+            Change("add the other HSMs", AddHsmsAsync, id: "add-hsms").Unless(HasAllHsmsAsync),
+            Change("create the users", CreateUsersAsync, id: "create-users").Unless(HasAllUsersAsync),
             // The KMS reads the endpoint's accounts and region when it starts.
-            Ensure("create the endpoint", Customer.CreateEndpoint),
-            Change("enrol the KMS", EnrolKmsAsync).Unless(() => !Customer.WantsKms || new KmsFiles(layout).Read() is not null),
+            Ensure("create the endpoint", Customer.CreateEndpoint, id: "create-endpoint"),
+            Change("enrol the KMS", EnrolKmsAsync, id: "enrol-kms").Unless(() => !Customer.WantsKms || new KmsFiles(layout).Read() is not null),
             .. Customer.LastSteps,
-            Ensure("wait until every HSM has the KMS's keys", AwaitKmsKeysAsync).Unless(() => Customer.HsmCount == 1),
+            Ensure("wait until every HSM has the KMS's keys", AwaitKmsKeysAsync, id: "await-kms-keys").Unless(() => Customer.HsmCount == 1),
         ];
 
     private CustomerChoices Customer => (CustomerChoices)choices;

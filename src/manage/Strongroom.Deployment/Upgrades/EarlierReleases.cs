@@ -1,4 +1,5 @@
 using Strongroom.Aws.Records;
+using Strongroom.Deployment.Backups.Restore;
 using Strongroom.Deployment.Disk.Servers;
 using Strongroom.Deployment.Procedures;
 using Strongroom.Kms;
@@ -47,6 +48,12 @@ public sealed class EarlierReleases(Layout layout) : IEarlierFiles
     /// <summary>Makes a backup that release 0.1 can restore, if its files are still in use. Repeat it with the same object, which remembers the backup.</summary>
     /// <returns>Null if the import can begin. Otherwise, why there is no backup.</returns>
     internal Task<string?> BackUpBeforeImportAsync(DeployedCluster cluster, CancellationToken cancel) => _backup.RunAsync(cluster, cancel);
+
+    /// <summary>Release 0.10.0 records only the name of a step. This adds the id of the one step that code looks for.</summary>
+    internal static JournalEntry WithStepId(JournalEntry entry) =>
+        entry is { StepId: null, Step: "let the admins accept the cluster, and apply its shared settings" }
+            ? entry with { StepId = ClusterRestore.AcceptanceStepId }
+            : entry;
 
     /// <summary>Returns the restores that releases up to 0.9.0 have left unfinished.</summary>
     internal IEnumerable<JournalEntry> ReadProcedures() => RestoreMarkers.Read(layout);

@@ -27,7 +27,7 @@ namespace Strongroom.Deployment.Backups.Restore;
 /// </summary>
 public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmCommands commands, IProgress<ProgressReport> progress, TimeProvider time)
 {
-    internal const string AcceptanceStep = "let the admins accept the cluster, and apply its shared settings";
+    internal const string AcceptanceStepId = "accept";
 
     private readonly ClusterControl _clusters = new(layout);
     private readonly HsmProvisioner _provisioner = new(layout, commands, progress, time);
@@ -53,18 +53,20 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
             LoadedBackup.Command,
             [
                 Check("check that the backup fits this deployment", CheckDeployment),
-                Prepare("create an empty etcd", CreateEtcdAsync).Unless(() => MachineName is null || HasHsm()),
-                Prepare("create the HSM", CreateHsmAsync).Unless(HasHsm),
-                Ensure("start and unseal the HSM", StartHsmAsync),
-                Check("check that the HSM has no other cluster", () => _checks.RequireSameRestore(Hsm, _stateAtStart)).Unless(() => !WasLoaded()),
-                Prepare("certify the HSM", cancel => _provisioner.CertifyAsync(Hsm, _wanted.Ceremony, input.RootsPassphrase, cancel)).Unless(WasLoaded),
-                Change("load the backup", LoadAsync).Unless(WasLoaded),
-                Ensure("forget the secrets", ForgetSecrets),
-                Change("install the KMS", InstallKmsAsync).Unless(() => _wasAccepted),
+                Prepare("create an empty etcd", CreateEtcdAsync, id: "create-etcd").Unless(() => MachineName is null || HasHsm()),
+                Prepare("create the HSM", CreateHsmAsync, id: "create-hsm").Unless(HasHsm),
+                Ensure("start and unseal the HSM", StartHsmAsync, id: "start-hsm"),
+                Check("check that the HSM has no other cluster", () => _checks.RequireSameRestore(Hsm, _stateAtStart), id: "check-hsm").Unless(() => !WasLoaded()),
+                Prepare("certify the HSM", cancel => _provisioner.CertifyAsync(Hsm, _wanted.Ceremony, input.RootsPassphrase, cancel), id: "certify").Unless(WasLoaded),
+                Change("load the backup", LoadAsync, id: "load").Unless(WasLoaded),
+                Ensure("forget the secrets", ForgetSecrets, id: "forget-secrets"),
+                Change("install the KMS", InstallKmsAsync, id: "install-kms").Unless(() => _wasAccepted),
                 // If the repository answers, this also raises the epoch above that of its backups, so that the next restore prefers the new ones.
-                Change("put the repository and the audit settings into use", InstallRepositoryAsync).Unless(() => _wasAccepted),
+                Change("put the repository and the audit settings into use", InstallRepositoryAsync, id: "install-repository").Unless(() => _wasAccepted),
                 // The choice is doubtful if the repository has a later upload that claims to be older. A person must compare the two first.
-                Change(AcceptanceStep, AcceptAsync).Unless(() => !Accepts || _options.IsDoubtful).WithoutTurn(),
+                Change("let the admins accept the cluster, and apply its shared settings", AcceptAsync, id: AcceptanceStepId)
+                    .Unless(() => !Accepts || _options.IsDoubtful)
+                    .WithoutTurn(),
             ]
         )
         {

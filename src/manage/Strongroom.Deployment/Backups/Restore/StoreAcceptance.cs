@@ -102,7 +102,7 @@ public sealed class StoreAcceptance(
         if (
             cluster.Member is not { IsRecovering: true }
             && new Journal(layout).Find(LoadedBackup.Command, cluster.Cluster) is { IsPaused: false, Backup: not null } restore
-            && restore.Step != ClusterRestore.AcceptanceStep
+            && restore.StepId != ClusterRestore.AcceptanceStepId
         )
         {
             throw new RefusalException(

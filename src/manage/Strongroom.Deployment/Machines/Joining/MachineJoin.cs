@@ -54,20 +54,20 @@ public sealed class MachineJoin(
             [
                 Check("check that the folder has no other cluster", _checks.RequireOwnFolderAsync),
                 Check("check the token, the versions, the clocks and the ports", AskInviterAsync).Unless(HasIdentity),
-                Prepare("create this machine's identity", CreateIdentity).Unless(HasIdentity),
-                Prepare("create the HSM", CreateHsmAsync).Unless(() => Hsms is not []),
-                Ensure("start and unseal the HSM", StartHsmAsync),
+                Prepare("create this machine's identity", CreateIdentity, id: "create-identity").Unless(HasIdentity),
+                Prepare("create the HSM", CreateHsmAsync, id: "create-hsm").Unless(() => Hsms is not []),
+                Ensure("start and unseal the HSM", StartHsmAsync, id: "start-hsm"),
                 // This machine repeats its request until the admins have approved it and all machines work. The inviter then lists the machine, and the members of
                 // etcd restart in turn to trust it. This machine starts its own member, which copies the store as a learner. Only then does the inviter admit the
                 // HSM and the KMS server. Between the approvals and the admission, a join that stalls is undone.
-                Change("get admitted by the admins", RequestAdmissionAsync).Unless(() => HasClusterKeys() || HasUsedAdmission()),
-                Change("give the cluster's keys to the HSM", cancel => _applicant.JoinAsync(Hsms[0], _files.ReadAdmission()!, cancel)).Unless(HasClusterKeys),
-                Ensure("write the files for clients", cancel => ClientFiles.WriteMissingAsync(layout, Machines.Cluster, cancel)),
-                Change("create the endpoint and the KMS server", CreateServers)
+                Change("get admitted by the admins", RequestAdmissionAsync, id: "admission").Unless(() => HasClusterKeys() || HasUsedAdmission()),
+                Change("give the cluster's keys to the HSM", cancel => _applicant.JoinAsync(Hsms[0], _files.ReadAdmission()!, cancel), id: "join").Unless(HasClusterKeys),
+                Ensure("write the files for clients", cancel => ClientFiles.WriteMissingAsync(layout, Machines.Cluster, cancel), id: "client-files"),
+                Change("create the endpoint and the KMS server", CreateServers, id: "create-servers")
                     .Unless(() => _files.ReadOffer().Endpoint is null || new KmsFiles(layout).Read() is not null),
                 // In the background, EtcdMemberKeeper promotes the learner to a voter, and the KMS server fetches the users and the endpoint's CA.
-                Ensure("wait until this machine serves", AwaitServiceAsync).Reporting(() => $"{name} has joined {token.Cluster}. It serves at {Address}"),
-                Ensure("copy the settings of the backup repository", () => new SharedSettings(layout).InheritStores()),
+                Ensure("wait until this machine serves", AwaitServiceAsync, id: "await-service").Reporting(() => $"{name} has joined {token.Cluster}. It serves at {Address}"),
+                Ensure("copy the settings of the backup repository", () => new SharedSettings(layout).InheritStores(), id: "copy-repository"),
             ]
         )
         {

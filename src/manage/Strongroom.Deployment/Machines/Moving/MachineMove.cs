@@ -52,37 +52,37 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
         var member = new MemberMove(layout, _next, address, Time);
         ProcedureStep[] alone =
         [
-            Change("move the member of etcd", member.MoveSoleAsync),
+            Change("move the member of etcd", member.MoveSoleAsync, id: "move-member"),
             .. MoveServices(),
             .. Approve(),
-            Change("store the new address", CommitAsync),
+            Change("store the new address", CommitAsync, id: "store-address"),
         ];
         ProcedureStep[] withOthers =
         [
             // After the commit, the HSM can't serve before it has the new certificate.
             .. MoveServices().Select(step => step.Unless(IsCommittedAsync)),
             .. Approve(),
-            Ensure("check the other machines", RequireOthersAsync).Unless(() => _next.IsInUse),
-            Change("take the member out of etcd", member.LeaveAsync).Unless(IsCommittedAsync),
-            Change("store the new address", CommitAsync).Unless(IsCommittedAsync),
-            Change("install the new certificate", member.SwitchAsync),
+            Ensure("check the other machines", RequireOthersAsync, id: "check-others").Unless(() => _next.IsInUse),
+            Change("take the member out of etcd", member.LeaveAsync, id: "leave").Unless(IsCommittedAsync),
+            Change("store the new address", CommitAsync, id: "store-address").Unless(IsCommittedAsync),
+            Change("install the new certificate", member.SwitchAsync, id: "install-certificate"),
         ];
         ProcedureStep[] changes =
         [
-            Prepare("create a certificate for the new address", () => _next.Create(List.Member, address))
+            Prepare("create a certificate for the new address", () => _next.Create(List.Member, address), id: "create-certificate")
                 .Unless(() => _next.Addresses?.To == address.ToString()),
-            Ensure("wait for the admins at the old address", AwaitApprovalsAsync).Unless(HasLeftOldAddress).WithoutTurn(),
-            Ensure("check the address again", CheckAfterWaitAsync),
+            Ensure("wait for the admins at the old address", AwaitApprovalsAsync, id: "await-admins-first").Unless(HasLeftOldAddress).WithoutTurn(),
+            Ensure("check the address again", CheckAfterWaitAsync, id: "check-again"),
             .. Others is [] ? alone : withOthers,
         ];
         ProcedureStep[] steps =
         [
             Check("check the address", CheckAsync),
-            Change("undo an earlier change of the address", UndoEarlierAsync).Unless(() => (_next.Addresses?.To ?? address.ToString()) == address.ToString()),
+            Change("undo an earlier change of the address", UndoEarlierAsync, id: "undo").Unless(() => (_next.Addresses?.To ?? address.ToString()) == address.ToString()),
             .. changes.Select(UnlessMoved),
-            Change("finish the change", _next.Delete).Unless(() => _next.Addresses is null),
-            Ensure("unseal the HSM", UnsealAsync),
-            Ensure("wait until this machine serves", AwaitServingAsync).WithoutTurn(),
+            Change("finish the change", _next.Delete, id: "finish").Unless(() => _next.Addresses is null),
+            Ensure("unseal the HSM", UnsealAsync, id: "unseal"),
+            Ensure("wait until this machine serves", AwaitServingAsync, id: "await-service").WithoutTurn(),
         ];
         await new ProcedureRunner(layout, progress, Time).RunAsync(
             new(Command, steps) { Cluster = List.Cluster.Cluster, OptionsToContinue = ["--address", address.ToString()] },
@@ -109,7 +109,10 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
         _next.IsInUse || !ListenAddress.IsOwn(IPAddress.Parse(Former)) || ListHsmsAt(Former).Any(hsm => HsmSettings.ReadAddress(layout, hsm.Id) != Former);
 
     private ProcedureStep[] MoveServices() =>
-        [Change("move the endpoint", () => MoveEndpoint(Former, address)), Change("move the HSM", cancel => MoveHsmsAsync(Former, address, cancel))];
+        [
+            Change("move the endpoint", () => MoveEndpoint(Former, address), id: "move-endpoint"),
+            Change("move the HSM", cancel => MoveHsmsAsync(Former, address, cancel), id: "move-hsm"),
+        ];
 
     // Admins may have rejected an earlier address, after the endpoint and the HSM had moved there.
     private async Task UndoEarlierAsync(CancellationToken cancel)
@@ -126,7 +129,7 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
         _next.Delete();
     }
 
-    private ProcedureStep[] Approve() => [Ensure("wait for the admins", AwaitApprovalsAsync).Unless(IsCommittedAsync).WithoutTurn()];
+    private ProcedureStep[] Approve() => [Ensure("wait for the admins", AwaitApprovalsAsync, id: "await-admins").Unless(IsCommittedAsync).WithoutTurn()];
 
     private async Task CheckAsync(CancellationToken cancel)
     {

@@ -31,11 +31,11 @@ public sealed class StoreMove(Layout layout, string? clusterId, string name, IHs
             [
                 Check("check the store, the address and the ports", CheckAsync).Unless(HasBegun),
                 Ensure("make a backup", cancel => new ManualBackups(layout).MakeAsync(Cluster, new BackupOptions(), progress, time, cancel)).Unless(HasBegun),
-                Change("stop the HSMs and the servers", PauseAsync).Unless(IsCopied),
-                Change("copy the records into etcd", CopyAsync).Unless(IsCopied).Reporting(() => $"the records of {Cluster.Cluster} are in etcd"),
-                Change("take the endpoint off loopback", MoveEndpoint).Unless(() => ToMoveEndpoint(layout, Cluster.Member!.Address) is []),
-                Ensure("start and unseal the HSMs", StartAsync),
-                Change("delete the SQLite files", DeleteOldFiles),
+                Change("stop the HSMs and the servers", PauseAsync, id: "stop").Unless(IsCopied),
+                Change("copy the records into etcd", CopyAsync, id: "copy").Unless(IsCopied).Reporting(() => $"the records of {Cluster.Cluster} are in etcd"),
+                Change("take the endpoint off loopback", MoveEndpoint, id: "move-endpoint").Unless(() => ToMoveEndpoint(layout, Cluster.Member!.Address) is []),
+                Ensure("start and unseal the HSMs", StartAsync, id: "start"),
+                Change("delete the SQLite files", DeleteOldFiles, id: "delete-sqlite"),
             ]
         )
         {

@@ -62,16 +62,16 @@ public sealed class MachineRecovery(
                 Check("check that the other machines are off", RequireAloneAsync).Unless(HasBegun),
                 Check("check that no backup is newer than this copy", CheckLossAsync).Unless(HasBegun),
                 Check("check the admins' passwords", CheckAdminsAsync).Unless(HasBegun),
-                Change("stop the HSM, the servers and the member of etcd", PauseAsync).Unless(IsRebuilt),
-                Change("copy the records into a new etcd", RebuildAsync)
+                Change("stop the HSM, the servers and the member of etcd", PauseAsync, id: "stop").Unless(IsRebuilt),
+                Change("copy the records into a new etcd", RebuildAsync, id: "copy")
                     .Unless(IsRebuilt)
                     .Reporting(() => "the records are in a new etcd, which trusts only this machine"),
-                Change("let the admins accept the records", AcceptAsync).Unless(IsFinished),
-                Change("withdraw the lost KMS servers, and replace their keys", ReplaceKmsKeysAsync).Unless(IsFinished),
-                Change("delete the old etcd", Finish).Unless(IsFinished),
-                Ensure("start and unseal the HSM again", RestartAsync).Unless(() => _hasAccepted),
-                Ensure("make a backup", BackUpAsync),
-                Ensure("confirm that the HSM serves", RequireServiceAsync),
+                Change("let the admins accept the records", AcceptAsync, id: "accept").Unless(IsFinished),
+                Change("withdraw the lost KMS servers, and replace their keys", ReplaceKmsKeysAsync, id: "replace-kms-keys").Unless(IsFinished),
+                Change("delete the old etcd", Finish, id: "delete-etcd").Unless(IsFinished),
+                Ensure("start and unseal the HSM again", RestartAsync, id: "restart").Unless(() => _hasAccepted),
+                Ensure("make a backup", BackUpAsync, id: "backup"),
+                Ensure("confirm that the HSM serves", RequireServiceAsync, id: "confirm"),
             ]
         )
         {

@@ -65,13 +65,13 @@ public sealed class ProductionSetup(
 
     public override ProcedureStep[] LastSteps =>
         [
-            Ensure("start the servers", cancel => new SupervisorControl(Layout, time).StartAsync(cancel)),
-            Change("register the admins' keys, and require approvals", RequireApprovalsAsync).Unless(AreApprovalsRequiredAsync),
-            Ensure("write the files for clients", WriteClientFilesAsync),
+            Ensure("start the servers", cancel => new SupervisorControl(Layout, time).StartAsync(cancel), id: "start-servers"),
+            Change("register the admins' keys, and require approvals", RequireApprovalsAsync, id: "require-approvals").Unless(AreApprovalsRequiredAsync),
+            Ensure("write the files for clients", WriteClientFilesAsync, id: "client-files"),
             // The first backup can't copy the KMS's records while the KMS creates them.
-            Ensure("wait for the servers", cancel => new Readiness(Layout, time).StartAsync(cancel)),
+            Ensure("wait for the servers", cancel => new Readiness(Layout, time).StartAsync(cancel), id: "await-servers"),
             // The applications' credentials would need approvals after this.
-            Ensure("turn the chosen protections on", ProtectAsync),
+            Ensure("turn the chosen protections on", ProtectAsync, id: "protect"),
         ];
 
     private ClusterAdmins Admins => _admins ??= new(_clusters, Cluster, answers, readSecret, progress);

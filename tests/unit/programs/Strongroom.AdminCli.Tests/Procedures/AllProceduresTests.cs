@@ -143,6 +143,18 @@ public sealed class AllProceduresTests : IDisposable
     }
 
     [Fact]
+    public void Each_step_that_the_journal_records_has_its_own_id()
+    {
+        foreach (var procedure in ListAll().Where(one => one.OptionsToContinue is not null))
+        {
+            var recorded = procedure.Steps.SkipWhile(step => step.Kind is StepKind.Check or StepKind.Ensure).ToArray();
+
+            Assert.All(recorded, step => Assert.True(step.Id is not null, step.Name));
+            Assert.Distinct(recorded.Select(step => step.Id));
+        }
+    }
+
+    [Fact]
     public void Every_procedure_has_a_row()
     {
         var classes = typeof(Procedure)

@@ -14,7 +14,7 @@ public sealed class ProcedureRunnerTests : IDisposable
         Hsm = "hsm-abcdefghijk";
 
     private static readonly ProcedureStep Create = ProcedureStep.Prepare("create", () => { });
-    private static readonly ProcedureStep Fail = ProcedureStep.Change("load", () => throw new RefusalException("no"));
+    private static readonly ProcedureStep Fail = ProcedureStep.Change("load", () => throw new RefusalException("no"), id: "load-id");
 
     private readonly TemporaryDirectory _directory = new();
 
@@ -47,6 +47,27 @@ public sealed class ProcedureRunnerTests : IDisposable
         );
 
         Assert.Equal("load", Assert.Single(new Journal(Layout).Read()).Step);
+    }
+
+    [Fact]
+    public async Task Journal_has_the_id_of_the_step_beside_what_the_last_release_reads()
+    {
+        await Assert.ThrowsAsync<RefusalException>(() => RunAsync(Create, Fail));
+
+        var text = File.ReadAllText(_directory["journal.json"]);
+        Assert.Contains("\"format\": 1,", text, StringComparison.Ordinal);
+        Assert.Contains("\"step\": \"load\"", text, StringComparison.Ordinal);
+        Assert.Equal("load-id", Assert.Single(new Journal(Layout).Read()).StepId);
+    }
+
+    [Theory]
+    [InlineData("let the admins accept the cluster, and apply its shared settings", "accept")]
+    [InlineData("install the KMS", null)]
+    public void Journal_without_ids_still_shows_whether_a_restore_waits_for_admins(string step, string? id)
+    {
+        Write("journal.json", $$"""{"format":1,"procedures":[{"command":"restore","cluster":"","options":[],"step":"{{step}}"}]}""");
+
+        Assert.Equal(id, Assert.Single(new Journal(Layout).Read()).StepId);
     }
 
     [Fact]
