@@ -60,7 +60,8 @@ internal sealed class NetworkServers : IDisposable
         var calls = new CallCounters();
         var files = new EndpointFiles(layout);
         _loops = new WatchedLoops(_log, TimeProvider.System);
-        _logged = kms.Calls = new CallLog(new TrailFolders(layout).Prepare, time);
+        _logged = new CallLog(new TrailFolders(layout).Prepare, time);
+        kms.Calls = _logged;
         _trail = new TrailService(layout, _logged, control, loggers.CreateLogger("trail"), time);
         _endpoint = new EndpointService(layout, control, [kms], loggers, time, calls)
         {

@@ -22,7 +22,8 @@ internal sealed class ForwardedAuditLog : IForwardedLog
     public ForwardedAuditLog(IAuditFeed feed, string positionFile)
     {
         _positionFile = positionFile;
-        _reached = _saved = ForwardPosition.Read(positionFile);
+        _saved = ForwardPosition.Read(positionFile);
+        _reached = _saved;
         _feed = feed;
     }
 

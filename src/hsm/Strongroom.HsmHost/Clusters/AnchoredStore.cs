@@ -91,9 +91,9 @@ internal static class AnchoredStore
 
         try
         {
-            if (RootFile.Find(state.Path)?.Tpm is { } tpm && new RollbackCounter(state.Path, tpm, root).ReadHead() is var (position, hash))
+            if (RootFile.Find(state.Path)?.Tpm is { } tpm && new RollbackCounter(state.Path, tpm, root).ReadHead() is { } head)
             {
-                anchor.Remember(position, hash);
+                anchor.Remember(head.Position, head.Hash);
             }
 
             // From now on, the store counts as a restored backup. Admins must accept it, and this HSM becomes the only member.

@@ -17,7 +17,7 @@ internal sealed class LastMembers(StateDirectory state, RootKey root)
     /// <summary>Stores the members if they have changed. If the disk is full, the HSM continues, and the next start tries again.</summary>
     public void Keep(IReadOnlyList<Member> members, HeadPosition position)
     {
-        if (Read() is var (kept, at) && Encode(kept, at).AsSpan().SequenceEqual(Encode(members, at)))
+        if (Read() is ({ } kept, { } at) && Encode(kept, at).AsSpan().SequenceEqual(Encode(members, at)))
         {
             return;
         }
@@ -30,7 +30,7 @@ internal sealed class LastMembers(StateDirectory state, RootKey root)
     }
 
     /// <summary>Returns the members if they have changed after a position of the store; otherwise null.</summary>
-    public IReadOnlyList<Member>? ReadIfNewer(HeadPosition than) => Read() is var (members, at) && at > than ? members : null;
+    public IReadOnlyList<Member>? ReadIfNewer(HeadPosition than) => Read() is ({ } members, { } at) && at > than ? members : null;
 
     private static byte[] Encode(IReadOnlyList<Member> members, HeadPosition position)
     {

@@ -116,13 +116,16 @@ internal sealed class StoreAcceptance(StateDirectory state, RootKey root)
         }
 
         await module.Audit.RecordAsync(AuditOperation.AdvanceEpoch, $"epoch {module.Position.Epoch}");
+        var previous = accepted switch
+        {
+            { IsOfBackup: true } => "a restored backup",
+            { IsOfDisk: true } => "a rollback of the disk",
+            _ => $"the anchor at {accepted.Anchor}",
+        };
         foreach (var admin in admins.Split(", "))
         {
             // Write one event for each admin, because the text of an event has a maximum length.
-            await module.Audit.RecordAsync(
-                AuditOperation.AcceptStore,
-                $"by {admin}: the store at {accepted.Head} after {(accepted.IsOfBackup ? "a restored backup" : accepted.IsOfDisk ? "a rollback of the disk" : $"the anchor at {accepted.Anchor}")}"
-            );
+            await module.Audit.RecordAsync(AuditOperation.AcceptStore, $"by {admin}: the store at {accepted.Head} after {previous}");
         }
 
         foreach (var path in accepted.DamagedPaths)

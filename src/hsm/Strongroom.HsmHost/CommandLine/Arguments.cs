@@ -65,10 +65,12 @@ internal sealed class Arguments
     public static Arguments Parse(string[] arguments)
     {
         var hasVerb = arguments.Length > 0 && !arguments[0].StartsWith('-');
-        var verb =
-            arguments is ["--help"] or ["-h"] ? "help"
-            : hasVerb ? arguments[0]
-            : "run";
+        var verb = arguments switch
+        {
+            ["--help"] or ["-h"] => "help",
+            _ when hasVerb => arguments[0],
+            _ => "run",
+        };
         if (!Values.TryGetValue(verb, out var values))
         {
             throw new UsageException($"there is no command {verb}");

@@ -21,11 +21,12 @@ internal static class CreateCommand
         var like = arguments.Find("--like") is { } other ? Like(other) : null;
         var choice = ReadChoice(arguments, default, like);
         var path = Path.GetFullPath(arguments["--state"]);
+        var store = arguments["--store"];
         var hsm = new HsmFile(
             arguments["--hsm"],
             arguments["--address"],
             choice.Kind,
-            arguments["--store"] is var store && store.Contains("://", StringComparison.Ordinal) ? store : Path.GetFullPath(store)
+            store.Contains("://", StringComparison.Ordinal) ? store : Path.GetFullPath(store)
         )
         {
             Zone = arguments.Find("--zone") ?? "a",
@@ -79,7 +80,7 @@ internal static class CreateCommand
             arguments.Find("--share-set") is { } set ? ShareSet.Read(set) : null,
             arguments.Find("--tpm"),
             arguments.Find("--pcrs"),
-            (arguments.Find("--external-key"), arguments.Find("--external-key-env") is var file && file is { Length: > 0 } ? Path.GetFullPath(file) : file),
+            (arguments.Find("--external-key"), FullPathOf(arguments.Find("--external-key-env"))),
             existing
         );
 
@@ -119,13 +120,14 @@ internal static class CreateCommand
             {
                 Module = Path.GetFullPath(module),
                 Config = Path.GetFullPath(config),
-                Certificate =
-                    certificate is null ? null
-                    : int.TryParse(certificate, CultureInfo.InvariantCulture, out var number) ? number
-                    : 0,
+                Certificate = certificate is null ? null : NumberOrZero(certificate),
             },
             _ => throw new StateException("a FIPS provider needs both --fips-module and --fips-config"),
         };
+
+    private static string? FullPathOf(string? file) => string.IsNullOrEmpty(file) ? file : Path.GetFullPath(file);
+
+    private static int NumberOrZero(string text) => int.TryParse(text, CultureInfo.InvariantCulture, out var number) ? number : 0;
 
     // The path names the state directory of another HSM, or a backup.
     private static RootFile? Like(string path)

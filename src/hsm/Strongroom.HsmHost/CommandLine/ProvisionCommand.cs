@@ -18,7 +18,7 @@ internal static class ProvisionCommand
         await using var secrets = SecretPipe.Shared;
         using var steps = new BinaryReader(pipe);
         var ownEnd = 0;
-        while (pipe.ReadByte() is > 0 and var count)
+        for (var count = pipe.ReadByte(); count > 0; count = pipe.ReadByte())
         {
             var words = Enumerable.Range(0, count).Select(_ => steps.ReadString()).ToArray();
             var step = Arguments.Parse(words);

@@ -91,15 +91,25 @@ internal static class RestoreHsmCommand
         async Task<string?> CheckAndSendAsync(ReadOnlyMemory<byte> passphrase)
         {
             var (found, refusal) = await OwnRequests.CallAsync<InspectBackupRequest, InspectBackupReply>(arguments["--state"], new(path, passphrase, rootKey));
+            if (refusal is not null)
+            {
+                return refusal;
+            }
+
+            if (found.Damage.Length > 0)
+            {
+                isUnusable = true;
+                return found.Damage;
+            }
+
             var (epoch, sequence, ofKms) = atLeast.Value;
-            var fault =
-                refusal is not null ? null
-                : found.Damage.Length > 0 ? found.Damage
-                : found.Epoch < epoch || found.Sequence < sequence || found.KmsSequence < ofKms
-                    ? $"{path} is older than its card says: it has epoch {found.Epoch}, sequence {found.Sequence}, and sequence {found.KmsSequence} of the KMS"
-                : null;
-            isUnusable |= fault is not null;
-            return refusal ?? fault ?? await SendAsync(passphrase);
+            if (found.Epoch < epoch || found.Sequence < sequence || found.KmsSequence < ofKms)
+            {
+                isUnusable = true;
+                return $"{path} is older than its card says: it has epoch {found.Epoch}, sequence {found.Sequence}, and sequence {found.KmsSequence} of the KMS";
+            }
+
+            return await SendAsync(passphrase);
         }
 
         var fromPipe = arguments.Has("--passphrase-stdin");

@@ -48,7 +48,8 @@ internal sealed class SecretPipe : Stream
             return _input.ReadByte();
         }
 
-        if (_next == _length && _input.ReadByte() is >= 0 and var read)
+        var read = _next == _length ? _input.ReadByte() : -1;
+        if (read >= 0)
         {
             _kept.Span[_length < MaxKept ? _length++ : throw new PassphraseException("standard input is too long for passphrases and shares")] = (byte)read;
         }

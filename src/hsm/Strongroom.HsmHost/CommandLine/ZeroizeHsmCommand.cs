@@ -19,11 +19,9 @@ internal static class ZeroizeHsmCommand
             : "by a command";
 
         // A damaged hsm.json must not prevent this, if the directory has the HSM's name.
-        if (
-            !(Path.GetFileName(state) == hsm && Directory.Exists(state))
-            && HsmFile.Read(Path.Combine(state, StateDirectory.HsmFileName)).Hsm is var found
-            && found != hsm
-        )
+        var hasItsName = Path.GetFileName(state) == hsm && Directory.Exists(state);
+        var found = hasItsName ? hsm : HsmFile.Read(Path.Combine(state, StateDirectory.HsmFileName)).Hsm;
+        if (found != hsm)
         {
             throw new StateException($"{state} contains {found}, not {hsm}; nothing was zeroized");
         }

@@ -27,10 +27,7 @@ internal sealed class Admission(ConnectionLimits limits, ListenerCounters counte
         LimitCounters? reached;
         lock (_gate)
         {
-            reached =
-                _handshakes.Count >= limits.Handshakes ? counters.HandshakeLimit
-                : _handshakes.Count + _open.Count >= limits.Connections ? counters.ConnectionLimit
-                : null;
+            reached = FindReachedLimit();
             if (reached is not null)
             {
                 var idleBefore = Environment.TickCount64 - (long)limits.IdleAfter.TotalMilliseconds;
@@ -70,7 +67,8 @@ internal sealed class Admission(ConnectionLimits limits, ListenerCounters counte
         Place? oldest = null;
         foreach (var place in _open)
         {
-            if (place.Socket!.WaitingSince is var since && since < before && LosesNothing(place.Connection!))
+            var since = place.Socket!.WaitingSince;
+            if (since < before && LosesNothing(place.Connection!))
             {
                 oldest = place;
                 before = since;
@@ -78,6 +76,16 @@ internal sealed class Admission(ConnectionLimits limits, ListenerCounters counte
         }
 
         return oldest;
+    }
+
+    private LimitCounters? FindReachedLimit()
+    {
+        if (_handshakes.Count >= limits.Handshakes)
+        {
+            return counters.HandshakeLimit;
+        }
+
+        return _handshakes.Count + _open.Count >= limits.Connections ? counters.ConnectionLimit : null;
     }
 
     // The client connects again for its next call, and its ticket restores the login. A closing connection does not keep the instance.

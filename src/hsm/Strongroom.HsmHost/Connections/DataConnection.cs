@@ -41,8 +41,8 @@ internal sealed class DataConnection : IAsyncDisposable
         _hsm = hsm;
         _logger = logger;
         _stopping = stopping;
-        _peer = new Peer(hsm, connection);
-        ClientAnchor = _peer.ClientAnchor = client.Anchor;
+        _peer = new Peer(hsm, connection) { ClientAnchor = client.Anchor };
+        ClientAnchor = client.Anchor;
         IsHsm = client.IsHsm;
         _socket = connection;
         _replies = new Replies(connection, _peer, hsm.Limits, logger);
@@ -123,7 +123,9 @@ internal sealed class DataConnection : IAsyncDisposable
         var singleRequests = 0;
         while (await _socket.WaitAsync(mayPoll: singleRequests == SingleCaller))
         {
-            _input.MaxExpected = _replies.Output.MaxExpected = _hsm.Limits.BatchOf(_socket) + Frames.PrefixSize;
+            var batchBytes = _hsm.Limits.BatchOf(_socket) + Frames.PrefixSize;
+            _input.MaxExpected = batchBytes;
+            _replies.Output.MaxExpected = batchBytes;
             _socket.Read(_input, _memory.ReadLimit);
             var requests = await ServeInputAsync();
             singleRequests = requests == 1 ? Math.Min(singleRequests + 1, SingleCaller) : 0;

@@ -92,11 +92,11 @@ internal static class ControlFunctions
         ),
         Of<AdmitHsmRequest, AdmitHsmReply>(
             async (hsm, request, cancel) =>
-                await hsm.Membership.AdmitAsync(request.Application, issued: null, (request.OwnerRoot, request.ManufacturerRoot), Words(request.Words), cancel)
-                    is var admitted
-                && admitted.IsOk
-                    ? new AdmitHsmReply(admitted.Value)
-                    : admitted.Cause
+            {
+                var roots = (request.OwnerRoot, request.ManufacturerRoot);
+                var admitted = await hsm.Membership.AdmitAsync(request.Application, issued: null, roots, Words(request.Words), cancel);
+                return admitted.IsOk ? new AdmitHsmReply(admitted.Value) : admitted.Cause;
+            }
         ),
         Of<AdmitRemoteHsmRequest, AdmitRemoteHsmReply>(
             async (hsm, request, cancel) =>
@@ -120,22 +120,27 @@ internal static class ControlFunctions
         ),
         Of<EraseRequest, EraseReply>(
             async (hsm, request, cancel) =>
-                await hsm.Erasure.EraseAsync(request.Hsm, cancel) is var erased && erased.IsOk ? new EraseReply(erased.Value) : erased.Cause
+            {
+                var erased = await hsm.Erasure.EraseAsync(request.Hsm, cancel);
+                return erased.IsOk ? new EraseReply(erased.Value) : erased.Cause;
+            }
         ),
         Of<ReleaseHsmRequest, ReleaseHsmReply>(
             async (hsm, request, cancel) => (await hsm.Membership.ReleaseAsync(request.Hsm, Words(request.Words), cancel)).With(new ReleaseHsmReply())
         ),
         Of<WithdrawHsmRequest, WithdrawHsmReply>(
             async (hsm, request, cancel) =>
-                await hsm.Membership.WithdrawAsync(request.Hsm, request.Receipt, Words(request.Words), cancel) is var withdrawn && withdrawn.IsOk
-                    ? new WithdrawHsmReply(withdrawn.Value)
-                    : withdrawn.Cause
+            {
+                var withdrawn = await hsm.Membership.WithdrawAsync(request.Hsm, request.Receipt, Words(request.Words), cancel);
+                return withdrawn.IsOk ? new WithdrawHsmReply(withdrawn.Value) : withdrawn.Cause;
+            }
         ),
         Of<ApproveRepairRequest, ApproveRepairReply>(
             async (hsm, request, cancel) =>
-                await hsm.Membership.ApproveRepairAsync(request.Statement, Words(request.Words), cancel) is var approved && approved.IsOk
-                    ? new ApproveRepairReply(approved.Value)
-                    : approved.Cause
+            {
+                var approved = await hsm.Membership.ApproveRepairAsync(request.Statement, Words(request.Words), cancel);
+                return approved.IsOk ? new ApproveRepairReply(approved.Value) : approved.Cause;
+            }
         ),
         Of<RenewCertificateRequest, RenewCertificateReply>(
             (hsm, request, cancel) => hsm.Creation.RenewAsync(renewals => renewals.OfClusterAsync(request, Words(request.Words), cancel), cancel)

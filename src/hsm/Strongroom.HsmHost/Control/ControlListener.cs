@@ -112,8 +112,14 @@ internal sealed class ControlListener : IAsyncDisposable
         var reader = new FrameReader();
         var writer = new FrameWriter();
         var output = new FrameBuffer();
-        while (await stream.ReadAsync(input.GetMemory(), stopping) is > 0 and var length)
+        while (true)
         {
+            var length = await stream.ReadAsync(input.GetMemory(), stopping);
+            if (length == 0)
+            {
+                return;
+            }
+
             input.Advance(length);
             for (var rest = new ReadOnlySequence<byte>(input.Written); Frames.TryTake(ref rest, out var frame, MaxRequestLength); rest = new(input.Written))
             {

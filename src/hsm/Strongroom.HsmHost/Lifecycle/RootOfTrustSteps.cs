@@ -124,15 +124,23 @@ internal sealed class RootOfTrustSteps(
 
         try
         {
-            using var opened =
-                !request.Shares.IsEmpty ? trust.Current.OpenWithShares(request.Shares.Span)
-                : trust.Current.Kind.HasPassphrase() ? await trust.Current.UnsealAsync(request.Passphrase, cancel)
-                : trust.Current.OpenUnattended();
+            using var opened = await OpenPresentAsync();
             return opened is not null && opened.IsSameAs(running.Root!);
         }
         catch (Exception refused) when (refused is TpmException or ExternalKeyException)
         {
             throw new StateException($"{refused.Message}. Add --shares to use the recovery shares");
+        }
+
+        async Task<RootKey?> OpenPresentAsync()
+        {
+            var current = trust.Current;
+            if (!request.Shares.IsEmpty)
+            {
+                return current.OpenWithShares(request.Shares.Span);
+            }
+
+            return current.Kind.HasPassphrase() ? await current.UnsealAsync(request.Passphrase, cancel) : current.OpenUnattended();
         }
     }
 

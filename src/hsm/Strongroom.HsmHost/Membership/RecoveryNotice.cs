@@ -57,11 +57,12 @@ internal sealed class RecoveryNotice(string cluster, Module module, Anchor ancho
     /// <summary>Stops this HSM, also after restarts, if the ticket proves that a member continues the cluster in another store.</summary>
     public async ValueTask CheckAsync(ReadOnlyMemory<byte> ticket, CancellationToken cancel)
     {
-        var notice = StartOfSealed(ticket.Span) is > 0 and var end ? ticket[2..end] : default;
+        var end = StartOfSealed(ticket.Span);
+        var notice = end > 0 ? ticket[2..end] : default;
 
         // This HSM may just be behind, so it reads the store before it decides.
         if (
-            Verify(notice, above: module.Position.Epoch) is var (survivor, epoch)
+            Verify(notice, above: module.Position.Epoch) is (string survivor, ulong epoch)
             && await module.FindStoreTroubleAsync(cancel) is null
             && module.Newest.Position.Epoch < epoch
         )

@@ -57,8 +57,14 @@ internal sealed class MetricsListener : IAsyncDisposable
     private static async Task<string> ReadRequestLineAsync(Stream stream, CancellationToken cancel)
     {
         var request = new byte[MaxRequestLength];
-        for (var length = 0; length < request.Length && await stream.ReadAsync(request.AsMemory(length), cancel) is > 0 and var more; )
+        for (var length = 0; length < request.Length; )
         {
+            var more = await stream.ReadAsync(request.AsMemory(length), cancel);
+            if (more == 0)
+            {
+                break;
+            }
+
             length += more;
             if (request.AsSpan().IndexOf("\n\r\n"u8) >= 0 || request.AsSpan().IndexOf("\n\n"u8) >= 0)
             {

@@ -155,7 +155,8 @@ internal sealed class DeferredRequests(
         }
 
         exchange.Start(frame);
-        exchange.MayCompute = exchange.HasCaughtUp = true;
+        exchange.HasCaughtUp = true;
+        exchange.MayCompute = true;
 
         // The HSM's view of the cluster may have become too old while the request waited.
         if (!hsm.Module.IsCurrent(new Position(exchange.Head.Epoch, exchange.Head.Sequence)))

@@ -49,7 +49,11 @@ internal static class KmsServers
 
     private static ulong Seconds(DateTimeOffset? time) => (ulong)(time?.ToUnixTimeSeconds() ?? 0);
 
-    private static string Names(IReadOnlyList<string> names) => string.Join(", ", names) is var all && all.Length > MaxNames ? all[..MaxNames] : all;
+    private static string Names(IReadOnlyList<string> names)
+    {
+        var all = string.Join(", ", names);
+        return all.Length > MaxNames ? all[..MaxNames] : all;
+    }
 
     public static async ValueTask<Outcome<PermitRightsReply>> PermitRightsAsync(Exchange exchange, PermitRightsRequest request, CancellationToken cancel) =>
         (await exchange.Module.Rights.PermitAsync(exchange.Caller, request.Act, cancel)).Then<PermitRightsReply>(isRequired => new PermitRightsReply(

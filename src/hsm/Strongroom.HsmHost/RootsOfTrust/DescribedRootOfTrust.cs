@@ -62,10 +62,15 @@ internal sealed class DescribedRootOfTrust(string directory, string hsm, RootFil
             var file = new RootFile(external is null ? 1 : 2, choice.Kind.Name(), shares, tpm, parameters, sealedKey, []) { External = external };
             var prepared = new DescribedRootOfTrust(directory, hsm, file.SignedBy(root));
             prepared.CounterOf(root)?.Write(count, head);
-            using var opened =
-                external is not null ? prepared.OpenUnattended()
-                : tpm is null ? null
-                : prepared.Open(known) ?? throw new TpmException("the TPM returned another secret than it was given");
+            if (external is not null)
+            {
+                prepared.OpenUnattended()?.Dispose();
+            }
+            else if (tpm is not null)
+            {
+                using var opened = prepared.Open(known) ?? throw new TpmException("the TPM returned another secret than it was given");
+            }
+
             return prepared;
         }
         catch (Exception failed) when (failed is TpmException or StateException)

@@ -41,10 +41,12 @@ internal sealed record RootChoice(RootOfTrustKind Kind, ShareSet? Set, string? D
         set ??= kind.HasShares() ? existing?.Shares?.Set : null;
         if (kind.HasShares() && set is null)
         {
-            var neededShares =
-                kind.HasTpm() ? "recovery shares, because a TPM can fail"
-                : kind.HasExternalKey() ? "recovery shares, because its key can be lost"
-                : "shares";
+            var neededShares = kind switch
+            {
+                _ when kind.HasTpm() => "recovery shares, because a TPM can fail",
+                _ when kind.HasExternalKey() => "recovery shares, because its key can be lost",
+                _ => "shares",
+            };
             throw new StateException(
                 $"the root of trust {kind.Name()} needs {neededShares}. Create them with `strongroom ceremony shares`, and add --share-set FOLDER"
             );

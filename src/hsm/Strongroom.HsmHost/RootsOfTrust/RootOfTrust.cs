@@ -122,7 +122,10 @@ internal abstract class RootOfTrust
         {
             RootOfTrustKind.File => FileRootOfTrust.Open(rootKeyFile, hsm),
             RootOfTrustKind.Passphrase => await PassphraseRootOfTrust.OpenAsync(opener, hsm, secret, cancel),
-            RootOfTrustKind.Shares when ShareSlot.Decode(opener) is var slot => slot.TryOpen(secret.Span, hsm) ?? slot.External?.TryOpen(secret.Span, hsm),
+            RootOfTrustKind.Shares => OpenSlot(ShareSlot.Decode(opener), secret.Span, hsm),
             _ => throw new StateException($"a root of trust '{name}' is not known to this program"),
         };
+
+    private static RootKey? OpenSlot(ShareSlot slot, ReadOnlySpan<byte> secret, string hsm) =>
+        slot.TryOpen(secret, hsm) ?? slot.External?.TryOpen(secret, hsm);
 }

@@ -100,7 +100,8 @@ internal sealed class SocketWait : IDisposable
         SocketThreads.Remove(_id);
         lock (_gate)
         {
-            _input = _room = null;
+            _input = null;
+            _room = null;
         }
     }
 

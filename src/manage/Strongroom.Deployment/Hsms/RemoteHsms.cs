@@ -101,7 +101,11 @@ internal sealed class RemoteHsms(HsmClientOptions cluster)
         var trouble = await AskAsync(
             only,
             async (client, within) =>
-                (version, probe) = ((await client.GetClusterInfoAsync(within)).Version, await HsmProbe.RunAsync(client, cluster.ClusterId!, within)),
+            {
+                version = (await client.GetClusterInfoAsync(within)).Version;
+                probe = await HsmProbe.RunAsync(client, cluster.ClusterId!, within);
+                return version;
+            },
             AnswerWithin,
             cancel
         );

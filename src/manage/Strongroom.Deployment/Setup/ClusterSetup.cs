@@ -127,9 +127,9 @@ public sealed class ClusterSetup(Layout layout, SetupChoices choices, HsmProvisi
         {
             Created = await _clusters.CreateClusterAsync(_cluster, cancel);
         }
-        catch (HsmRefusedException refused) when (choices is UnclaimedCluster { Again: not "" and var again })
+        catch (HsmRefusedException refused) when (choices is UnclaimedCluster { Again: not "" } unclaimed)
         {
-            throw new RefusalException($"The HSM was created, but not {_cluster.Cluster}: {refused.Message}", again);
+            throw new RefusalException($"The HSM was created, but not {_cluster.Cluster}: {refused.Message}", unclaimed.Again);
         }
     }
 

@@ -218,7 +218,7 @@ internal static class RestoreCommand
             .. new[] { WithoutKms, ReplaceEndpoint }.Where(parsed.GetValue).Select(option => option.Name),
             .. RootOfTrustOptions.Pair(RootOfTrust, parsed.GetValue(RootOfTrust)),
             .. RootOfTrustOptions.Pair(Zone, parsed.GetResult(Zone) is { Implicit: false } ? parsed.GetValue(Zone) : null),
-            .. StoreOption.Again(parsed),
+            .. StoreOption.ArgumentsToResume(parsed),
             .. NewHsmOptions.Given(parsed),
             .. RootsOption.Again(parsed),
             .. CommandApprovals.Again(parsed),

@@ -91,7 +91,7 @@ internal static class StoreOption
         new(EtcdAccess.ParseEndpoints(Required(parsed, Endpoints)), FileOf(parsed, Ca), FileOf(parsed, Certificate), FileOf(parsed, Key));
 
     /// <summary>Returns the options for the store that were typed, for a command that continues in any working directory.</summary>
-    public static IEnumerable<string> Again(ParseResult parsed)
+    public static IEnumerable<string> ArgumentsToResume(ParseResult parsed)
     {
         foreach (var (name, value) in NewHsmOptions.ListTyped(parsed))
         {

@@ -64,7 +64,8 @@ internal static class KmsAccessCommand
 
         Screen.Table(headings, [.. rows]);
         Array.ForEach([.. report.Texts("Notes")], note => Screen.Note(note));
-        if (report.Text("KeyState") is not "Enabled" and var state)
+        var state = report.Text("KeyState");
+        if (state != "Enabled")
         {
             Screen.Note($"The key's state is {state}, so it can't be used now. The list shows the permissions.");
         }

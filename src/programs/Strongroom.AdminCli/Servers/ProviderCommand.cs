@@ -96,10 +96,13 @@ internal static class ProviderCommand
         };
 
         // Groups from a directory may contain =.
-        GroupRole Map(string pair) =>
-            pair.LastIndexOf('=') is > 0 and var at
+        GroupRole Map(string pair)
+        {
+            var at = pair.LastIndexOf('=');
+            return at > 0
                 ? new GroupRole(pair[..at], record.FindRole(account, pair[(at + 1)..]).Id)
                 : throw new RefusalException($"--role {pair} does not have the form GROUP=ROLE.");
+        }
     }
 
     private static string ReadSecret(string file) => Encoding.UTF8.GetString(SecretInput.Read(file, "Client secret"));

@@ -74,18 +74,22 @@ internal static class DeploymentParts
     {
         var members = hsms.SelectMany(hsm => hsm.Report.Module.StoreMembers).GroupBy(member => member.Address).ToArray();
         var answering = members.Count(member => member.Any(seen => seen.IsUp));
-        var state = !hsms.Any(hsm => hsm.IsServing)
-            ? hsms.Any(hsm => hsm.State == HsmRunState.Active)
-                ? "Down"
-                : "Unknown"
-            : answering < members.Length || hsms.Any(hsm => hsm.Report.FullDisks.Contains("store"))
-                ? "Degraded"
-                : "Healthy";
-        var kind =
-            members.Length > 0 ? $"etcd, {answering} of {members.Length} members answer"
-            : state == "Unknown" ? ""
-            : "SQLite";
-        return Part("store", "Store", state, kind, hsms.Key);
+        var isServed = hsms.Any(hsm => hsm.IsServing);
+        var isDegraded = answering < members.Length || hsms.Any(hsm => hsm.Report.FullDisks.Contains("store"));
+        var isKnown = hsms.Any(hsm => hsm.State == HsmRunState.Active);
+        var state = (isKnown, isServed, isDegraded) switch
+        {
+            (false, _, _) => "Unknown",
+            (_, false, _) => "Down",
+            (_, _, true) => "Degraded",
+            _ => "Healthy",
+        };
+        if (members.Length > 0)
+        {
+            return Part("store", "Store", state, $"etcd, {answering} of {members.Length} members answer", hsms.Key);
+        }
+
+        return Part("store", "Store", state, isKnown ? "SQLite" : "", hsms.Key);
     }
 
     private static JsonObject Part(string kind, string name, string state, string detail, string? cluster = null) =>

@@ -60,7 +60,8 @@ internal static unsafe class SealedObject
     /// <summary>Removes the object, if the TPM has it.</summary>
     public static void Remove(TpmConnection tpm, TpmEntry entry)
     {
-        if (tpm.Find(entry) is { } handle && Esys_EvictControl(tpm.Context, Owner, handle, Password, None, None, entry.Handle, out _) is not 0 and var code)
+        var code = tpm.Find(entry) is { } handle ? Esys_EvictControl(tpm.Context, Owner, handle, Password, None, None, entry.Handle, out _) : 0;
+        if (code != 0)
         {
             tpm.Must(tpm.Find(entry) is null ? 0 : code); // Another process may have removed it at the same time.
         }

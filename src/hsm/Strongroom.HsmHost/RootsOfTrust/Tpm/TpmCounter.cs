@@ -49,7 +49,8 @@ internal sealed unsafe class TpmCounter
     /// <summary>Removes the counter, if the TPM has it.</summary>
     public static void Remove(TpmConnection tpm, TpmEntry entry)
     {
-        if (tpm.Find(entry) is { } handle && Esys_NV_UndefineSpace(tpm.Context, Owner, handle, Password, None, None) is not 0 and var code)
+        var code = tpm.Find(entry) is { } handle ? Esys_NV_UndefineSpace(tpm.Context, Owner, handle, Password, None, None) : 0;
+        if (code != 0)
         {
             tpm.Must(tpm.Find(entry) is null ? 0 : code); // Another process may have removed it at the same time.
         }

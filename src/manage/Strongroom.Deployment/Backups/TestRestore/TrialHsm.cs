@@ -74,7 +74,9 @@ internal sealed class TrialHsm : IAsyncDisposable
         {
             await CreateAsync(passphrase, fipsLike, cancel);
             var start = HsmProgram.StartInfo(["run", "--state", State, "--exit-with-parent"]);
-            start.RedirectStandardInput = start.RedirectStandardOutput = start.RedirectStandardError = true;
+            start.RedirectStandardInput = true;
+            start.RedirectStandardOutput = true;
+            start.RedirectStandardError = true;
             _process = ChildProcess.Start(start);
             await AwaitStartAsync(_process.StandardError.ReadToEndAsync(CancellationToken.None), cancel);
             await using var control = new ControlClient(Socket);

@@ -162,7 +162,8 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
             return (null, false);
         }
 
-        var isReplaced = draft.FormerPinEnds is { } noted && await FindFormerEndAsync(name, cancel) is > 0 and var end && end != noted;
+        var end = draft.FormerPinEnds is null ? null : await FindFormerEndAsync(name, cancel);
+        var isReplaced = end > 0 && end != draft.FormerPinEnds;
         return isReplaced ? (null, false) : (draft, true);
     }
 

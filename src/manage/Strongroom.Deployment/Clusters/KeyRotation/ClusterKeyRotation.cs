@@ -96,7 +96,8 @@ public sealed class ClusterKeyRotation(
 
     private async Task AwaitRecordsAsync(CancellationToken cancel)
     {
-        for (var (poll, shown) = (new PollTimer(MaxStandstill, time), ""); ; await poll.PauseAsync(cancel))
+        var shown = "";
+        for (var poll = new PollTimer(MaxStandstill, time); ; await poll.PauseAsync(cancel))
         {
             var status = await ReadAsync(cancel);
             if (status is { RecordsLeft: 0, WaitsForTokenEpoch: false })

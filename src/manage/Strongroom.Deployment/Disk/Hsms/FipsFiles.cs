@@ -102,8 +102,9 @@ public sealed record FipsFiles(string Module, string Config, int? Certificate = 
             return $"the service can't see {file}, because it is below {folder}. Move it, for example to /opt/fips";
         }
 
-        for (var (path, right) = (file, UnixFileMode.OtherRead); Path.Exists(path); (path, right) = (Path.GetDirectoryName(path)!, UnixFileMode.OtherExecute))
+        for (var path = file; Path.Exists(path); path = Path.GetDirectoryName(path))
         {
+            var right = path == file ? UnixFileMode.OtherRead : UnixFileMode.OtherExecute;
             if (!File.GetUnixFileMode(path).HasFlag(right))
             {
                 return $"the servers' user can't read {file}. Run: chmod o+{(path == file ? 'r' : 'x')} {path}";

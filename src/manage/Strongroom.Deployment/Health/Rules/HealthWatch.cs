@@ -51,7 +51,8 @@ public sealed class HealthWatch(Layout layout, HealthReader reader, SpeedWatch s
     {
         if (_certificates is not { } known || Time.GetElapsedTime(known.Ended) > CertificatesEvery)
         {
-            _certificates = known = new(new(CertificateRules.Find(layout, CertificateTable.OfServers(layout), Time.GetUtcNow())), Time.GetTimestamp());
+            known = new(new(CertificateRules.Find(layout, CertificateTable.OfServers(layout), Time.GetUtcNow())), Time.GetTimestamp());
+            _certificates = known;
         }
 
         var findings = new FindingList([.. OfPeers, .. known.Findings.AtLeast(Severity.Fault)]);

@@ -16,7 +16,7 @@ internal static class HostRules
     public static IEnumerable<Finding> Find(HealthFacts facts) =>
         [.. OfMachine(facts.Status, facts.Host), .. OfDisks(facts.Status, facts.Host), .. OfSupervisor(facts.Status), .. OfBoot(facts)];
 
-    /// <summary>The step for a process that may only be slow. Ending it must be harmless.</summary>
+    /// <summary>Returns advice to wait, or else to kill the process. Use it only where killing the process is harmless.</summary>
     public static string WaitOrKill(int pid) =>
         $"Wait if it has just started, or if the machine is overloaded. Otherwise, end it, so that it starts again:\nkill -KILL {pid}";
 

@@ -62,7 +62,8 @@ internal sealed class MemberRepair(Layout layout, MachineList list, TimeProvider
             log.MachineStep("this machine's member of etcd does not follow the others, so it is suspended");
             list.Data.Suspend();
             await _supervisor.DropAsync([MemberProgram.Name], cancel);
-            _doubted = _served = time.GetTimestamp();
+            _served = time.GetTimestamp();
+            _doubted = _served;
         }
         else if (list.Data.HasCopyAtStart && await ContainsAnchorsAsync(TrustedAfter + view.CopyTime, cancel))
         {

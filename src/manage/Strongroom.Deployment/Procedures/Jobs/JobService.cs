@@ -29,7 +29,8 @@ public sealed class JobService(Layout layout, ILogger log) : IProgress<ProgressR
         {
             if (!_known.TryGetValue(cluster.Cluster, out var known) || known.Cluster.Member != cluster.Member)
             {
-                _known[cluster.Cluster] = known = (cluster, new JobRecords(layout, cluster));
+                known = (cluster, new JobRecords(layout, cluster));
+                _known[cluster.Cluster] = known;
             }
 
             if (known.Records.Shared.HasOtherMachines)

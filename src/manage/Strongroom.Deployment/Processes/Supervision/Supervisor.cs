@@ -58,7 +58,8 @@ public sealed class Supervisor(Layout layout, TimeProvider time, ILogger log, Fu
 
         void Stop(PosixSignalContext context)
         {
-            (context.Cancel, _cause) = (true, context.Signal.ToString());
+            context.Cancel = true;
+            _cause = context.Signal.ToString();
             stop.Cancel();
         }
     }

@@ -12,7 +12,8 @@ public sealed class KmsMaintenance(Layout layout, TimeProvider time)
     /// <exception cref="RefusalException">The servers do not answer, or could not carry out the request.</exception>
     public async Task<MaintenanceReport> AskAsync(MaintenanceRequest request, CancellationToken cancel)
     {
-        for (var (poll, isStarted) = (new PollTimer(AnswerWithin, time), false); !poll.IsOver; await poll.PauseAsync(cancel))
+        var isStarted = false;
+        for (var poll = new PollTimer(AnswerWithin, time); !poll.IsOver; await poll.PauseAsync(cancel))
         {
             if (await MaintenanceSocket.AskAsync(layout.KmsSocket, request, cancel) is { } report)
             {

@@ -54,7 +54,8 @@ public sealed class KmsRotation(
             progress.Line($"These servers keep their identities, and also get the new key: {string.Join(", ", others)}.");
         }
 
-        if ((await ReadAsync(cancel)).Days is > 0 and var days)
+        var days = (await ReadAsync(cancel)).Days;
+        if (days > 0)
         {
             progress.Line($"The schedule repeats this in {days} days.");
         }

@@ -55,7 +55,8 @@ internal static class KmsReturn
 
         // The question changes if another server reports newer records meanwhile.
         HashSet<Acceptance> approved = [];
-        for (var (poll, retry) = (new PollTimer(MaxWait, time), new PollTimer(MaxRetry, time)); ; await poll.PauseAsync(cancel))
+        var retry = new PollTimer(MaxRetry, time);
+        for (var poll = new PollTimer(MaxWait, time); ; await poll.PauseAsync(cancel))
         {
             var report = await kms.ReadAsync(cancel);
             var asked = report.Older is { } older ? Acceptance.Parse(older) : null;
