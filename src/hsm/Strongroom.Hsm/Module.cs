@@ -367,22 +367,18 @@ public sealed partial class Module : IAsyncDisposable
             .. _parts.Log is null ? [] : AuditCounters.Of(_parts.Log.ReadStatus()),
             .. Logins.ReadCounters(),
             .. Rotation.Status.ToCounters(),
-            .. _parts.History.ReadCounters(),
+            .. _parts.History.FindOlderTrustedKeys().Select(key => new Counter($"strongroom_older_trusted_key{{key=\"{key}\"}}", 1, IsGauge: true)),
             .. Mode == ClusterMode.Fips ? _parts.Fips.ReadCounters() : [],
             new Counter("strongroom_users", (ulong)_parts.State.Users.Count, IsGauge: true),
             new Counter("strongroom_users_max", Accounts.MaxUsers, IsGauge: true),
-            new Counter("strongroom_approvers", (ulong)_parts.State.Users.All.Count(user => user is { Role: Role.Admin, Approves: true }), IsGauge: true),
-            .. Strongroom
-                .Hsm.Quorum.Approvers.WithSharedKeys(_parts.State.Users.All)
-                .DistinctBy(user => user.Name)
-                .Take(MaxNamedUsers)
-                .Select(user => new Counter($"strongroom_shared_approval_key{{user=\"{user.Name}\"}}", 1, IsGauge: true)),
+            new Counter("strongroom_approvers", CountApprovers(), IsGauge: true),
+            .. FindSharingUsers().Select(user => new Counter($"strongroom_shared_approval_key{{user=\"{user}\"}}", 1, IsGauge: true)),
             new Counter("strongroom_named_approvals", Convert.ToUInt64(_parts.State.Settings.NamedApprovals), IsGauge: true),
             new Counter("strongroom_approvals_needed", (ulong)_parts.State.Quorum.Highest, IsGauge: true),
             new Counter("strongroom_kms_servers", (ulong)_parts.State.Kms.Servers.Count, IsGauge: true),
             .. _parts.State.Kms.Servers.Keys.Select(server => new Counter(
                 $"strongroom_kms_server_lag_seconds{{server=\"{server}\"}}",
-                (ulong)_parts.TokenEpochs.LagOf(server).TotalSeconds,
+                LagSecondsOf(server),
                 IsGauge: true
             )),
             new Counter("strongroom_keys", (ulong)_parts.State.Objects.Count, IsGauge: true),
@@ -390,12 +386,11 @@ public sealed partial class Module : IAsyncDisposable
             new Counter("strongroom_session_objects", (ulong)_parts.Budget.Objects.Count, IsGauge: true),
             new Counter("strongroom_open_operations", (ulong)_parts.Budget.Operations.Count, IsGauge: true),
             new Counter("strongroom_instances", _parts.Instances.ReadLimit().Used, IsGauge: true),
-            .. _parts.Instances.ReadLimit().ToCounters(),
-            .. _parts.Budget.ReadLimits().SelectMany(limit => limit.ToCounters()),
+            .. ReadLimits().SelectMany(limit => limit.ToCounters()),
             new Counter("strongroom_live_keys", (ulong)_parts.Live.Count, IsGauge: true),
-            .. StoreMembers.Select(member => new Counter(
-                $"strongroom_store_member_up{{member=\"{Label(member.Name, 30)}\",address=\"{Label(member.Address, 80 - Label(member.Name, 30).Length)}\"}}",
-                member.Trouble is null ? 1UL : 0UL,
+            .. ReadStoreMembers().Select(member => new Counter(
+                $"strongroom_store_member_up{{member=\"{member.Name}\",address=\"{member.Address}\"}}",
+                member.IsUp ? 1UL : 0UL,
                 IsGauge: true
             )),
         ];

@@ -24,6 +24,8 @@ internal sealed class FipsGuard(ClusterMode mode, bool hasProvider, Func<Cluster
     public Cause? Refuse(Mechanism mechanism, Use use, in MechanismCall call, KeyLease key, ReadOnlySpan<byte> data) =>
         mode == ClusterMode.Fips && key.HasMaterial && mechanism.Check(use, call, key.Material, mode).IsOk ? Refuse(use, call, key.Material, data) : null;
 
+    public FipsReport ReadReport() => new(settings().StrictFips, hasProvider, settings().RequireFipsProvider);
+
     public Counter[] ReadCounters() =>
         [
             new("strongroom_fips_strict", settings().StrictFips ? 1UL : 0, IsGauge: true),

@@ -1,7 +1,6 @@
 using Strongroom.Hsm.Mechanisms;
 using Strongroom.Hsm.Mechanisms.Aes;
 using Strongroom.Hsm.Settings;
-using Strongroom.Metrics;
 
 namespace Strongroom.Hsm.Authorization;
 
@@ -16,11 +15,11 @@ internal sealed class KeyHistory(TokenObjects objects, Func<ClusterSettings> set
     public Cause? RefuseMark(HsmObject item) => settings().WrapWithTrusted && item.Has(ObjectFlags.Trusted) ? FindFlaw(item) : null;
 
     /// <summary>Names each trusted key that could not become trusted now.</summary>
-    public IEnumerable<Counter> ReadCounters() =>
+    public IEnumerable<string> FindOlderTrustedKeys() =>
         from key in objects.TrustedKeys
         where settings().WrapWithTrusted
         where FindFlaw(key) is not null
-        select new Counter($"strongroom_older_trusted_key{{key=\"0x{key.Handle.Value:x16}\"}}", 1, IsGauge: true);
+        select $"0x{key.Handle.Value:x16}";
 
     private Cause? FindFlaw(HsmObject item) => FindFlawOfPast(item) ?? FindFlawOfRecovery(item);
 

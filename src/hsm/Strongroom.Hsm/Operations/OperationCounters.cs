@@ -95,7 +95,12 @@ internal sealed class OperationCounters
     public IEnumerable<Histogram> ReadLatencies() =>
         _cells.Select(cell => cell.Value.Latencies.Read("strongroom_operation_seconds", Labels(cell.Key.Use, cell.Key.Mechanism)));
 
-    private Counter Signatures() => new("strongroom_signatures_total", (ulong)Interlocked.Read(ref _signatures));
+    public ulong CountDone() =>
+        (ulong)_cells.Values.SelectMany(cell => cell.Roles.Values).Sum(results => Interlocked.Read(ref results.Done));
+
+    public ulong CountSignatures() => (ulong)Interlocked.Read(ref _signatures);
+
+    private Counter Signatures() => new("strongroom_signatures_total", CountSignatures());
 
     private static Counter Operations(string labels, string result, long count) =>
         new($"strongroom_operations_total{{{labels},result=\"{result}\"}}", (ulong)count);

@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Text;
+using Strongroom.Files;
 
 namespace Strongroom.Hsm.Users;
 
@@ -10,8 +11,8 @@ internal static class UserNames
     public const string FirstAdmin = "admin";
 
     public const int MaxNameLength = 31;
-    public const int MinPasswordLength = 8;
-    public const int MaxPasswordLength = 32;
+    public const int MinPasswordLength = PasswordRule.MinLength;
+    public const int MaxPasswordLength = PasswordRule.MaxLength;
 
     private static readonly SearchValues<char> Allowed = SearchValues.Create("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_");
 
@@ -27,7 +28,7 @@ internal static class UserNames
             return Refusals.PasswordLength;
         }
 
-        return password.Contains((byte)':') ? Refusals.PasswordColon : Outcome.Ok;
+        return PasswordRule.HasColon(password) ? Refusals.PasswordColon : Outcome.Ok;
     }
 
     /// <summary>Splits "user:password" at its first colon.</summary>
