@@ -11,6 +11,9 @@ public interface IStore : IAsyncDisposable
     /// <summary>The store's servers as they were some seconds ago. Empty if the store is on this machine.</summary>
     IReadOnlyList<StoreMember> Members => [];
 
+    /// <summary>The best size of a page for reading all records. For each page, etcd counts all remaining records.</summary>
+    int RecordsPerScanPage => 4096;
+
     /// <summary>Reads a page of the records whose path starts with a prefix, at one revision.</summary>
     ValueTask<ReadPage> ReadAsync(ReadRequest request, CancellationToken cancel);
 

@@ -148,6 +148,11 @@ internal sealed class KeyTokenRenewal(
             var tokens = await fleet.RenewAsync([.. some.Select(one => new WireKeyToken(one.Key.Id, one.Material.Token))], cancel);
             foreach (var ((key, material), token) in some.Zip(tokens))
             {
+                if (token.Token.Span.SequenceEqual(material.Token))
+                {
+                    continue;
+                }
+
                 if (!token.Token.IsEmpty)
                 {
                     renewed[(key.Name, material.Id)] = token.Token.ToArray();
@@ -158,6 +163,11 @@ internal sealed class KeyTokenRenewal(
                     log.NotRenewed(key.Arn, token.Cause);
                 }
             }
+        }
+
+        if (renewed.Count == 0)
+        {
+            return;
         }
 
         await records.ChangeAsync(
@@ -185,7 +195,6 @@ internal sealed class KeyTokenRenewal(
         // Material that was replaced meanwhile is already sealed in the newest epoch.
         Material Renewed(KeyRecord key, Material material) =>
             renewed.TryGetValue((key.Name, material.Id), out var token)
-            && !token.AsSpan().SequenceEqual(material.Token)
             && Array.Find(key.Materials, before => before.Id == material.Id) is { } before
             && before.Token.AsSpan().SequenceEqual(material.Token)
                 ? material with

@@ -10,7 +10,7 @@ namespace Strongroom.Store.Commits;
 internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer consumer)
 {
     private const int Attempts = 5;
-    private const int RecordsPerChunk = 256;
+    private const int RecordsPerChunk = 32;
 
     // Damaged records are removed in one transaction, together with other changes.
     private const int MaxDamaged = 100;
@@ -84,7 +84,7 @@ internal sealed class FullScan(IStore store, RecordVault vault, IRecordConsumer 
             }
         }
 
-        Task<ReadPage> ReadAsync(string? after) => Task.Run(() => store.ReadAsync(new("", at, after), cancel).AsTask(), cancel);
+        Task<ReadPage> ReadAsync(string? after) => Task.Run(() => store.ReadAsync(new("", at, after, store.RecordsPerScanPage), cancel).AsTask(), cancel);
     }
 
     private void Take(IReadOnlyList<StoredRecord> records, HeadPosition head, RecordIndex index, RecordIndex given, Action<List<RecordChange>> give)

@@ -111,6 +111,9 @@ public sealed class SqliteStore : IStore
         }
     }
 
+    // The buffers of a larger page would outlive several garbage collections, and each would copy them.
+    public int RecordsPerScanPage => 256;
+
     public ValueTask<ReadPage> ReadAsync(ReadRequest request, CancellationToken cancel) => ValueTask.FromResult(_reader.Read(request));
 
     public IStoreWatch Watch(string prefix, Revision after) => new SqliteWatch(_reader, _poller, prefix, after);
