@@ -330,6 +330,7 @@ public enum Function : ulong
     Restart = 249,
     RunJob = 250,
     PermitReading = 251,
+    GetHsmReport = 252,
     AcceptStoreAndWaive = 242,
     ProveBackup = 243,
     CompareBackups = 244,
@@ -10233,6 +10234,48 @@ public readonly record struct PermitReadingReply(string Cause) : IWireFields<Per
     public void Write(CborWriter writer)
     {
         Fields.Write(writer, Cause);
+    }
+}
+
+/// <summary>Returns the state of this HSM as typed facts and codes, in every state. Since 0.11.0.</summary>
+public readonly record struct GetHsmReportRequest() : IWireRequest<GetHsmReportRequest, GetHsmReportReply>
+{
+    public const int FieldCount = 0;
+
+    static int IWireFields<GetHsmReportRequest>.Count => FieldCount;
+
+    static Function IWireRequest<GetHsmReportRequest, GetHsmReportReply>.Function => Function.GetHsmReport;
+
+    public static GetHsmReportRequest Read(CborReader reader)
+    {
+        return new GetHsmReportRequest();
+    }
+
+    public void Write(CborWriter writer)
+    {
+    }
+}
+
+/// <summary>Answers GetHsmReport.</summary>
+/// <param name="Format">1. A caller that does not know the format uses DescribeHsm</param>
+/// <param name="Report">JSON, as HsmReport.cs defines it. Later releases can add members within a format</param>
+public readonly record struct GetHsmReportReply(ulong Format, ReadOnlyMemory<byte> Report) : IWireFields<GetHsmReportReply>
+{
+    public const int FieldCount = 2;
+
+    static int IWireFields<GetHsmReportReply>.Count => FieldCount;
+
+    public static GetHsmReportReply Read(CborReader reader)
+    {
+        var @format = Fields.UInt(reader);
+        var @report = Fields.Bytes(reader, 1048576, "GetHsmReportReply.Report");
+        return new GetHsmReportReply(@format, @report);
+    }
+
+    public void Write(CborWriter writer)
+    {
+        Fields.Write(writer, Format);
+        Fields.Write(writer, Report);
     }
 }
 

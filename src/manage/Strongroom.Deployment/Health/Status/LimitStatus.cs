@@ -6,7 +6,7 @@ public sealed record LimitStatus(string Of, string Name, ulong Used, ulong Max, 
 {
     /// <summary>Returns all limits of this machine.</summary>
     public static IEnumerable<LimitStatus> All(DeploymentStatus status) =>
-        from part in status.Hsms.Select(hsm => (Name: hsm.Hsm, hsm.Report.Limits)).Append(("servers", status.ServerLimits))
+        from part in status.Hsms.Select(hsm => (Name: hsm.Hsm, hsm.Report.Limits)).Append((Name: "servers", Limits: status.ServerLimits))
         from limit in part.Limits
         select new LimitStatus(part.Name, limit.Name, limit.Used, limit.Max, limit.Evicted, limit.Refused);
 }
