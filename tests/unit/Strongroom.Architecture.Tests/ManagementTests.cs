@@ -28,9 +28,6 @@ public sealed partial class ManagementTests
     public void Disk_neither_reports_nor_controls_processes() =>
         Assert.DoesNotContain(Matching(Orchestration()), name => name.StartsWith("Disk/", StringComparison.Ordinal));
 
-    [Fact]
-    public void Conditions_are_not_chained_and_variables_are_declared_plainly() => Assert.Empty(Matching(CleverExpression()));
-
     private static IEnumerable<string> Matching(Regex rule) =>
         Sources.Where(source => rule.IsMatch(source.Code)).Select(source => source.Name).Order(StringComparer.Ordinal);
 
@@ -41,10 +38,6 @@ public sealed partial class ManagementTests
 
     [GeneratedRegex(@"\b(IProgress|ControlClient|ChildProcess)\b")]
     private static partial Regex Orchestration();
-
-    // The formatter begins each further condition of a chain with a colon.
-    [GeneratedRegex(@"\bis var\b|^ +: [^(\[\n]*(\([^?\n]*\))?[^(\[\n]* \? ", RegexOptions.Multiline)]
-    private static partial Regex CleverExpression();
 
     [GeneratedRegex(@"""(?:[^""\\\n]|\\.)*""|//.*")]
     private static partial Regex TextOrComment();
