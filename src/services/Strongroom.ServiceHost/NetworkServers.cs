@@ -221,8 +221,13 @@ internal sealed class NetworkServers : IDisposable
     }
 
     // A deployment may have an external key store proxy but no endpoint. Without both, the metrics of its backups are served beside those of its first HSM.
-    private IPAddress? AddressOf(XksServer xks) =>
-        new EndpointFiles(_layout).Read() is { } endpoint
-            ? IPAddress.Parse(endpoint.Address)
-            : xks.Address ?? (_control.Ask(ControlRequests.DescribeMachine).HsmAddress is { } address ? IPAddress.Parse(address) : null);
+    private IPAddress? AddressOf(XksServer xks)
+    {
+        if (new EndpointFiles(_layout).Read() is { } endpoint)
+        {
+            return IPAddress.Parse(endpoint.Address);
+        }
+
+        return xks.Address ?? (_control.Ask(ControlRequests.DescribeMachine).HsmAddress is { } address ? IPAddress.Parse(address) : null);
+    }
 }

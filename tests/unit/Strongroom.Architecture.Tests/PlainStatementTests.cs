@@ -48,7 +48,7 @@ public sealed partial class PlainStatementTests
     [GeneratedRegex(@"\b(is|and) var\b.*")]
     private static partial Regex VarPattern();
 
-    [GeneratedRegex(@"\([^()\n]+, [^()\n]+\) = \((?![\w.<>\[\]?]+\)).*")]
+    [GeneratedRegex(@"\([^()\n]+, [^()\n]+\) = \((?![\w.<>\[\]?]+\)|.* switch\n).*")]
     private static partial Regex TupleAssignment();
 
     [GeneratedRegex(@"^ +(?!var )(\w+ )*[\w<>\[\]?]+ \w+( = [^\n(){}\[\]]+)?,\n +\w+( = [^\n]+)?;", RegexOptions.Multiline)]

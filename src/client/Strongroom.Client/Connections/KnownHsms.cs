@@ -74,9 +74,12 @@ internal sealed class KnownHsms
     {
         lock (_lock)
         {
-            return _home is { IsDown: false } home && !tried.Contains(home)
-                ? home
-                : _all.Except(tried).MinBy(hsm => (IsLost(hsm), hsm.IsDown, IsLost(hsm) ? hsm.LostAt : TimeSpan.Zero, OrderOf(hsm)));
+            if (_home is { IsDown: false } home && !tried.Contains(home))
+            {
+                return home;
+            }
+
+            return _all.Except(tried).MinBy(hsm => (IsLost(hsm), hsm.IsDown, IsLost(hsm) ? hsm.LostAt : TimeSpan.Zero, OrderOf(hsm)));
         }
     }
 

@@ -110,9 +110,12 @@ internal sealed class NewObject : IDisposable
         // The new object gets a reference of its own, so that an exception releases the key too.
         using (material)
         {
-            return AddKeyAttributes(template, material) is { } refusal
-                ? refusal
-                : new NewObject(Shape(template, origin), material.TryRetain() ? material : null);
+            if (AddKeyAttributes(template, material) is { } refusal)
+            {
+                return refusal;
+            }
+
+            return new NewObject(Shape(template, origin), material.TryRetain() ? material : null);
         }
     }
 

@@ -47,7 +47,7 @@ internal sealed record FipsSettings
         }
 
         FipsModule.LoadForProcess(Module, Config);
-        _loaded = (Module, Config);
         LoadedMark = FipsMark.Of(Module, Config, Certificate);
+        _loaded = (Module, Config);
     }
 }
