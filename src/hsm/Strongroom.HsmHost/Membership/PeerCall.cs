@@ -31,7 +31,7 @@ internal static class PeerCall
             var client = new PeerClient(cluster.Cluster.Value, known.PublicKey.ExportSubjectPublicKeyInfo(), ownChain);
             return await client.AskAsync<TRequest, TReply>(new DnsEndPoint(peer.Address, peer.Port), request, cancel);
         }
-        catch (Exception e) when (e is IdentityException or CryptographicException)
+        catch (Exception e) when (e is IdentityException or CryptographicException or CryptoException)
         {
             return null;
         }

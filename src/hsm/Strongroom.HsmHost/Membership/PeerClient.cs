@@ -127,7 +127,8 @@ internal sealed class PeerClient(string cluster, byte[] clusterKey, SslStreamCer
             where TRequest : IWireRequest<TRequest, TReply>
             where TReply : struct, IWireFields<TReply>
         {
-            using var deadline = new AnswerDeadline(within, cancel);
+            using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+            deadline.CancelAfter(within);
             var id = _last.Id + 1;
             var output = new FrameBuffer();
             _writer.Request<TRequest, TReply>(output, id, _last.Epoch, _last.Sequence, request);
