@@ -94,7 +94,7 @@ internal static class FileChecks
             var (text, _) => [new(FindingKind.HostAdvice, "distance", text, RoundTrip.WhenTooFar)],
         };
 
-    private static Finding[] OfEtcd(Layout layout, Version? version)
+    internal static Finding[] OfEtcd(Layout layout, Version? version)
     {
         if (version is not null && !EtcdVersion.IsSafe(version))
         {

@@ -10,8 +10,10 @@ internal sealed class JobView(Layout layout, IProgress<ProgressReport> progress)
     private string? _shown;
 
     /// <summary>Returns a finding for each open job of a cluster.</summary>
-    public static IEnumerable<Finding> Find(Layout layout, DeployedCluster cluster) =>
-        from seen in new JobRecords(layout, cluster).ListOpen()
+    public static IEnumerable<Finding> Find(Layout layout, DeployedCluster cluster) => FindingsOf(layout, new JobRecords(layout, cluster).ListOpen());
+
+    public static IEnumerable<Finding> FindingsOf(Layout layout, JobProgress[] open) =>
+        from seen in open
         where seen.Unfinished is not []
         let stop = FindStop(layout, seen, mayAskHere: false)
         select stop is not null
