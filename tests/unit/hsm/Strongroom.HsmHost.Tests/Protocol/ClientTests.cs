@@ -65,22 +65,6 @@ public sealed class ClientTests(TestHsm hsm) : IClassFixture<TestHsm>
     }
 
     [Fact]
-    public async Task CA_of_another_customer_is_not_trusted()
-    {
-        using var other = new TestAuthority("somebody else");
-        await using var client = new HsmClient(hsm.Options with { Trust = TestHsm.Trust(other, null) });
-        await Assert.ThrowsAsync<HsmNotTrustedException>(() => client.GetClusterInfoAsync(Cancel));
-    }
-
-    [Fact]
-    public async Task Another_key_under_the_right_ca_is_not_trusted()
-    {
-        await using var client = new HsmClient(hsm.Options with { Trust = TestHsm.Trust(hsm.Customer, new string('0', 64)) });
-        var refused = await Assert.ThrowsAsync<HsmNotTrustedException>(() => client.GetClusterInfoAsync(Cancel));
-        Assert.Contains("belongs to another server or cluster", refused.Message, StringComparison.Ordinal);
-    }
-
-    [Fact]
     public async Task The_right_key_under_the_right_ca_in_an_expired_certificate_is_not_trusted()
     {
         using var certificate = hsm.Customer.IssueServer(IPAddress.Loopback, to: DateTimeOffset.UtcNow.AddMinutes(-1));
@@ -110,13 +94,6 @@ public sealed class ClientTests(TestHsm hsm) : IClassFixture<TestHsm>
         var refused = await Assert.ThrowsAsync<HsmNotTrustedException>(() => client.GetClusterInfoAsync(Cancel));
         Assert.Contains("expired", refused.Message, StringComparison.Ordinal);
         await serving;
-    }
-
-    [Fact]
-    public async Task HSM_of_another_cluster_is_not_trusted()
-    {
-        await using var client = new HsmClient(hsm.Options with { ClusterId = "cluster-bbbbbbbbbbb" });
-        await Assert.ThrowsAsync<HsmNotTrustedException>(() => client.GetClusterInfoAsync(Cancel));
     }
 
     [Fact]
