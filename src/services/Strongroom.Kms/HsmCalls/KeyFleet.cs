@@ -19,7 +19,7 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
     /// <summary>Follows the name of a PSS algorithm, to verify signatures with a salt of any length.</summary>
     public const string AnySalt = "_ANY_SALT";
 
-    private readonly KeyPairQueue _pairs = new();
+    private readonly KeyPairQueue _pairs = new(TimeProvider.System);
     private readonly TaskCompletionSource _unknown = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     // 1 while this object checks whether the cluster has other HSMs.
@@ -135,7 +135,7 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
 
     public async Task<Material> MakeAsync(string request, string key, string spec, string usage, CancellationToken cancel)
     {
-        var made = await _pairs.RunAsync(spec, () => AskAsync<MakeKeyTokenRequest, MakeKeyTokenReply>(new(request, key, spec, usage), cancel));
+        var made = await _pairs.RunAsync(spec, () => AskAsync<MakeKeyTokenRequest, MakeKeyTokenReply>(new(request, key, spec, usage), cancel), cancel);
         return new Material(Convert.ToHexStringLower(made.MaterialId.Span), made.Token.ToArray(), made.PublicKey.ToArray());
     }
 
@@ -173,7 +173,7 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
     /// <summary>Generates a data key pair and encrypts its private key.</summary>
     public Task<SealKeyPairReply> DrawPairAsync(Sealed key, byte[] context, string spec, bool reveal, CancellationToken cancel) =>
         _pairs.RunAsync(spec, () =>
-            AskAsync<SealKeyPairRequest, SealKeyPairReply>(new(key.Call.RequestId, key.Key.Id, key.Material.Token, context, spec, reveal), cancel)
+            AskAsync<SealKeyPairRequest, SealKeyPairReply>(new(key.Call.RequestId, key.Key.Id, key.Material.Token, context, spec, reveal), cancel), cancel
         );
 
     public async Task<ReadOnlyMemory<byte>> DecryptAsync(Sealed key, byte[] context, ReadOnlyMemory<byte> ciphertext, CancellationToken cancel) =>
@@ -251,7 +251,7 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
     }
 
     public Task<BeginKeyImportReply> BeginImportAsync(string request, string key, string wrappingSpec, CancellationToken cancel) =>
-        _pairs.RunAsync(wrappingSpec, () => AskAsync<BeginKeyImportRequest, BeginKeyImportReply>(new(request, key, wrappingSpec), cancel));
+        _pairs.RunAsync(wrappingSpec, () => AskAsync<BeginKeyImportRequest, BeginKeyImportReply>(new(request, key, wrappingSpec), cancel), cancel);
 
     public async Task<Material> FinishImportAsync(
         string request,

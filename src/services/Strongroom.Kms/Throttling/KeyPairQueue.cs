@@ -1,29 +1,64 @@
+using System.Diagnostics.CodeAnalysis;
+
 namespace Strongroom.Kms.Throttling;
 
-/// <summary>Limits the calls of one server that wait for an RSA key pair. A longer queue would outlast the clients' time limits.</summary>
-internal sealed class KeyPairQueue
+/// <summary>
+/// The calls of one server that need an RSA key pair. They wait here, because an HSM would also generate the pairs of
+/// callers that have given up. They are throttled before the clients' usual time limit of a minute ends.
+/// </summary>
+[SuppressMessage("Design", "CA1001", Justification = "The semaphore has no wait handle.")]
+internal sealed class KeyPairQueue(TimeProvider time)
 {
     public const int MaxLength = 32;
 
+    public static readonly int MaxRunning = Math.Clamp(Environment.ProcessorCount, 4, MaxLength / 2);
+    public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(30);
+
+    private readonly SemaphoreSlim _places = new(MaxRunning);
     private int _length;
 
-    /// <exception cref="AwsException">ThrottlingException: the queue is full. Clients retry by themselves.</exception>
-    public async Task<T> RunAsync<T>(string spec, Func<Task<T>> generate)
+    /// <exception cref="AwsException">ThrottlingException. Clients retry by themselves.</exception>
+    public async Task<T> RunAsync<T>(string spec, Func<Task<T>> generate, CancellationToken cancel)
     {
         if (!spec.StartsWith("RSA_", StringComparison.Ordinal))
         {
             return await generate();
         }
 
+        await EnterAsync(cancel);
         try
         {
-            return Interlocked.Increment(ref _length) <= MaxLength
-                ? await generate()
-                : throw new AwsException("ThrottlingException", $"{MaxLength} calls already wait for an RSA key pair. Reduce the frequency of your calls.");
+            return await generate();
         }
         finally
         {
             Interlocked.Decrement(ref _length);
+            _places.Release();
+        }
+    }
+
+    private static AwsException Throttled() =>
+        new("ThrottlingException", "Too many calls wait for an RSA key pair. Reduce the frequency of your calls.");
+
+    private async Task EnterAsync(CancellationToken cancel)
+    {
+        if (Interlocked.Increment(ref _length) > MaxLength)
+        {
+            Interlocked.Decrement(ref _length);
+            throw Throttled();
+        }
+
+        using var deadline = new CancellationTokenSource(MaxWait, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(deadline.Token, cancel);
+        try
+        {
+            await _places.WaitAsync(either.Token);
+        }
+        catch (OperationCanceledException)
+        {
+            Interlocked.Decrement(ref _length);
+            cancel.ThrowIfCancellationRequested();
+            throw Throttled();
         }
     }
 }

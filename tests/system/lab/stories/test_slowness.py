@@ -8,7 +8,7 @@ from machines import etcd
 from machines.lab import Lab
 from machines.machine import HSM
 from machines.slowness import SlowDisk, far_apart, hanging_folder, lose_packets
-from machines.waiting import wait_for
+from machines.waiting import wait_for, within
 from probe.probe import assert_kept
 from probe.services import Services
 from snapshots import Scene
@@ -64,6 +64,30 @@ def test_slow_machine_serves_when_the_others_are_sealed(scene: Scene) -> None:
     wait_for("the health check of c", lambda: is_healthy(lab, "c"))
     assert_kept(lab, scene.promises, "c", starting=60)
     assert {"disk-slow", "hsm-sealed"} <= set(re.findall(r"^fault \[(.*?)\]", lab["c"].attempt("strongroom status").text, re.MULTILINE))
+
+
+def test_slow_machines_serve_when_the_fast_one_is_lost(scene: Scene) -> None:
+    """A machine without power sends no report that it has stopped serving."""
+    lab = scene.lab
+    for disk in [SlowDisk(lab, "b"), SlowDisk(lab, "c")]:
+        disk.sync_takes(0.3)
+    wait_for("the failed health checks", lambda: not is_healthy(lab, "b") and not is_healthy(lab, "c"))
+    lab.cut_power("a")
+    assert within(15, lambda: is_healthy(lab, "b") or is_healthy(lab, "c"))
+    assert_kept(lab, scene.promises, "bc", starting=60)
+
+
+def test_one_lossy_link_is_named_on_every_machine(scene: Scene) -> None:
+    lab = scene.lab
+    lab.elect("b")
+    for name, other in ("a", "c"), ("c", "a"):
+        lab[name].drop(f"ip saddr {lab[other].address} numgen random mod 100 < 20")
+    lab["a"].wait_until_refuses("strongroom status", r"\[one-link-slow\] a link of this machine .* to c have lost")
+    lab["b"].wait_until_refuses("strongroom status", r"\[one-link-slow\]")
+    assert is_healthy(lab, "b")
+    for name in "ac":
+        lab[name].drop()
+    scene.settle()
 
 
 def test_distant_machines_serve_and_doctor_reports_the_distance(scene: Scene) -> None:

@@ -51,6 +51,9 @@ internal static class Causes
         // The steps for these symptoms would restart an HSM, which seals it and repairs nothing.
         ([DiskSlow, LinkSlow], Scope.Machine, [TooSlow, HsmSilent, ServersSilent, MemberSilent, MemberCutOff, NoMajority, .. OfServers, .. OfStore]),
         ([DiskSlow, LinkSlow], Scope.Deployment, [NoLeader, MemberCutOff, HsmWithoutStore]),
+        ([LinkSlow], Scope.Deployment, [OneLinkSlow]),
+        ([OneLinkSlow], Scope.Machine, [MemberSilent, MachineSilent]),
+        ([OneLinkSlow], Scope.Deployment, [NoLeader, MemberCutOff, HsmWithoutStore]),
         ([ReceiverFailing], Scope.Subject, [TrailJobFailing]),
         // A member repairs itself only while its machine is unsealed.
         ([HsmSealed], Scope.Machine, [MemberSilent, MemberDamaged]),

@@ -371,6 +371,12 @@ public sealed partial record FindingKind
             "The machine's network is slow, or loses packets.",
             "Repair the machine's network. The machine then returns by itself. A restart does not help."
         );
+    public static FindingKind OneLinkSlow { get; } =
+        Fault(
+            "one-link-slow",
+            "The link to one other machine is slow, or loses packets.",
+            "Repair the network between the two machines. A restart does not help."
+        );
     public static FindingKind TooSlow { get; } =
         Fault(
             "too-slow",

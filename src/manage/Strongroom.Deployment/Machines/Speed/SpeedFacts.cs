@@ -9,20 +9,25 @@ internal sealed record SpeedFacts(TimeSpan Sync, bool IsDiskSlow, SpeedFacts.Lin
     // Changes time out at this speed, so it is a fault even if all machines have it.
     private static readonly TimeSpan Stuck = TimeSpan.FromSeconds(1);
 
-    /// <summary>The reports of the other machines, by their names. They are read only while this one is slow.</summary>
-    public IReadOnlyDictionary<string, MachineState> Others { get; init; } = new Dictionary<string, MachineState>();
+    // Speed changes slowly, but a machine stops serving at once. A slow link also delays and loses reports.
+    private static readonly TimeSpan SpeedLasts = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan ServingLasts = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan ServingLastsOnSlowLinks = TimeSpan.FromSeconds(8);
 
-    /// <summary>A slow link to only one machine is rather that machine's fault.</summary>
+    public Report[] Others { get; init; } = [];
+
+    /// <summary>A slow link to only one machine does not make this machine slow.</summary>
     public bool AreLinksSlow => Links is not [] && Links.All(link => link.Trouble is not null);
 
     public MachineSpeed Speed => new(Sync, IsDiskSlow || AreLinksSlow);
 
     /// <summary>The machines that are clearly faster than this slow one, the fastest first. They never call this one faster, so no decision flaps.</summary>
-    public IEnumerable<string> Faster =>
+    public IEnumerable<Report> Faster =>
         from other in Others
-        where Speed.IsSlow && other.Value.Speed is { IsSlow: false } speed && (AreLinksSlow || 2 * speed.Sync < Sync)
-        orderby other.Value.Speed!.Sync
-        select other.Key;
+        where Speed.IsSlow && other.Age < SpeedLasts
+        where other.State.Speed is { IsSlow: false } speed && (AreLinksSlow || 2 * speed.Sync < Sync)
+        orderby other.State.Speed!.Sync
+        select other;
 
     public IEnumerable<Finding> Diagnose()
     {
@@ -30,20 +35,28 @@ internal sealed record SpeedFacts(TimeSpan Sync, bool IsDiskSlow, SpeedFacts.Lin
         if (IsDiskSlow)
         {
             var kind = isSlowest || Sync >= Stuck ? FindingKind.DiskSlow : FindingKind.ClusterSlow;
-            yield return new(kind, "disk", $"this machine's disk needs {RoundTrip.TextOf(Sync)} for each sync");
+            var time = Sync >= Stuck ? $"at least {RoundTrip.TextOf(Sync)}" : RoundTrip.TextOf(Sync);
+            yield return new(kind, "disk", $"this machine's disk needs {time} for each sync");
         }
 
+        var troubles = string.Join(", and ", Links.Select(link => link.Trouble).OfType<string>());
         if (AreLinksSlow)
         {
-            var troubles = string.Join(", and ", Links.Select(link => link.Trouble));
             yield return new(isSlowest ? FindingKind.LinkSlow : FindingKind.ClusterSlow, "network", $"this machine's network is slow: {troubles}");
         }
-
-        if (Faster.FirstOrDefault(name => Others[name].Serves) is { } serving)
+        else if (troubles is not "")
         {
-            yield return new(FindingKind.TooSlow, "health", $"this machine is slow, so it leaves the calls to {serving}");
+            yield return new(FindingKind.OneLinkSlow, "network", $"a link of this machine is slow: {troubles}");
+        }
+
+        var maxAge = AreLinksSlow ? ServingLastsOnSlowLinks : ServingLasts;
+        if (Faster.FirstOrDefault(other => other.State.Serves && other.Age < maxAge) is { } serving)
+        {
+            yield return new(FindingKind.TooSlow, "health", $"this machine is slow, so it leaves the calls to {serving.Machine}");
         }
     }
+
+    internal sealed record Report(string Machine, MachineState State, TimeSpan Age);
 
     /// <param name="Trouble">Null unless the link is slow.</param>
     internal sealed record Link(string Machine, TimeSpan? Time, string? Trouble);

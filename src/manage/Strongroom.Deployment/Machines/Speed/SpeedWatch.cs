@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
 using Strongroom.Deployment.Disk.Machines;
@@ -20,33 +21,34 @@ public sealed class SpeedWatch(Layout layout, ILogger log)
 
     private static readonly TimeProvider Time = TimeProvider.System;
 
-    // A lossy link also loses some reports.
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan ReportLasts = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan AskEvery = TimeSpan.FromSeconds(1);
 
     // Only the loop that measures uses these.
     private readonly SyncProbe _probe = new(layout.Root);
     private readonly DiskHistory _disk = new();
     private readonly Dictionary<string, LinkHistory> _links = [];
 
-    // Only the loop that reacts uses this.
-    private readonly Dictionary<string, (MachineState State, long At)> _reports = [];
+    // The last report of each other machine. They are asked only while this one is slow.
+    private readonly ConcurrentDictionary<string, (MachineState State, long At)> _reports = [];
 
-    // Each of these is replaced as a whole.
+    // Replaced as a whole.
     private volatile SpeedFacts? _measured;
-    private volatile IReadOnlyDictionary<string, MachineState> _others = new Dictionary<string, MachineState>();
 
     /// <summary>The loops, for <see cref="Aws.Serving.WatchedLoops"/>. The other machines' answers can take seconds, and must not delay the measurements.</summary>
     public (string Name, Func<CancellationToken, Task> Run)[] Loops =>
         [
             ("measuring the disk and the links", stop => Background.RepeatAsync(Interval, Time, MeasureAsync, IsUnreadable, _ => _measured = null, stop)),
-            ("reacting to a slow disk or link", stop => Background.RepeatAsync(Interval, Time, ReactAsync, IsUnreadable, _ => { }, stop)),
+            ("asking for faster machines", stop => Background.RepeatAsync(AskEvery, Time, AskOthersAsync, IsUnreadable, _ => { }, stop)),
+            ("handing the lead to a faster machine", stop => Background.RepeatAsync(Interval, Time, HandOverAsync, IsUnreadable, _ => { }, stop)),
         ];
 
     /// <summary>Null unless the deployment has a list of machines.</summary>
     public MachineSpeed? Speed => _measured?.Speed;
 
-    public IEnumerable<Finding> Findings => _measured is { } facts ? (facts with { Others = _others }).Diagnose() : [];
+    public IEnumerable<Finding> Findings => Facts?.Diagnose() ?? [];
+
+    private SpeedFacts? Facts => _measured is { } facts ? facts with { Others = ListReports() } : null;
 
     public async Task<Counter[]> ReadMetricsAsync(CancellationToken cancel)
     {
@@ -100,30 +102,36 @@ public sealed class SpeedWatch(Layout layout, ILogger log)
     private static async Task MeasureAsync(LinkHistory link, Machine other, CancellationToken cancel) =>
         link.Add(await Task.WhenAll(Enumerable.Range(0, link.Handshakes).Select(_ => RoundTrip.MeasureAsync(other.Address, cancel))));
 
-    private async Task ReactAsync(CancellationToken cancel)
+    private SpeedFacts.Report[] ListReports() =>
+        [.. _reports.Select(one => new SpeedFacts.Report(one.Key, one.Value.State, Time.GetElapsedTime(one.Value.At)))];
+
+    // A silent machine must not delay the next questions, so its question continues beside them.
+    private async Task AskOthersAsync(CancellationToken cancel)
     {
-        if (_measured is not { Speed.IsSlow: true } facts || MachineList.Find(layout) is not { } list)
+        if (_measured is { Speed.IsSlow: true } && MachineList.Find(layout) is { } list)
         {
-            _others = new Dictionary<string, MachineState>();
+            var questions = Task.WhenAll(OthersOf(list).Select(other => AskAsync(other, cancel)));
+            await questions.WaitAsync(AskEvery / 4, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private async Task AskAsync(Machine other, CancellationToken cancel)
+    {
+        if (await MachinePort.FindStateAsync(other, cancel) is { } state)
+        {
+            _reports[other.Name] = (state, Time.GetTimestamp());
+        }
+    }
+
+    private async Task HandOverAsync(CancellationToken cancel)
+    {
+        if (Facts?.Faster.Select(other => other.Machine).ToArray() is not [_, ..] faster || MachineList.Find(layout) is not { } list)
+        {
             return;
         }
 
-        foreach (var (name, state) in await Task.WhenAll(OthersOf(list).Select(async one => (one.Name, await MachinePort.FindStateAsync(one, cancel)))))
-        {
-            if (state is not null)
-            {
-                _reports[name] = (state, Time.GetTimestamp());
-            }
-        }
-
-        _others = _reports.Where(report => Time.GetElapsedTime(report.Value.At) < ReportLasts).ToDictionary(report => report.Key, report => report.Value.State);
-        await HandOverAsync(list, [.. (facts with { Others = _others }).Faster], cancel);
-    }
-
-    private async Task HandOverAsync(MachineList list, string[] faster, CancellationToken cancel)
-    {
         using var etcd = MemberView.Connect(list.Files);
-        if (faster is [] || await etcd.FindStatusAsync(MemberProgram.ClientAddress(list.Member.Address), cancel) is not { IsLeader: true })
+        if (await etcd.FindStatusAsync(MemberProgram.ClientAddress(list.Member.Address), cancel) is not { IsLeader: true })
         {
             return;
         }

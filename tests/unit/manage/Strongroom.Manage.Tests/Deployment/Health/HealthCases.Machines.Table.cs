@@ -51,7 +51,8 @@ internal static partial class HealthCases
             Row(FindingKind.ClientPortClosed, 2, 1, machines => WithClosedPort(2226, machines)),
             Row(FindingKind.DiskSlow, 1000, 999, ms => Reported(SlowDisk(ms).Diagnose())) with { Instead = FindingKind.ClusterSlow },
             Row(FindingKind.ClusterSlow, true, false, isSlow => Reported((SlowDisk(300) with { IsDiskSlow = isSlow }).Diagnose())),
-            Row(FindingKind.LinkSlow, "it loses packets", null, trouble => Beside(Quick, new(TimeSpan.Zero, false, [new("b", null, "it is far"), new("c", null, trouble)]))),
+            Row(FindingKind.LinkSlow, "it loses packets", null, trouble => Beside(Quick, new(TimeSpan.Zero, false, [new("b", null, "it is far"), new("c", null, trouble)]))) with { Instead = FindingKind.OneLinkSlow },
+            Row(FindingKind.OneLinkSlow, "it loses packets", null, trouble => Beside(Quick, new(TimeSpan.Zero, false, [new("b", null, null), new("c", null, trouble)]))),
             Row(FindingKind.TooSlow, MachineState.Active, "sealed", hsm => Beside(Quick with { Hsm = hsm }, SlowDisk(300))) with { Always = FindingKind.DiskSlow },
         ];
 
@@ -87,5 +88,5 @@ internal static partial class HealthCases
     private static SpeedFacts SlowDisk(int milliseconds) => new(TimeSpan.FromMilliseconds(milliseconds), IsDiskSlow: true, []);
 
     private static HealthFacts Beside(MachineState other, SpeedFacts own) =>
-        Reported((own with { Others = new Dictionary<string, MachineState> { ["c"] = other } }).Diagnose());
+        Reported((own with { Others = [new("c", other, TimeSpan.Zero)] }).Diagnose());
 }

@@ -101,13 +101,18 @@ public sealed class SpeedTests
     [InlineData(200, 0, "nearly slow", "cluster-slow")]
     [InlineData(200, 0, "earlier release", "cluster-slow")]
     [InlineData(2000, 0, "slow", "disk-slow")]
-    [InlineData(5, 1, "quick", "")]
+    [InlineData(5, 1, "quick", "one-link-slow")]
     [InlineData(5, 2, "quick", "link-slow too-slow")]
     [InlineData(5, 2, "slow", "cluster-slow")]
-    public void Slow_machine_fails_its_health_check_only_while_a_faster_one_serves(int sync, int slowLinks, string other, string codes)
+    [InlineData(200, 0, "quick", "disk-slow too-slow", 2)]
+    [InlineData(200, 0, "quick", "disk-slow", 3)]
+    [InlineData(200, 0, "quick", "cluster-slow", 20)]
+    [InlineData(5, 2, "quick", "link-slow too-slow", 7)]
+    [InlineData(5, 2, "quick", "link-slow", 8)]
+    public void Slow_machine_fails_its_health_check_only_while_a_faster_one_serves(int sync, int slowLinks, string other, string codes, int age = 0)
     {
         SpeedFacts.Link[] links = [new("b", Ms(1), slowLinks > 0 ? "lossy" : null), new("c", Ms(1), slowLinks > 1 ? "lossy" : null)];
-        var facts = new SpeedFacts(Ms(sync), sync >= 150, links) { Others = new Dictionary<string, MachineState> { ["b"] = Reports[other] } };
+        var facts = new SpeedFacts(Ms(sync), sync >= 150, links) { Others = [new("b", Reports[other], TimeSpan.FromSeconds(age))] };
         Assert.Equal(codes, string.Join(' ', facts.Diagnose().Select(finding => finding.Kind.Code)));
         Assert.Equal(codes.Contains("too-slow", StringComparison.Ordinal), new FindingList(facts.Diagnose()).FindObstacle(Calls.Aws) is not null);
     }
