@@ -19,11 +19,11 @@ public sealed class EvidenceSender(Layout layout, HealthReader health, TimeProvi
     private const int MaxChanges = ReaderQuestions.MaxAnswer / 2;
 
     // An answer is built in memory, so only one is built at a time.
-    private static readonly SemaphoreSlim Turn = new(1);
+    private static readonly SemaphoreSlim EvidenceLock = new(1);
 
     public async Task<JsonElement> CollectAsync(EvidenceQuery query, CancellationToken cancel)
     {
-        await Turn.WaitAsync(cancel);
+        await EvidenceLock.WaitAsync(cancel);
         var folder = Path.Combine(layout.Root, "evidence.unfinished");
         try
         {
@@ -38,7 +38,7 @@ public sealed class EvidenceSender(Layout layout, HealthReader health, TimeProvi
             }
             finally
             {
-                Turn.Release();
+                EvidenceLock.Release();
             }
         }
     }

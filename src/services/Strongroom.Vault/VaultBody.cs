@@ -24,11 +24,11 @@ internal sealed class VaultBody(HttpContext http) : IDisposable
 
     // For waiting and receiving together. Vault's own limit for a request is the same.
     private static readonly TimeSpan Within = TimeSpan.FromSeconds(90);
-    private static readonly SemaphoreSlim LargeTurn = new(1, 1);
+    private static readonly SemaphoreSlim LargeBodyLock = new(1, 1);
 
     private CancellationTokenRegistration _slowReader;
     private CancellationTokenSource? _deadline;
-    private bool _hasTurn;
+    private bool _hasLock;
 
     private static VaultRefusal TooLarge =>
         new(
@@ -48,10 +48,10 @@ internal sealed class VaultBody(HttpContext http) : IDisposable
     {
         _slowReader.Dispose();
         _deadline?.Dispose();
-        if (_hasTurn)
+        if (_hasLock)
         {
-            _hasTurn = false;
-            LargeTurn.Release();
+            _hasLock = false;
+            LargeBodyLock.Release();
         }
     }
 
@@ -74,7 +74,7 @@ internal sealed class VaultBody(HttpContext http) : IDisposable
             ?? throw new JsonException();
     }
 
-    // Also reads bodies in chunks, whose length is unknown. They need the turn only when they become large.
+    // Also reads bodies in chunks, whose length is unknown. They need the lock only when they become large.
     private async Task<ReadOnlyMemory<byte>> ReadLargeAsync()
     {
         // A body that is slightly too large is read to its end. Otherwise most clients would see a broken connection instead of the refusal.
@@ -96,9 +96,9 @@ internal sealed class VaultBody(HttpContext http) : IDisposable
                 }
 
                 http.Request.BodyReader.AdvanceTo(read.Buffer.End);
-                if (length > RequestBody.Limit && !_hasTurn)
+                if (length > RequestBody.Limit && !_hasLock)
                 {
-                    await TakeTurnAsync(deadline.Token);
+                    await TakeLockAsync(deadline.Token);
                 }
 
                 if (read.IsCompleted)
@@ -120,12 +120,12 @@ internal sealed class VaultBody(HttpContext http) : IDisposable
         }
     }
 
-    private async Task TakeTurnAsync(CancellationToken cancel)
+    private async Task TakeLockAsync(CancellationToken cancel)
     {
-        await LargeTurn.WaitAsync(cancel);
-        _hasTurn = true;
+        await LargeBodyLock.WaitAsync(cancel);
+        _hasLock = true;
 
-        // A client that reads its answer slowly must not keep the turn for hours.
+        // A client that reads its answer slowly must not keep the lock for hours.
         _deadline = new CancellationTokenSource(2 * Within);
         _slowReader = _deadline.Token.Register(http.Abort);
     }

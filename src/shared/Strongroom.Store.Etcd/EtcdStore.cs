@@ -16,10 +16,10 @@ internal sealed class EtcdStore : IStore
     private volatile int _recordsOfPage = StoreLimits.PageRecords;
 
     // Writers of this process wait for each other here. Writers of different processes wait in the WriterQueue.
-    private readonly SemaphoreSlim _turn = new(1);
+    private readonly SemaphoreSlim _writeLock = new(1);
 
-    // The writer that gets the turn replaces it, and completes it at the end of the turn.
-    private volatile TaskCompletionSource _turnEnd = Ended();
+    // The writer that gets the write lock replaces it, and completes it when it releases the lock.
+    private volatile TaskCompletionSource _lockReleased = Ended();
 
     private EtcdStore(EtcdLocation location, EtcdStoreOptions options)
     {
@@ -28,7 +28,7 @@ internal sealed class EtcdStore : IStore
         Keys = new(location.Name);
         Etcd = new(location, options.Clock, options.MembersFile);
         History = new(options);
-        Queue = new(this, options.MaxTurn);
+        Queue = new(this, options.MaxLockTime);
         _compacted = new(this);
     }
 
@@ -46,8 +46,8 @@ internal sealed class EtcdStore : IStore
 
     public TimeProvider Clock => _options.Clock;
 
-    /// <summary>Completes when this process's current turn ends. It is already completed if there is no turn.</summary>
-    public Task TurnEnd => _turnEnd.Task;
+    /// <summary>Completes when this process releases the write lock. It is already completed if the process does not have the lock.</summary>
+    public Task LockReleased => _lockReleased.Task;
 
     /// <summary>Whether a store exists at the location.</summary>
     public static async Task<bool> ExistsAsync(EtcdLocation location, EtcdStoreOptions options, CancellationToken cancel)
@@ -98,27 +98,27 @@ internal sealed class EtcdStore : IStore
 
     public IStoreWatch Watch(string prefix, Revision after) => new EtcdWatch(this, prefix, after);
 
-    public async ValueTask<IStoreTurn> TakeTurnAsync(CancellationToken cancel)
+    public async ValueTask<IWriteLock> TakeWriteLockAsync(CancellationToken cancel)
     {
-        if (!await _turn.WaitAsync(_options.TurnDeadline, cancel))
+        if (!await _writeLock.WaitAsync(_options.LockDeadline, cancel))
         {
             throw new StoreBusyException(
                 string.Create(
                     CultureInfo.InvariantCulture,
-                    $"{Location}: another writer of this HSM has kept its turn for {_options.TurnDeadline.TotalSeconds:0.#} s; the change was not written."
+                    $"{Location}: another writer of this HSM has kept its turn for {_options.LockDeadline.TotalSeconds:0.#} s; the change was not written."
                 )
             );
         }
-        _turnEnd = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        _lockReleased = new(TaskCreationOptions.RunContinuationsAsynchronously);
         try
         {
-            var turn = new EtcdTurn(this);
-            await turn.BeginAsync(cancel);
-            return turn;
+            var writeLock = new EtcdWriteLock(this);
+            await writeLock.BeginAsync(cancel);
+            return writeLock;
         }
         catch
         {
-            EndTurn();
+            ReleaseLock();
             throw;
         }
     }
@@ -152,14 +152,14 @@ internal sealed class EtcdStore : IStore
     {
         Queue.Dispose();
         Etcd.Dispose();
-        _turn.Dispose();
+        _writeLock.Dispose();
         return ValueTask.CompletedTask;
     }
 
-    internal void EndTurn()
+    internal void ReleaseLock()
     {
-        _turnEnd.SetResult();
-        _turn.Release();
+        _lockReleased.SetResult();
+        _writeLock.Release();
     }
 
     private static TaskCompletionSource Ended()

@@ -12,10 +12,10 @@ internal sealed record EtcdStoreOptions
     public long HistoryBytes { get; init; } = 64L << 20;
 
     /// <summary>How long a writer waits for the other writers of its process.</summary>
-    public TimeSpan TurnDeadline { get; init; } = TimeSpan.FromSeconds(30);
+    public TimeSpan LockDeadline { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>How long a writer waits for each writer of another process, if etcd answers quickly.</summary>
-    public TimeSpan MaxTurn { get; init; } = TimeSpan.FromMilliseconds(100);
+    public TimeSpan MaxLockTime { get; init; } = TimeSpan.FromMilliseconds(100);
 
     /// <summary>The file that stores the current members of etcd for the next start. Null: no file.</summary>
     public string? MembersFile { get; init; }

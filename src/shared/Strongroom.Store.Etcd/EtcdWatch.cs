@@ -21,20 +21,20 @@ internal sealed class EtcdWatch : IStoreWatch
 
     /// <summary>
     /// A commit of this process often arrives here before its writer has received the answer. Such a commit need not be reported: the writer skips it
-    /// (<see cref="Advance"/>) before its turn ends. So changes that arrive during a turn count only if they are still here after the turn.
+    /// (<see cref="Advance"/>) before it releases the write lock. So changes that arrive under the lock count only if they are still here after its release.
     /// </summary>
     public async ValueTask WaitAsync(CancellationToken cancel)
     {
         for (var seen = Revision.None; ; )
         {
             var first = await _received.ForNewsAsync(cancel);
-            var turn = _store.TurnEnd;
-            if (first == seen || turn.IsCompleted)
+            var released = _store.LockReleased;
+            if (first == seen || released.IsCompleted)
             {
                 return;
             }
             seen = first;
-            await turn.WaitAsync(cancel);
+            await released.WaitAsync(cancel);
         }
     }
 

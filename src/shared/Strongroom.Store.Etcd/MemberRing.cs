@@ -8,27 +8,27 @@ internal sealed class MemberRing(EtcdLocation location, FollowedAddresses addres
     private readonly Lock _lock = new();
 
     // Replaced under _lock. Any thread may read it. If a thread still uses a member that was just removed, one of its calls fails.
-    private volatile Turn _turn = new([.. addresses.Current.Select(address => new MemberConnection(address, location))], 0);
+    private volatile Order _order = new([.. addresses.Current.Select(address => new MemberConnection(address, location))], 0);
 
     /// <summary>The addresses of the members. Only <see cref="MemberList"/> changes them.</summary>
     public FollowedAddresses Addresses { get; private set; } = addresses;
 
-    public int Count => _turn.Members.Length;
+    public int Count => _order.Members.Length;
 
     /// <summary>The member to ask first.</summary>
-    public MemberConnection First => _turn.FirstMember;
+    public MemberConnection First => _order.FirstMember;
 
-    public IReadOnlyList<MemberConnection> All => _turn.Members;
+    public IReadOnlyList<MemberConnection> All => _order.Members;
 
     /// <summary>Makes the next member the first one, unless another thread has already done so.</summary>
     public void Leave(MemberConnection member)
     {
         lock (_lock)
         {
-            var (members, first) = _turn;
+            var (members, first) = _order;
             if (members[first] == member)
             {
-                _turn = new(members, (first + 1) % members.Length);
+                _order = new(members, (first + 1) % members.Length);
             }
         }
     }
@@ -38,7 +38,7 @@ internal sealed class MemberRing(EtcdLocation location, FollowedAddresses addres
     {
         lock (_lock)
         {
-            _turn = _turn with { First = Math.Max(0, Array.IndexOf(_turn.Members, member)) };
+            _order = _order with { First = Math.Max(0, Array.IndexOf(_order.Members, member)) };
         }
     }
 
@@ -47,25 +47,25 @@ internal sealed class MemberRing(EtcdLocation location, FollowedAddresses addres
     {
         lock (_lock)
         {
-            var (members, first) = _turn;
+            var (members, first) = _order;
             MemberConnection[] now =
             [
                 .. changed.Current.Select(address => Array.Find(members, member => member.Address == address) ?? new MemberConnection(address, location)),
             ];
-            _turn = new(now, Math.Max(0, Array.IndexOf(now, members[first])));
+            _order = new(now, Math.Max(0, Array.IndexOf(now, members[first])));
             Addresses = changed;
         }
     }
 
     public void Dispose()
     {
-        foreach (var member in _turn.Members)
+        foreach (var member in _order.Members)
         {
             member.Dispose();
         }
     }
 
-    private sealed record Turn(MemberConnection[] Members, int First)
+    private sealed record Order(MemberConnection[] Members, int First)
     {
         public MemberConnection FirstMember => Members[First];
     }

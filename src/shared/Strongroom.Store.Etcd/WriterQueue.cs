@@ -7,13 +7,13 @@ namespace Strongroom.Store.Etcd;
 /// The queue of writers in different processes. Each writer has a key in etcd, and they take turns in the order in which the keys were created. Without the
 /// queue, writers whose commits conflict would disturb each other again and again.
 /// The queue only saves work. The compares of the transactions protect the records. So a writer that has died or is slow blocks nobody: the writer behind it
-/// removes its place after <see cref="MaxTurn"/>.
-/// Only the process's current turn uses this object.
+/// removes its place after <see cref="MaxLockTime"/>.
+/// Only the holder of the process's write lock uses this object.
 /// </summary>
-internal sealed class WriterQueue(EtcdStore store, TimeSpan quickTurn) : IDisposable
+internal sealed class WriterQueue(EtcdStore store, TimeSpan quickLockTime) : IDisposable
 {
-    // A watch of the queue. It stays open from one turn to the next as long as other processes write. A new watch that starts at an earlier revision would have
-    // to wait, because etcd serves such watches only every 100 ms.
+    // A watch of the queue. It stays open from one write to the next as long as other processes write. A new watch that
+    // starts at an earlier revision would have to wait, because etcd serves such watches only every 100 ms.
     private AsyncDuplexStreamingCall<WatchRequest, WatchResponse>? _stream;
     private Task<bool> _next = Task.FromResult(false);
 
@@ -23,8 +23,8 @@ internal sealed class WriterQueue(EtcdStore store, TimeSpan quickTurn) : IDispos
     /// <summary>Whether other processes have written recently.</summary>
     public bool IsFollowed => _stream is not null;
 
-    // A turn needs about four answers of etcd. A writer that is skipped too early must write again, which makes all turns slower.
-    private TimeSpan MaxTurn => quickTurn + (6 * store.Etcd.WriteTakes);
+    // A write needs about four answers of etcd. A writer that is skipped too early must write again, which makes all writes slower.
+    private TimeSpan MaxLockTime => quickLockTime + (6 * store.Etcd.WriteTakes);
 
     /// <summary>Waits until all places before this writer's own place are gone.</summary>
     /// <param name="own">The key of this writer's own place.</param>
@@ -34,7 +34,7 @@ internal sealed class WriterQueue(EtcdStore store, TimeSpan quickTurn) : IDispos
         var before = Before(own, queue);
         if (before.Count == 0)
         {
-            if (store.Clock.GetElapsedTime(_met) > MaxTurn)
+            if (store.Clock.GetElapsedTime(_met) > MaxLockTime)
             {
                 Leave();
             }
@@ -55,13 +55,13 @@ internal sealed class WriterQueue(EtcdStore store, TimeSpan quickTurn) : IDispos
         }
         catch (Exception broken) when (broken is RpcException or OperationCanceledException && !cancel.IsCancellationRequested)
         {
-            Leave(); // Without the watch, nothing shows when the turn comes. So the commit is tried now.
+            Leave(); // Without the watch, nothing shows when the lock is free. So the commit is tried now.
         }
     }
 
     public async Task RemoveAsync(ByteString place)
     {
-        using var deadline = new CancellationTokenSource(MaxTurn);
+        using var deadline = new CancellationTokenSource(MaxLockTime);
         try
         {
             await store.Etcd.WriteAsync((records, options) => records.TxnAsync(Transactions.GiveUp(place), options), deadline.Token);
@@ -91,7 +91,7 @@ internal sealed class WriterQueue(EtcdStore store, TimeSpan quickTurn) : IDispos
     private async Task FollowAsync(CancellationToken cancel)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
-        deadline.CancelAfter(MaxTurn);
+        deadline.CancelAfter(MaxLockTime);
         _stream = store.Etcd.Watch(CancellationToken.None).Stream;
         await _stream.RequestStream.SendAsync(
             new()
@@ -106,13 +106,13 @@ internal sealed class WriterQueue(EtcdStore store, TimeSpan quickTurn) : IDispos
 
     private async Task WaitAsync(List<ByteString> before, long at, CancellationToken cancel)
     {
-        var turn = Task.Delay(MaxTurn, cancel);
+        var timeout = Task.Delay(MaxLockTime, cancel);
         while (before.Count > 0)
         {
             var first = before[0];
-            if (await Task.WhenAny(_next, turn) == turn)
+            if (await Task.WhenAny(_next, timeout) == timeout)
             {
-                await turn; // throws if it was cancelled
+                await timeout; // throws if it was cancelled
                 before.RemoveAt(0);
                 await RemoveAsync(first);
             }
@@ -132,7 +132,7 @@ internal sealed class WriterQueue(EtcdStore store, TimeSpan quickTurn) : IDispos
             }
             if (before.Count > 0 && before[0] != first)
             {
-                turn = Task.Delay(MaxTurn, cancel);
+                timeout = Task.Delay(MaxLockTime, cancel);
             }
         }
     }

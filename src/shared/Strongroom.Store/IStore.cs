@@ -17,9 +17,9 @@ public interface IStore : IAsyncDisposable
     /// <summary>Reads a page of the records whose path starts with a prefix, at one revision.</summary>
     ValueTask<ReadPage> ReadAsync(ReadRequest request, CancellationToken cancel);
 
-    /// <summary>Waits in the queue of writers, and returns when it is the caller's turn.</summary>
-    /// <exception cref="StoreBusyException">Another writer did not end its turn before the timeout.</exception>
-    ValueTask<IStoreTurn> TakeTurnAsync(CancellationToken cancel);
+    /// <summary>Waits in the queue of writers, and returns when the caller has the write lock.</summary>
+    /// <exception cref="StoreBusyException">Another writer did not release the lock before the timeout.</exception>
+    ValueTask<IWriteLock> TakeWriteLockAsync(CancellationToken cancel);
 
     /// <summary>Watches changes of records whose path starts with a prefix, from after a revision.</summary>
     IStoreWatch Watch(string prefix, Revision after);
@@ -27,10 +27,10 @@ public interface IStore : IAsyncDisposable
     /// <summary>Deletes the history up to a revision. Reading or watching from before it is then refused as compacted.</summary>
     ValueTask CompactAsync(Revision upTo, CancellationToken cancel);
 
-    /// <summary>Waits for a turn, commits one transaction, and ends the turn.</summary>
+    /// <summary>Takes the write lock, commits one transaction, and releases the lock.</summary>
     async ValueTask<CommitOutcome> CommitAsync(StoreTransaction transaction, CancellationToken cancel)
     {
-        await using var turn = await TakeTurnAsync(cancel);
-        return await turn.CommitAsync(transaction, cancel);
+        await using var writeLock = await TakeWriteLockAsync(cancel);
+        return await writeLock.CommitAsync(transaction, cancel);
     }
 }

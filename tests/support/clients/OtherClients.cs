@@ -65,7 +65,7 @@ internal static class ClientScripts
     {
         var folder = Path.Combine(Repository.Folder, "artifacts", "npm");
         Directory.CreateDirectory(folder);
-        using var alone = TakeTurn(folder + ".lock");
+        using var alone = TakeLock(folder + ".lock");
         foreach (var source in Directory.EnumerateFiles(Sources()))
         {
             // Replaced atomically, because another test program may be running it.
@@ -88,13 +88,13 @@ internal static class ClientScripts
     private static string UnpackBotocore()
     {
         var folder = Path.Combine(Repository.Folder, "artifacts", "botocore");
-        using var alone = TakeTurn(folder + ".lock");
+        using var alone = TakeLock(folder + ".lock");
         Run(Path.Combine(Sources(), "new-botocore.sh"), [folder]);
         return folder;
     }
 
     // Another test program may install them now, which can take minutes.
-    private static IDisposable TakeTurn(string file)
+    private static IDisposable TakeLock(string file)
     {
         for (var tries = 1; ; tries++)
         {

@@ -13,7 +13,7 @@ internal sealed class LoginThrottle(BootClock boot, TimeProvider clock)
     // Guards both dictionaries and their content. Held only for accesses to them.
     private readonly Lock _lock = new();
     private readonly Dictionary<string, Source> _sources = [];
-    private readonly Dictionary<(string Address, string User), Turn> _turns = [];
+    private readonly Dictionary<(string Address, string User), LoginLock> _locks = [];
 
     /// <summary>
     /// Runs an attempt after the delays of earlier attempts for the same user. Delays the answer if the password was
@@ -36,13 +36,13 @@ internal sealed class LoginThrottle(BootClock boot, TimeProvider clock)
             return await attempt();
         }
 
-        Turn turn = Enter(address, user);
+        LoginLock loginLock = Enter(address, user);
         try
         {
-            await turn.Gate.WaitAsync(cancel);
+            await loginLock.Gate.WaitAsync(cancel);
             try
             {
-                await turn.Delay.WaitAsync(cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await loginLock.Delay.WaitAsync(cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
                 cancel.ThrowIfCancellationRequested();
                 Outcome<UserRecord> outcome = await attempt();
                 if (outcome.IsOk)
@@ -51,45 +51,45 @@ internal sealed class LoginThrottle(BootClock boot, TimeProvider clock)
                 }
                 else if (outcome.Cause == Refusals.PinWrong && Count(address, user, tag) is { Ticks: > 0 } delay)
                 {
-                    await (turn.Delay = Task.Delay(delay, clock, cancel));
+                    await (loginLock.Delay = Task.Delay(delay, clock, cancel));
                 }
 
                 return outcome;
             }
             finally
             {
-                turn.Gate.Release();
+                loginLock.Gate.Release();
             }
         }
         finally
         {
-            Leave(address, user, turn);
+            Leave(address, user, loginLock);
         }
     }
 
-    private Turn Enter(string address, string user)
+    private LoginLock Enter(string address, string user)
     {
         lock (_lock)
         {
-            if (!_turns.TryGetValue((address, user), out Turn? turn))
+            if (!_locks.TryGetValue((address, user), out LoginLock? loginLock))
             {
-                turn = new Turn();
-                _turns[(address, user)] = turn;
+                loginLock = new LoginLock();
+                _locks[(address, user)] = loginLock;
             }
 
-            turn.Present++;
-            return turn;
+            loginLock.Present++;
+            return loginLock;
         }
     }
 
-    private void Leave(string address, string user, Turn turn)
+    private void Leave(string address, string user, LoginLock loginLock)
     {
         lock (_lock)
         {
-            if (--turn.Present == 0)
+            if (--loginLock.Present == 0)
             {
-                _turns.Remove((address, user));
-                turn.Gate.Dispose();
+                _locks.Remove((address, user));
+                loginLock.Gate.Dispose();
             }
         }
     }
@@ -166,7 +166,7 @@ internal sealed class LoginThrottle(BootClock boot, TimeProvider clock)
         public TimeSpan Last { get; set; }
     }
 
-    private sealed class Turn
+    private sealed class LoginLock
     {
         // A server's workers can use all of the HSM's capacity for passwords, but other users don't wait behind all of
         // them.

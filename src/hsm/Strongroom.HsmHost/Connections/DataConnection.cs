@@ -178,7 +178,7 @@ internal sealed class DataConnection : IAsyncDisposable
 
     private async ValueTask<Progress> ServeAllAsync()
     {
-        await _replies.TakeTurnAsync(_stopping);
+        await _replies.TakeLockAsync(_stopping);
         try
         {
             var rest = new ReadOnlySequence<byte>(_input.Written);
@@ -230,7 +230,7 @@ internal sealed class DataConnection : IAsyncDisposable
         finally
         {
             _exchange.Reader.Release();
-            _replies.EndTurn();
+            _replies.ReleaseLock();
         }
     }
 

@@ -6,8 +6,8 @@ namespace Strongroom.HsmHost.Protocol;
 internal static class Quotes
 {
     // Quotes need no login. Only one runs at a time, so that the TPM stays available for the rollback counter and for zeroizing.
-    private static readonly SemaphoreSlim Turn = new(1);
-    private static readonly TimeSpan WaitForTurn = TimeSpan.FromSeconds(5);
+    private static readonly SemaphoreSlim QuoteLock = new(1);
+    private static readonly TimeSpan MaxLockWait = TimeSpan.FromSeconds(5);
 
     private static readonly Cause NoCertificate = new(
         Rv.FunctionRejected,
@@ -64,7 +64,7 @@ internal static class Quotes
             return new Cause(Rv.FunctionRejected, "this HSM's root of trust is not a TPM; strongroom hsm set-root-of-trust changes that");
         }
 
-        if (!await Turn.WaitAsync(WaitForTurn, cancel))
+        if (!await QuoteLock.WaitAsync(MaxLockWait, cancel))
         {
             return new Cause(Rv.FunctionRejected, "the TPM is busy with other quotes; try again");
         }
@@ -80,7 +80,7 @@ internal static class Quotes
         }
         finally
         {
-            Turn.Release();
+            QuoteLock.Release();
         }
     }
 }

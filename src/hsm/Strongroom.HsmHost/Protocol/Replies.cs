@@ -12,7 +12,7 @@ namespace Strongroom.HsmHost.Protocol;
 /// </summary>
 internal sealed class Replies(ClientSocket connection, Peer peer, ConnectionLimits limits, ILogger logger) : IDisposable
 {
-    private readonly SemaphoreSlim _turn = new(1, 1);
+    private readonly SemaphoreSlim _lock = new(1, 1);
 
     // The number of requests outside the loop that are waiting to write.
     private int _waiting;
@@ -30,10 +30,10 @@ internal sealed class Replies(ClientSocket connection, Peer peer, ConnectionLimi
     public bool AreMany => Output.Length > limits.BatchOf(connection);
 
     /// <summary>Waits until this caller can write.</summary>
-    public Task TakeTurnAsync(CancellationToken cancel) => _turn.WaitAsync(cancel);
+    public Task TakeLockAsync(CancellationToken cancel) => _lock.WaitAsync(cancel);
 
     /// <summary>Lets the next caller write.</summary>
-    public void EndTurn() => _turn.Release();
+    public void ReleaseLock() => _lock.Release();
 
     /// <summary>Sends the written replies. Only the current writer can call this.</summary>
     /// <param name="tellsOfEventsOf">The instance, if the replies report events other than uses of keys. Its events are then written to
@@ -56,7 +56,7 @@ internal sealed class Replies(ClientSocket connection, Peer peer, ConnectionLimi
             // Wait for the log before waiting to write. Otherwise this reply would also wait for the events of other requests.
             await SettleAuditAsync(tellsOfEvents ? peer.Caller : null);
             Interlocked.Increment(ref _waiting);
-            await _turn.WaitAsync(CancellationToken.None);
+            await _lock.WaitAsync(CancellationToken.None);
             try
             {
                 var isLast = Interlocked.Decrement(ref _waiting) == 0;
@@ -68,7 +68,7 @@ internal sealed class Replies(ClientSocket connection, Peer peer, ConnectionLimi
             }
             finally
             {
-                EndTurn();
+                ReleaseLock();
             }
         }
         catch (Exception e)
@@ -81,7 +81,7 @@ internal sealed class Replies(ClientSocket connection, Peer peer, ConnectionLimi
     public void Dispose()
     {
         Output.Dispose();
-        _turn.Dispose();
+        _lock.Dispose();
     }
 
     // Waits until the events are logged. If they can't be logged, the connection ends without sending the replies.

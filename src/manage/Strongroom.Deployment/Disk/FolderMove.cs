@@ -49,7 +49,7 @@ internal sealed partial class FolderMove(Layout layout)
             return;
         }
 
-        using var turn = FileLock.Take(Path.Combine(layout.Root, "move.lock"));
+        using var heldLock = FileLock.Take(Path.Combine(layout.Root, "move.lock"));
         foreach (var old in former)
         {
             new LentFiles(layout).Move(file => Relocate(file, old));

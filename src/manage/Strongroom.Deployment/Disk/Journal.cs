@@ -63,7 +63,10 @@ public sealed class Journal(Layout layout)
         }
     }
 
-    /// <summary>Ends a procedure that has created nothing, and leaves no file. The caller must have the deployment's turn, so that no other one begins.</summary>
+    /// <summary>
+    /// Ends a procedure that has created nothing, and leaves no file. The caller must have the deployment's lock, so
+    /// that no other one begins.
+    /// </summary>
     internal void Withdraw(string command, string cluster)
     {
         End(command, cluster);

@@ -29,7 +29,7 @@ public sealed class LentFiles(Layout layout)
             return file;
         }
 
-        using var turn = TakeTurn();
+        using var heldLock = TakeLock();
         var copy = CopyIn(Folder, file);
         PrivateFile.Write(copy + OfSource, file);
 
@@ -45,7 +45,7 @@ public sealed class LentFiles(Layout layout)
     /// <param name="findTrusted">Returns the files that the settings name until then.</param>
     internal void Begin(Func<IEnumerable<string>> findTrusted)
     {
-        using var turn = TakeTurn();
+        using var heldLock = TakeLock();
         if (Directory.Exists(Folder))
         {
             return;
@@ -70,7 +70,7 @@ public sealed class LentFiles(Layout layout)
             return;
         }
 
-        using var turn = TakeTurn();
+        using var heldLock = TakeLock();
         foreach (var source in Directory.GetFiles(Folder, "*" + OfSource))
         {
             Update(File.ReadAllText(source), source[..^OfSource.Length]);
@@ -80,7 +80,7 @@ public sealed class LentFiles(Layout layout)
     /// <summary>Deletes the copies of all other files, except those that were lent since a time. A command lends a file before the settings name it.</summary>
     internal void KeepOnly(IEnumerable<string> used, DateTime lentSince)
     {
-        using var turn = TakeTurn();
+        using var heldLock = TakeLock();
         foreach (var source in Directory.GetFiles(Folder, "*" + OfSource).Except(used.Select(file => CopyIn(Folder, file) + OfSource)))
         {
             if (File.GetLastWriteTimeUtc(source) < lentSince)
@@ -107,7 +107,7 @@ public sealed class LentFiles(Layout layout)
     /// <summary>Deletes the copy of a file, if there is one.</summary>
     internal void TakeBack(string file)
     {
-        using var turn = TakeTurn();
+        using var heldLock = TakeLock();
         File.Delete(CopyIn(Folder, file));
         File.Delete(CopyIn(Folder, file) + OfSource);
     }
@@ -141,7 +141,7 @@ public sealed class LentFiles(Layout layout)
         }
     }
 
-    private IDisposable TakeTurn() => FileLock.Take(Folder + ".lock");
+    private IDisposable TakeLock() => FileLock.Take(Folder + ".lock");
 
     private static string CopyIn(string folder, string file) =>
         Path.Combine(folder, Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(file)))[..32]);

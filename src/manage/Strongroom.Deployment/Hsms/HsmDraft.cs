@@ -12,7 +12,7 @@ internal sealed class HsmDraft
     private readonly HsmStateFolders _folders;
     private readonly HsmId _hsm;
 
-    /// <param name="layout">The deployment's paths. The caller must have the deployment's turn.</param>
+    /// <param name="layout">The deployment's paths. The caller must have the deployment's lock.</param>
     /// <param name="hsm">The HSM's id.</param>
     public HsmDraft(Layout layout, HsmId hsm)
     {

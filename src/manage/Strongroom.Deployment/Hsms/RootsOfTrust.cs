@@ -33,7 +33,7 @@ public static class RootsOfTrust
         || hsm.RootOfTrust == InFile
         || (!NeedsPerson(hsm.RootOfTrust) && hsm.SealedReason != SealedReason.RecoveryShares);
 
-    /// <summary>Writes an HSM's present root of trust into strongroom.json and hsm.json. The caller must have the deployment's turn.</summary>
+    /// <summary>Writes an HSM's present root of trust into strongroom.json and hsm.json. The caller must have the deployment's lock.</summary>
     public static void Follow(Layout layout, HsmRecord hsm)
     {
         ArgumentNullException.ThrowIfNull(layout);

@@ -16,8 +16,8 @@ public sealed record Procedure(string Command, ProcedureStep[] Steps)
     /// <summary>Whether the first step has changed something. If this is set, the journal has the options even when that step is interrupted.</summary>
     public Func<bool>? HasBegun { get; init; }
 
-    /// <summary>False if the caller has the deployment's turn, or if no step changes this machine's HSMs.</summary>
-    public bool TakesTurn { get; init; } = true;
+    /// <summary>False if the caller has the deployment's lock, or if no step changes this machine's HSMs.</summary>
+    public bool TakesLock { get; init; } = true;
 
     /// <summary>Asked after the last step: whether another command still needs the journal's entry.</summary>
     public Func<bool> Pauses { get; init; } = () => false;

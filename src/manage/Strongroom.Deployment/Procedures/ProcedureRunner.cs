@@ -4,7 +4,7 @@ using Strongroom.Deployment.Procedures.Reporting;
 namespace Strongroom.Deployment.Procedures;
 
 /// <summary>
-/// Runs the steps of a procedure that are not done yet. It holds the deployment's turn, keeps the journal, and reports progress. To resume a procedure, run it
+/// Runs the steps of a procedure that are not done yet. It holds the deployment's lock, keeps the journal, and reports progress. To resume a procedure, run it
 /// again.
 /// </summary>
 public sealed class ProcedureRunner(Layout layout, IProgress<ProgressReport> progress, TimeProvider time)
@@ -14,7 +14,7 @@ public sealed class ProcedureRunner(Layout layout, IProgress<ProgressReport> pro
     public async Task RunAsync(Procedure procedure, CancellationToken cancel)
     {
         RequireChecksFirst(procedure);
-        ChangeTurn? turn = null;
+        ChangeLock? heldLock = null;
 
         // A run that is refused before its first change leaves the journal as it was.
         var isRecording = false;
@@ -22,14 +22,14 @@ public sealed class ProcedureRunner(Layout layout, IProgress<ProgressReport> pro
         {
             foreach (var step in procedure.Steps)
             {
-                if (procedure.TakesTurn && step.NeedsTurn)
+                if (procedure.TakesLock && step.NeedsLock)
                 {
-                    turn ??= await HsmChanges.BeginAsync(layout, progress, time, cancel);
+                    heldLock ??= await HsmChanges.BeginAsync(layout, progress, time, cancel);
                 }
                 else
                 {
-                    turn?.Dispose();
-                    turn = null;
+                    heldLock?.Dispose();
+                    heldLock = null;
                 }
 
                 if (step.IsDone is not null && await step.IsDone(cancel))
@@ -58,7 +58,7 @@ public sealed class ProcedureRunner(Layout layout, IProgress<ProgressReport> pro
         }
         finally
         {
-            turn?.Dispose();
+            heldLock?.Dispose();
         }
     }
 

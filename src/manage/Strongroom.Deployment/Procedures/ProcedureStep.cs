@@ -9,7 +9,7 @@ public sealed record ProcedureStep(StepKind Kind, string Name, Func<Cancellation
     public Func<CancellationToken, Task<bool>>? IsDone { get; init; }
 
     /// <summary>False for a step that waits for people or for other machines, so that it blocks no other command.</summary>
-    public bool NeedsTurn { get; private init; } = true;
+    public bool NeedsLock { get; private init; } = true;
 
     /// <summary>Describes the result of a long step. The runner then shows the step while it runs, and its duration.</summary>
     public Func<string>? Result { get; init; }
@@ -38,7 +38,7 @@ public sealed record ProcedureStep(StepKind Kind, string Name, Func<Cancellation
 
     public ProcedureStep Unless(Func<bool> isDone) => Unless(_ => Task.FromResult(isDone()));
 
-    public ProcedureStep WithoutTurn() => this with { NeedsTurn = false };
+    public ProcedureStep WithoutLock() => this with { NeedsLock = false };
 
     public ProcedureStep Reporting(Func<string> result) => this with { Result = result };
 

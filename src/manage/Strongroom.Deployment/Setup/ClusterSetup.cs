@@ -38,8 +38,8 @@ public sealed class ClusterSetup(Layout layout, SetupChoices choices, HsmProvisi
         {
             OptionsToContinue = choices.OptionsToContinue,
 
-            // The other callers have the turn already, or share their folder with no other command.
-            TakesTurn = choices.OptionsToContinue is not null,
+            // The other callers have the lock already, or share their folder with no other command.
+            TakesLock = choices.OptionsToContinue is not null,
         };
 
     private ProcedureStep[] HsmSteps =>

@@ -10,7 +10,7 @@ namespace Strongroom.Deployment.Setup;
 
 /// <summary>
 /// Creates the cluster of <c>init</c> or <c>quickstart</c>, and stores its activation code. The HSM returns the code only once, so a command that is killed
-/// in between leaves a cluster that nobody can activate. The caller must have the deployment's turn (<see cref="HsmChanges"/>).
+/// in between leaves a cluster that nobody can activate. The caller must have the deployment's lock (<see cref="HsmChanges"/>).
 /// </summary>
 public sealed class OwnCluster(Layout layout, IProgress<ProgressReport> progress, TimeProvider time)
 {

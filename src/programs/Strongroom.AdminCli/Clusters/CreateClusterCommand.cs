@@ -45,7 +45,7 @@ internal static class CreateClusterCommand
         var layout = parsed.Layout();
         var clusters = new ClusterControl(layout);
         var ceremony = RootsOption.Find(parsed, isForNewCluster: true);
-        using var turn = await HsmChanges.BeginAsync(layout, Screen.Progress, TimeProvider.System, cancel);
+        using var heldLock = await HsmChanges.BeginAsync(layout, Screen.Progress, TimeProvider.System, cancel);
         var cluster = parsed.GetValue(ClusterCommand.Cluster) is { } id ? clusters.Find(id) : ClusterControl.New(parsed.GetValue(Mode)!, TimeProvider.System);
         var etcd = StoreOption.Find(parsed);
         var passphrase = RootsOption.ReadPassphrase(parsed, ceremony);

@@ -252,7 +252,7 @@ internal static class HostCommand
     private static async Task<int> JoinAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
-        using var turn = await HsmChanges.BeginAsync(layout, Screen.Progress, TimeProvider.System, cancel);
+        using var heldLock = await HsmChanges.BeginAsync(layout, Screen.Progress, TimeProvider.System, cancel);
         var (cluster, hsm) = await new HsmApplicant(layout, TimeProvider.System).JoinAsync(
             Path.GetFullPath(parsed.GetValue(Admission)!),
             parsed.GetValue(Sha256)!,
@@ -266,7 +266,7 @@ internal static class HostCommand
     private static async Task<int> LeaveAsync(ParseResult parsed, CancellationToken cancel)
     {
         var layout = parsed.Layout();
-        using var turn = await HsmChanges.BeginAsync(layout, Screen.Progress, TimeProvider.System, cancel);
+        using var heldLock = await HsmChanges.BeginAsync(layout, Screen.Progress, TimeProvider.System, cancel);
         var hsm = DeploymentFile.Read(layout).Hsms.FirstOrDefault(known => known.Hsm == parsed.GetValue(Hsm))
             ?? throw new RefusalException($"{layout.Root} has no HSM {parsed.GetValue(Hsm)}.", OwnCommand.In(layout, "status"));
         var file = parsed.GetValue(Out) ?? $"{hsm.Hsm}.receipt";

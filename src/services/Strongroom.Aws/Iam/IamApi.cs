@@ -15,7 +15,7 @@ internal sealed class IamApi(IdentityStore identities, TimeProvider time) : IAws
     private static readonly TimeSpan SeenEverywhere = TimeSpan.FromSeconds(1.05);
 
     // A change blocks a thread, and simultaneous changes would only repeat each other's commits.
-    private readonly SemaphoreSlim _turn = new(1);
+    private readonly SemaphoreSlim _lock = new(1);
 
     public ServiceModel Model => ServiceModel.Iam;
 
@@ -49,7 +49,7 @@ internal sealed class IamApi(IdentityStore identities, TimeProvider time) : IAws
     private async Task<IdentityCall> ChangeAsync(IdentityOperation operation, CancellationToken cancel)
     {
         IdentityCall done;
-        await _turn.WaitAsync(cancel);
+        await _lock.WaitAsync(cancel);
         try
         {
             done = await Task.Factory.StartNew(
@@ -61,7 +61,7 @@ internal sealed class IamApi(IdentityStore identities, TimeProvider time) : IAws
         }
         finally
         {
-            _turn.Release();
+            _lock.Release();
         }
 
         // The client's next call can reach another server, and can name the new role in a key policy.

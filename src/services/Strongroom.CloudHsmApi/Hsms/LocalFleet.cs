@@ -143,10 +143,10 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
 
     public async Task<string> CreateClusterAsync(ClusterEntry cluster, HsmTask wanted, CancellationToken cancel)
     {
-        using var turn = await ChangeTurn.TakeAsync(layout, time, cancel);
+        using var heldLock = await ChangeLock.TakeAsync(layout, time, cancel);
 
         // Anything that already exists is from an interrupted creation. Nobody has received its activation code, so nobody has used the cluster.
-        await RemoveInTurnAsync(cluster, wanted.Hsm, cancel);
+        await RemoveUnderLockAsync(cluster, wanted.Hsm, cancel);
         var setup = new ClusterSetup(
             layout,
             new UnclaimedCluster(cluster.DeployedIn(layout), Prepare(cluster, wanted)),
@@ -162,7 +162,7 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
 
     public async Task RestoreAsync(ClusterEntry cluster, HsmTask wanted, BackupEntry backup, CancellationToken cancel)
     {
-        using var turn = await ChangeTurn.TakeAsync(layout, time, cancel);
+        using var heldLock = await ChangeLock.TakeAsync(layout, time, cancel);
         if (Hsms(cluster.Cluster) is not [var hsm] || await _provisioner.StartAsync(hsm, again: "", cancel) == HsmRunState.Blank)
         {
             await new LocalBackupFiles(layout).UseAsync(backup, file => RestoreAsync(cluster, wanted, file, cancel), cancel);
@@ -173,7 +173,7 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
 
     public async Task JoinAsync(ClusterEntry cluster, HsmTask wanted, CancellationToken cancel)
     {
-        using var turn = await ChangeTurn.TakeAsync(layout, time, cancel);
+        using var heldLock = await ChangeLock.TakeAsync(layout, time, cancel);
         if (IsInEtcd(cluster) && _pool.Choose(wanted.Hsm, cluster.Cluster, wanted.Zone) is { } host)
         {
             await _pool.JoinAsync(
@@ -206,7 +206,7 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
 
     public async Task RemoveAsync(ClusterEntry cluster, string hsm, bool mayBeLast, CancellationToken cancel)
     {
-        using var turn = await ChangeTurn.TakeAsync(layout, time, cancel);
+        using var heldLock = await ChangeLock.TakeAsync(layout, time, cancel);
         if (cluster.Stage != ClusterStage.New && Hsms(cluster.Cluster) is [var last] && last.Hsm == hsm)
         {
             // Since this deletion was requested, another HSM may have been removed, or a KMS may have been set up in this cluster.
@@ -221,12 +221,12 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
             }
         }
 
-        await RemoveInTurnAsync(cluster, hsm, cancel);
+        await RemoveUnderLockAsync(cluster, hsm, cancel);
     }
 
     public async Task DeleteAsync(ClusterEntry cluster, CancellationToken cancel)
     {
-        using var turn = await ChangeTurn.TakeAsync(layout, time, cancel);
+        using var heldLock = await ChangeLock.TakeAsync(layout, time, cancel);
         if (Hsms(cluster.Cluster) is [var hsm, ..])
         {
             throw new RefusalException(
@@ -239,7 +239,7 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
         await new ClusterDeletion(layout, time).RunAsync(cluster.DeployedIn(layout), cancel);
     }
 
-    private async Task RemoveInTurnAsync(ClusterEntry cluster, string hsm, CancellationToken cancel)
+    private async Task RemoveUnderLockAsync(ClusterEntry cluster, string hsm, CancellationToken cancel)
     {
         if (_pool.HostOf(hsm) is { } host)
         {
@@ -360,7 +360,7 @@ internal sealed class LocalFleet(Layout layout, TimeProvider time) : IHsmFleet
     // Replaces what an interrupted run has left by an HSM that is running, blank and certified.
     private async Task<HsmRecord> CreateFirstAsync(ClusterEntry cluster, HsmTask wanted, CancellationToken cancel)
     {
-        await RemoveInTurnAsync(cluster, wanted.Hsm, cancel);
+        await RemoveUnderLockAsync(cluster, wanted.Hsm, cancel);
         var hsm = await CreateAsync(cluster, wanted, cancel);
         await _provisioner.StartAsync(hsm, again: "", cancel);
         await _provisioner.CertifyAsync(hsm, Ceremony([hsm]), default, cancel);

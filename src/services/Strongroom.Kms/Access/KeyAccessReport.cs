@@ -14,7 +14,7 @@ internal sealed class KeyAccessReport(KmsState state, KeyAccess access)
     private const int MaxConditionsLength = 2000;
 
     // A report's time grows with the number of users. So reports run one at a time, on threads that other calls don't need.
-    private static readonly SemaphoreSlim Turn = new(1);
+    private static readonly SemaphoreSlim ReportLock = new(1);
 
     public async Task<JsonObject> DescribeAsync(AwsCall call, CancellationToken cancel)
     {
@@ -31,19 +31,19 @@ internal sealed class KeyAccessReport(KmsState state, KeyAccess access)
         ];
         now = hidden.Contains("kms:ListGrants") ? now with { Grants = KeyGrants.None } : now;
         var next = call.Input["Change"] is JsonObject change ? Apply(call, now, change) : now;
-        return await RunInTurnAsync(() => Describe(call, now, next, hidden, cancel), cancel);
+        return await RunUnderLockAsync(() => Describe(call, now, next, hidden, cancel), cancel);
     }
 
-    public static async Task<T> RunInTurnAsync<T>(Func<T> report, CancellationToken cancel)
+    public static async Task<T> RunUnderLockAsync<T>(Func<T> report, CancellationToken cancel)
     {
-        await Turn.WaitAsync(cancel);
+        await ReportLock.WaitAsync(cancel);
         try
         {
             return await Task.Factory.StartNew(report, cancel, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         }
         finally
         {
-            Turn.Release();
+            ReportLock.Release();
         }
     }
 

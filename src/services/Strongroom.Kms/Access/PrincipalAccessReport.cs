@@ -22,7 +22,7 @@ internal sealed class PrincipalAccessReport(KmsState state, KeyAccess access)
             .FirstOrDefault(one => one.IsAnySession == (type == "Role") && one.Caller.PrincipalArn.Split('/')[^1] == name);
         return principal.Caller is null
             ? throw KmsErrors.NotFound($"{type} '{name}' does not exist")
-            : KeyAccessReport.RunInTurnAsync(() => List(call, principal, cancel), cancel);
+            : KeyAccessReport.RunUnderLockAsync(() => List(call, principal, cancel), cancel);
     }
 
     // A role's session is named by the role's id, a colon, and the session's name.

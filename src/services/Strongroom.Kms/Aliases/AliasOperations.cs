@@ -128,7 +128,7 @@ internal sealed class AliasOperations(RecordStore records, KmsState state, KeyAc
             throw KmsErrors.Managed(key.Arn);
         }
 
-        await records.ChangeInTurnAsync(
+        await records.ChangeUnderLockAsync(
             key.Name.Path,
             set =>
             {

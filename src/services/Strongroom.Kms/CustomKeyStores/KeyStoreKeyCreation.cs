@@ -79,8 +79,8 @@ internal sealed class KeyStoreKeyCreation(RecordStore records, KmsState kmsState
     }
 
     private Task<KeyRecord> AddAsync(KeyRecord key, CancellationToken cancel) =>
-        records.ChangeInTurnAsync(
-            KeyStoreRecord.PathOf(new KeyName(key.Region, key.Store!)), // the deletion of the store uses the same turn, because it looks for the store's keys
+        records.ChangeUnderLockAsync(
+            KeyStoreRecord.PathOf(new KeyName(key.Region, key.Store!)), // the deletion of the store uses the same lock, because it looks for the store's keys
             set =>
             {
                 if (set.Store(new KeyName(key.Region, key.Store!)) is null)

@@ -84,7 +84,7 @@ internal sealed class KeyStoreOperations(
     public async Task<JsonObject> DeleteAsync(AwsCall call, CancellationToken cancel)
     {
         var store = Require(kmsState, call);
-        await records.ChangeInTurnAsync(
+        await records.ChangeUnderLockAsync(
             store.Path,
             set =>
             {

@@ -9,7 +9,7 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
     private const string InCluster = "AWS_CLOUDHSM";
 
     // Two stores that are created at the same moment must not get the same name, cluster or proxy.
-    private const string Turn = "stores";
+    private const string LockName = "stores";
     private static readonly string[] OfCluster = ["CloudHsmClusterId", "TrustAnchorCertificate", "KeyStorePassword"];
     private static readonly string[] OfProxy = ["XksProxyConnectivity", "XksProxyUriEndpoint", "XksProxyUriPath", "XksProxyAuthenticationCredential"];
     private static readonly string[] OfService = ["XksProxyVpcEndpointServiceName", "XksProxyVpcEndpointServiceOwner"];
@@ -41,8 +41,8 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
                 {
                     Proxy = await CheckedAsync(call, ReadProxy(call, null), KeyStoreRecord.Disconnected, cancel),
                 };
-        var id = await records.ChangeInTurnAsync(
-            Turn,
+        var id = await records.ChangeUnderLockAsync(
+            LockName,
             set =>
             {
                 // A client that got no answer repeats its request. It gets the store that exists already.
@@ -106,8 +106,8 @@ internal sealed class KeyStoreSetup(RecordStore records, KmsState kmsState, KeyS
             changed = changed with { Proxy = await CheckedAsync(call, read, store.State, cancel) };
         }
 
-        await records.ChangeInTurnAsync(
-            Turn,
+        await records.ChangeUnderLockAsync(
+            LockName,
             set =>
             {
                 var newest = set.Store(store.Place) ?? throw KeyStoreOperations.NotFound(store.Id);

@@ -17,7 +17,7 @@ internal sealed class GrantOperations(RecordStore records, KmsState state, KeyAc
         var wanted = Read(call, key);
         GrantRules.CheckDelegation(state.GrantsOf(key.Name), known, call, wanted);
         UseRequest.EndDryRun(call);
-        var grant = await records.ChangeInTurnAsync(
+        var grant = await records.ChangeUnderLockAsync(
             wanted.Name is null ? wanted.Path : key.Name.Path,
             set =>
             {

@@ -120,7 +120,7 @@ internal sealed class KeyCreation(RecordStore records, KmsState state, KeyStoreK
             return await inStores.MakeAsync(call, key, cancel);
         }
 
-        return await (isChosen ? records.ChangeInTurnAsync(key.Id, Put, cancel) : records.ChangeAsync(Put, cancel));
+        return await (isChosen ? records.ChangeUnderLockAsync(key.Id, Put, cancel) : records.ChangeAsync(Put, cancel));
 
         KeyRecord Put(ChangeSet set)
         {

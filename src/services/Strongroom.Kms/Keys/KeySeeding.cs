@@ -62,7 +62,7 @@ internal sealed class KeySeeding(
         }
 
         var copies = Array.ConvertAll(regions, region => KeyPolicies.Apply(call, key with { Region = region }));
-        await records.ChangeInTurnAsync(key.Id, set => Put(call, set, copies, aliases, isNew), cancel);
+        await records.ChangeUnderLockAsync(key.Id, set => Put(call, set, copies, aliases, isNew), cancel);
         return [];
     }
 

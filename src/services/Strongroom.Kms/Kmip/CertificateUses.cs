@@ -24,8 +24,8 @@ internal sealed class CertificateUses(RecordStore records)
         using var limit = new CancellationTokenSource(MaxWait);
         try
         {
-            await records.ChangeInTurnAsync(
-                ClientManagement.Turn,
+            await records.ChangeUnderLockAsync(
+                ClientManagement.LockName,
                 set =>
                 {
                     if (set.KmipClient(call.Client.Path) is { } client)

@@ -11,7 +11,7 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
 {
     private const int MaxClientsOfAccount = 10_000;
     private const int MaxCertificates = 4;
-    public const string Turn = "kmip-clients";
+    public const string LockName = "kmip-clients";
 
     public async Task<JsonObject> CreateAsync(AwsCall call, CancellationToken cancel)
     {
@@ -36,7 +36,7 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
         }
 
         var act = KmipActs.CreateClient(wanted, call.Input.Blob("Certificate")!);
-        return Show(call, await rights.RunAsync(act, () => records.ChangeInTurnAsync(Turn, Create, cancel), cancel));
+        return Show(call, await rights.RunAsync(act, () => records.ChangeUnderLockAsync(LockName, Create, cancel), cancel));
 
         KmipClient Create(ChangeSet set)
         {
@@ -80,7 +80,7 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
         }
 
         var act = KmipActs.RenewClient(present, call.Input.Blob("Certificate")!);
-        return Show(call, await rights.RunAsync(act, () => records.ChangeInTurnAsync(Turn, Renew, cancel), cancel));
+        return Show(call, await rights.RunAsync(act, () => records.ChangeUnderLockAsync(LockName, Renew, cancel), cancel));
 
         KmipClient Renew(ChangeSet set)
         {
@@ -116,8 +116,8 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
     public Task<JsonObject> RevokeAsync(AwsCall call, CancellationToken cancel)
     {
         var fingerprint = call.Input.OptionalText("Fingerprint");
-        return records.ChangeInTurnAsync(
-            Turn,
+        return records.ChangeUnderLockAsync(
+            LockName,
             set =>
             {
                 var old = Find(call, set.KmipClient);

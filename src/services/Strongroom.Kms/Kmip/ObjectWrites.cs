@@ -37,7 +37,7 @@ internal sealed class ObjectWrites(RecordStore records, MissingObjects missing, 
     {
         // A waiting period may begin.
         passed.Look();
-        return await records.ChangeInTurnAsync(
+        return await records.ChangeUnderLockAsync(
             scope.Arn,
             set =>
             {

@@ -47,7 +47,7 @@ internal sealed class ScopeManagement(
 
             // The old key's policy no longer restricts the clients afterwards.
             await rights.RequireAsync(KmipActs.MoveScope(scope.Name, key.Arn), cancel);
-            while (await records.ChangeInTurnAsync(ClientManagement.Turn, set => MoveClients(call, set, scope, key), cancel)) { }
+            while (await records.ChangeUnderLockAsync(ClientManagement.LockName, set => MoveClients(call, set, scope, key), cancel)) { }
         }
 
         KmipObject[] page = [.. Index.In(scope, after).Where(one => one.Key != key.Id).Take(ObjectsOfCall)];

@@ -26,7 +26,7 @@ internal sealed class RecordSync(
     private readonly DeploymentWriter _writer = new(store);
 
     // Allows one update or commit at a time, and guards the writing of _synced.
-    private readonly SemaphoreSlim _turn = new(1);
+    private readonly SemaphoreSlim _lock = new(1);
     private volatile Synced? _synced;
     private string? _failure;
 
@@ -82,7 +82,7 @@ internal sealed class RecordSync(
     public async Task<bool> CommitAsync(long version, RecordWrite[] writes, CancellationToken cancel)
     {
         await store.LookAsync();
-        await _turn.WaitAsync(cancel);
+        await _lock.WaitAsync(cancel);
         try
         {
             var (stored, local, _) = await UpdateAsync(cancel);
@@ -102,7 +102,7 @@ internal sealed class RecordSync(
         }
         finally
         {
-            _turn.Release();
+            _lock.Release();
         }
     }
 
@@ -120,14 +120,14 @@ internal sealed class RecordSync(
 
     private async Task SyncAsync(CancellationToken cancel)
     {
-        await _turn.WaitAsync(cancel);
+        await _lock.WaitAsync(cancel);
         try
         {
             await UpdateAsync(cancel);
         }
         finally
         {
-            _turn.Release();
+            _lock.Release();
         }
     }
 
@@ -174,7 +174,7 @@ internal sealed class RecordSync(
     // Release 0.1 has acknowledged changes before the other servers had them.
     private async Task SendUnsharedAsync(CancellationToken cancel)
     {
-        await _turn.WaitAsync(cancel);
+        await _lock.WaitAsync(cancel);
         try
         {
             if (await UpdateAsync(cancel) is ({ Head: null } stored, var local, _))
@@ -184,7 +184,7 @@ internal sealed class RecordSync(
         }
         finally
         {
-            _turn.Release();
+            _lock.Release();
         }
     }
 

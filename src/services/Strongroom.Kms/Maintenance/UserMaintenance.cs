@@ -19,7 +19,7 @@ internal sealed class UserMaintenance(RecordStore records, KeyAccess access)
         var clients = ClientsOf(request.UserId);
         while (request.RevokesClients && ClientsOf(request.UserId) is [_, ..] left)
         {
-            await records.ChangeInTurnAsync(ClientManagement.Turn, set => Revoke(set, left.Take(ClientsAtOnce), request.UserId), cancel);
+            await records.ChangeUnderLockAsync(ClientManagement.LockName, set => Revoke(set, left.Take(ClientsAtOnce), request.UserId), cancel);
         }
 
         clients = IsAllowed(ViewerIn(request.Viewer?.Origin.Region, request, users), "kms:ListKmipClients") ? clients : [];
@@ -28,7 +28,7 @@ internal sealed class UserMaintenance(RecordStore records, KeyAccess access)
             return new(clients, []);
         }
 
-        return await KeyAccessReport.RunInTurnAsync(() => ListKeys(request, caller, clients, users, cancel), cancel);
+        return await KeyAccessReport.RunUnderLockAsync(() => ListKeys(request, caller, clients, users, cancel), cancel);
     }
 
     private static AwsCall? ViewerIn(string? region, UserRequest request, UserCalls users) =>

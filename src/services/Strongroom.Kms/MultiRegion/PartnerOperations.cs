@@ -63,7 +63,7 @@ internal sealed class PartnerOperations(RecordStore records, KmsState state, Key
             key = KeyPolicies.Apply(call, key);
         }
 
-        key = await records.ChangeInTurnAsync(key.Id, set => Take(set, key), cancel);
+        key = await records.ChangeUnderLockAsync(key.Id, set => Take(set, key), cancel);
         return new JsonObject { ["KeyMetadata"] = KeyDocument.Of(key, state) };
     }
 

@@ -25,8 +25,8 @@ internal sealed class RecordStore : IAsyncDisposable
     private readonly ClusterKeys _keys;
     private readonly SealedStore _store;
 
-    // There are enough turns that changes of different subjects seldom wait for each other.
-    private readonly SemaphoreSlim[] _turns = [.. Enumerable.Range(0, 64).Select(_ => new SemaphoreSlim(1, 1))];
+    // There are enough locks that changes of different subjects seldom wait for each other.
+    private readonly SemaphoreSlim[] _subjectLocks = [.. Enumerable.Range(0, 64).Select(_ => new SemaphoreSlim(1, 1))];
 
     private RecordStore(ClusterKeys keys, SealedStore store, KmsState state, bool isShared)
     {
@@ -202,17 +202,17 @@ internal sealed class RecordStore : IAsyncDisposable
     /// with a newer state.</param>
     /// <param name="cancel">Cancels the change if it is not written yet.</param>
     /// <exception cref="AwsException">The change was refused, or it could not be written.</exception>
-    public async Task<T> ChangeInTurnAsync<T>(string subject, Func<ChangeSet, T> change, CancellationToken cancel)
+    public async Task<T> ChangeUnderLockAsync<T>(string subject, Func<ChangeSet, T> change, CancellationToken cancel)
     {
-        var turn = _turns[(uint)subject.GetHashCode(StringComparison.Ordinal) % _turns.Length];
-        await turn.WaitAsync(cancel);
+        var subjectLock = _subjectLocks[(uint)subject.GetHashCode(StringComparison.Ordinal) % _subjectLocks.Length];
+        await subjectLock.WaitAsync(cancel);
         try
         {
             return await ChangeAsync(change, cancel);
         }
         finally
         {
-            turn.Release();
+            subjectLock.Release();
         }
     }
 

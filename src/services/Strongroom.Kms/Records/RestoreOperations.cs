@@ -52,7 +52,7 @@ internal sealed class RestoreOperations(RecordStore kmsStore, KeyFleet fleet, Ob
 
         var objects = records.OfType<KmipObject>().ToArray();
         var mayLoseNames = call.Input.Flag("WithoutTakenNames");
-        var warnings = await kmsStore.ChangeInTurnAsync(
+        var warnings = await kmsStore.ChangeUnderLockAsync(
             objects.FirstOrDefault()?.Scope.Arn ?? "",
             set =>
             {

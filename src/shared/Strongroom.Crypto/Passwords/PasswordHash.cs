@@ -16,7 +16,7 @@ public static class PasswordHash
 
     private const int HashSize = 32;
 
-    private static readonly SemaphoreSlim Turns = new(AtATime);
+    private static readonly SemaphoreSlim Slots = new(AtATime);
 
     /// <summary>Hashes a new password with a new salt.</summary>
     /// <param name="password">UTF-8. The caller must clear it.</param>
@@ -64,7 +64,7 @@ public static class PasswordHash
         CancellationToken cancel = default
     )
     {
-        await Turns.WaitAsync(cancel).ConfigureAwait(false);
+        await Slots.WaitAsync(cancel).ConfigureAwait(false);
         try
         {
             // On the pool's threads, two hashes would delay all other requests on a machine with two cores.
@@ -75,7 +75,7 @@ public static class PasswordHash
         }
         finally
         {
-            Turns.Release();
+            Slots.Release();
         }
     }
 }

@@ -5,14 +5,14 @@ using Microsoft.Win32.SafeHandles;
 namespace Strongroom.Files;
 
 /// <summary>
-/// The process that has the turn to write to a cluster's SQLite store. It writes this into the store's lock file. All HSMs of the host wait
-/// for it, so the supervisor ends a process that has the turn but is stopped. Nothing else takes the turn away from a process.
+/// The process that has the write lock of a cluster's SQLite store. It writes this into the store's lock file. All HSMs of the host wait
+/// for it, so the supervisor ends a process that has the lock but is stopped. Nothing else takes the lock away from a process.
 /// The data is three numbers of 8 bytes, little-endian, after the note about the state of the files: process id, start time (field 22 of
-/// proc(5)'s stat), and number of this process's turns. Zeros mean that no process has the turn.
+/// proc(5)'s stat), and how often this process has taken the lock. Zeros mean that no process has the lock.
 /// </summary>
-/// <param name="Pid">Process id; 0 if no process has the turn.</param>
+/// <param name="Pid">Process id; 0 if no process has the lock.</param>
 /// <param name="Started">Distinguishes the process from a later one with the same id.</param>
-/// <param name="Turn">Distinguishes this turn from the next one of the same process.</param>
+/// <param name="Turn">Counts how often the process has taken the lock.</param>
 public readonly record struct TurnHolder(long Pid, long Started, long Turn)
 {
     /// <summary>Offset in the lock file.</summary>
@@ -21,7 +21,7 @@ public readonly record struct TurnHolder(long Pid, long Started, long Turn)
     /// <summary>Length in bytes.</summary>
     public const int Length = 24;
 
-    /// <summary>Writes that this process has the turn.</summary>
+    /// <summary>Writes that this process has the lock.</summary>
     public static void Write(SafeFileHandle lockFile, TurnHolder holder)
     {
         Span<byte> bytes = stackalloc byte[Length];
@@ -31,7 +31,7 @@ public readonly record struct TurnHolder(long Pid, long Started, long Turn)
         RandomAccess.Write(lockFile, bytes, Offset);
     }
 
-    /// <summary>Returns which process has the turn; default if there is none, or if the file does not exist.</summary>
+    /// <summary>Returns which process has the lock; default if there is none, or if the file does not exist.</summary>
     public static TurnHolder Read(string lockFile)
     {
         try
@@ -53,7 +53,7 @@ public readonly record struct TurnHolder(long Pid, long Started, long Turn)
     }
 
     /// <summary>
-    /// Whether the process is stopped (by SIGSTOP or a debugger), so that it will not end its turn. A process that waits for a slow disk is
+    /// Whether the process is stopped (by SIGSTOP or a debugger), so that it will not release the lock. A process that waits for a slow disk is
     /// not stopped.
     /// </summary>
     public bool StandsStill => Stat(Pid) is { State: 'T' or 't' } process && process.Started == Started;

@@ -149,14 +149,14 @@ public sealed class Committer : IAsyncDisposable
 
     private void CommitBatch()
     {
-        var turn = Blocking.Wait(_store.TakeTurnAsync(_stop.Token));
+        var writeLock = Blocking.Wait(_store.TakeWriteLockAsync(_stop.Token));
         try
         {
-            if (turn.OthersWrote)
+            if (writeLock.OthersWrote)
             {
                 Blocking.Wait(Follower.ReadAsync());
             }
-            for (var unknown = 0; TryCommit(turn) is { } failed; unknown++)
+            for (var unknown = 0; TryCommit(writeLock) is { } failed; unknown++)
             {
                 _queue.PutBack(failed.Batch.Members); // before reading the store, which may fail
                 if (failed.Status == CommitStatus.Conflict)
@@ -176,7 +176,7 @@ public sealed class Committer : IAsyncDisposable
         }
         finally
         {
-            Blocking.Wait(turn.DisposeAsync());
+            Blocking.Wait(writeLock.DisposeAsync());
         }
     }
 
@@ -198,7 +198,7 @@ public sealed class Committer : IAsyncDisposable
     }
 
     // Returns the batch if it must be tried again.
-    private (BatchBuilder Batch, CommitStatus Status)? TryCommit(IStoreTurn turn)
+    private (BatchBuilder Batch, CommitStatus Status)? TryCommit(IWriteLock writeLock)
     {
         BatchBuilder? builder = null;
         try
@@ -217,7 +217,7 @@ public sealed class Committer : IAsyncDisposable
             }
 
             Fault.Point("committer.before-commit");
-            var outcome = Blocking.Wait(turn.CommitAsync(batch.Transaction, _stop.Token));
+            var outcome = Blocking.Wait(writeLock.CommitAsync(batch.Transaction, _stop.Token));
             lock (_state.Gate)
             {
                 if (!_unanswered.Settle(outcome.Status, builder.Members, _state.Current.Position))

@@ -4,7 +4,7 @@ namespace Strongroom.Store.Memory;
 public sealed class MemoryStore : IStore
 {
     private readonly Lock _lock = new();
-    private readonly SemaphoreSlim _turn = new(1);
+    private readonly SemaphoreSlim _writeLock = new(1);
 
     // Guarded by _lock. The history is ordered by revision, and each change contains the value that it replaced.
     private readonly SortedDictionary<string, StoredRecord> _records = new(StringComparer.Ordinal);
@@ -47,10 +47,10 @@ public sealed class MemoryStore : IStore
         }
     }
 
-    public async ValueTask<IStoreTurn> TakeTurnAsync(CancellationToken cancel)
+    public async ValueTask<IWriteLock> TakeWriteLockAsync(CancellationToken cancel)
     {
-        await _turn.WaitAsync(cancel);
-        return new MemoryTurn(this);
+        await _writeLock.WaitAsync(cancel);
+        return new MemoryWriteLock(this);
     }
 
     public IStoreWatch Watch(string prefix, Revision after) => new MemoryWatch(this, prefix, after);
@@ -67,11 +67,11 @@ public sealed class MemoryStore : IStore
 
     public ValueTask DisposeAsync()
     {
-        _turn.Dispose();
+        _writeLock.Dispose();
         return ValueTask.CompletedTask;
     }
 
-    internal void EndTurn() => _turn.Release();
+    internal void ReleaseLock() => _writeLock.Release();
 
     internal CommitOutcome Commit(StoreTransaction transaction)
     {

@@ -14,7 +14,7 @@ internal sealed class SqliteFiles(string database)
 
     public string Wal => Database + "-wal";
 
-    /// <summary>The file of the writers' queue; see <see cref="TurnLock"/>.</summary>
+    /// <summary>The file of the writers' queue; see <see cref="WriteLockFile"/>.</summary>
     public string Lock => Database + "-lock";
 
     /// <summary>The index of the WAL. All processes that have the database open map it into memory.</summary>

@@ -8,10 +8,10 @@ namespace Strongroom.Store.Sqlite;
 /// them. After a temporary fault, such as a full disk, it tries again at the next tick.
 /// </summary>
 /// <param name="checkFiles">Throws if a file of the database was replaced (<see cref="SqliteFiles.Check"/>).</param>
-/// <param name="turns">The writers' queue.</param>
+/// <param name="lockFile">The writers' queue.</param>
 /// <param name="reader">Disposed together with this object.</param>
 /// <param name="first">The revision of the store when it was opened.</param>
-internal sealed class SqlitePoller(Action checkFiles, TurnLock turns, SqliteReader reader, Revision first, SqliteStoreOptions options) : IAsyncDisposable
+internal sealed class SqlitePoller(Action checkFiles, WriteLockFile lockFile, SqliteReader reader, Revision first, SqliteStoreOptions options) : IAsyncDisposable
 {
     private static readonly TimeSpan NoteInterval = TimeSpan.FromSeconds(1);
 
@@ -89,17 +89,17 @@ internal sealed class SqlitePoller(Action checkFiles, TurnLock turns, SqliteRead
                 Tell(reader.Revision());
                 _version = now; // set only after success, so that the next attempt finds the same commits again
             }
-            if (options.Clock.GetElapsedTime(_noted) >= NoteInterval && turns.TryTake())
+            if (options.Clock.GetElapsedTime(_noted) >= NoteInterval && lockFile.TryTake())
             {
                 _noted = options.Clock.GetTimestamp();
                 try
                 {
                     checkFiles(); // check again, because a file may have been truncated since, and CheckNote reads all of the shared memory
-                    turns.CheckNote();
+                    lockFile.CheckNote();
                 }
                 finally
                 {
-                    turns.Give();
+                    lockFile.Give();
                 }
             }
         }

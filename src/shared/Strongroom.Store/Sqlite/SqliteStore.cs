@@ -6,23 +6,23 @@ namespace Strongroom.Store.Sqlite;
 
 /// <summary>
 /// A store in one SQLite database, for all HSMs of a host. It uses a WAL and fsyncs every commit (synchronous=FULL). Each process has one
-/// connection for writing, and the processes queue for their turn.
-/// No other program may open the database while an HSM has it open. <see cref="TurnLock"/> and <see cref="SqliteFiles"/> notice if another
+/// connection for writing, and the processes queue for the write lock.
+/// No other program may open the database while an HSM has it open. <see cref="WriteLockFile"/> and <see cref="SqliteFiles"/> notice if another
 /// program writes to its files or replaces them.
 /// </summary>
 public sealed class SqliteStore : IStore
 {
     private readonly SqliteFiles _files;
-    private readonly TurnLock _turns;
+    private readonly WriteLockFile _lockFile;
     private readonly SqliteWriter _writer;
     private readonly SqliteReader _reader;
     private readonly SqlitePoller _poller;
     private int _disposed;
 
-    private SqliteStore(SqliteFiles files, TurnLock turns, SqliteWriter writer, SqliteReader reader, SqlitePoller poller)
+    private SqliteStore(SqliteFiles files, WriteLockFile lockFile, SqliteWriter writer, SqliteReader reader, SqlitePoller poller)
     {
         _files = files;
-        _turns = turns;
+        _lockFile = lockFile;
         _writer = writer;
         _reader = reader;
         _poller = poller;
@@ -37,16 +37,16 @@ public sealed class SqliteStore : IStore
     {
         var files = new SqliteFiles(Path.GetFullPath(path));
         var before = LinuxFile.Stat(files.Database) ?? throw new StoreDamagedException(files.Database, "there is no such file");
-        var turns = new TurnLock(files, options);
-        var opened = new Stack<IDisposable>([turns]);
+        var lockFile = new WriteLockFile(files, options);
+        var opened = new Stack<IDisposable>([lockFile]);
         try
         {
-            await turns.TakeAsync(cancel);
+            await lockFile.TakeAsync(cancel);
             try
             {
-                if (!turns.Join())
+                if (!lockFile.Join())
                 {
-                    turns.CheckNote();
+                    lockFile.CheckNote();
                 }
                 else if (File.Exists(files.Wal))
                 {
@@ -54,20 +54,20 @@ public sealed class SqliteStore : IStore
                 }
                 var writer = Opened(new SqliteWriter(Connect(), files, options));
                 var reader = Opened(new SqliteReader(Connect(), files));
-                var poller = new SqlitePoller(files.Check, turns, Opened(new SqliteReader(Connect(), files)), reader.Revision(), options);
+                var poller = new SqlitePoller(files.Check, lockFile, Opened(new SqliteReader(Connect(), files)), reader.Revision(), options);
                 files.Remember();
                 if (LinuxFile.Stat(files.Database)?.Identity != before.Identity)
                 {
                     throw new StoreDamagedException(files.Database, "the file was replaced while it was being opened");
                 }
-                turns.LookAfter(writer.Index);
-                turns.NoteIdle();
+                lockFile.LookAfter(writer.Index);
+                lockFile.NoteIdle();
                 poller.Start();
-                return new(files, turns, writer, reader, poller);
+                return new(files, lockFile, writer, reader, poller);
             }
             finally
             {
-                turns.Give();
+                lockFile.Give();
             }
         }
         catch (Exception failed)
@@ -118,26 +118,26 @@ public sealed class SqliteStore : IStore
 
     public IStoreWatch Watch(string prefix, Revision after) => new SqliteWatch(_reader, _poller, prefix, after);
 
-    public async ValueTask<IStoreTurn> TakeTurnAsync(CancellationToken cancel)
+    public async ValueTask<IWriteLock> TakeWriteLockAsync(CancellationToken cancel)
     {
-        await _turns.TakeAsync(cancel);
+        await _lockFile.TakeAsync(cancel);
         try
         {
             _files.Check();
-            _turns.CheckNote();
-            return new SqliteTurn(_files, _turns, _writer);
+            _lockFile.CheckNote();
+            return new SqliteWriteLock(_files, _lockFile, _writer);
         }
         catch
         {
-            _turns.Give();
+            _lockFile.Give();
             throw;
         }
     }
 
     public async ValueTask CompactAsync(Revision upTo, CancellationToken cancel)
     {
-        await using var turn = await TakeTurnAsync(cancel);
-        ((SqliteTurn)turn).Write(() =>
+        await using var writeLock = await TakeWriteLockAsync(cancel);
+        ((SqliteWriteLock)writeLock).Write(() =>
         {
             _writer.Compact(upTo);
             return CommitOutcome.Conflict;
@@ -145,7 +145,7 @@ public sealed class SqliteStore : IStore
     }
 
     /// <summary>
-    /// Closing needs a turn too, because the last process that closes the database copies the WAL into it and deletes the
+    /// Closing needs the write lock too, because the last process that closes the database copies the WAL into it and deletes the
     /// WAL.
     /// </summary>
     public async ValueTask DisposeAsync()
@@ -155,13 +155,13 @@ public sealed class SqliteStore : IStore
             return;
         }
         await _poller.DisposeAsync();
-        using (_turns)
+        using (_lockFile)
         using (_writer)
         using (_reader)
         {
             try
             {
-                await CloseInTurnAsync();
+                await CloseUnderLockAsync();
             }
             catch (Exception failed) when (failed is IOException or StoreBusyException)
             {
@@ -171,20 +171,20 @@ public sealed class SqliteStore : IStore
     }
 
     // The last connection that closes writes to the files.
-    private async Task CloseInTurnAsync()
+    private async Task CloseUnderLockAsync()
     {
-        await _turns.TakeAsync(CancellationToken.None);
+        await _lockFile.TakeAsync(CancellationToken.None);
         try
         {
-            _turns.NoteBusy();
-            _turns.LookAfter(null);
+            _lockFile.NoteBusy();
+            _lockFile.LookAfter(null);
             _reader.Dispose();
             _writer.Dispose();
-            _turns.NoteIdle();
+            _lockFile.NoteIdle();
         }
         finally
         {
-            _turns.Give();
+            _lockFile.Give();
         }
     }
 }

@@ -9,8 +9,8 @@ public sealed record SqliteStoreOptions
     /// </summary>
     public TimeSpan PollInterval { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long a writer waits for its turn.</summary>
-    public TimeSpan TurnDeadline { get; init; } = TimeSpan.FromSeconds(30);
+    /// <summary>How long a writer waits for the write lock.</summary>
+    public TimeSpan LockDeadline { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>Number of commits in the history. A reader that is further behind must read everything again.</summary>
     public int HistoryCommits { get; init; } = 10_000;

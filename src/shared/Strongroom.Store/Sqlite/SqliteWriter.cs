@@ -2,7 +2,7 @@ using Microsoft.Data.Sqlite;
 
 namespace Strongroom.Store.Sqlite;
 
-/// <summary>The only connection of a store that writes. Use it only during a turn; so only one thread uses it at a time.</summary>
+/// <summary>The only connection of a store that writes. Use it only under the write lock; so only one thread uses it at a time.</summary>
 internal sealed class SqliteWriter : IDisposable
 {
     // A replaced record may need some more bytes, for example because a counter or a time has grown.

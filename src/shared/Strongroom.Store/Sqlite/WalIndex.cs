@@ -7,7 +7,7 @@ namespace Strongroom.Store.Sqlite;
 /// <summary>
 /// The index of the WAL. It is in shared memory (the file -shm; sqlite.org/walformat.html 2). SQLite trusts it without a check. If somebody
 /// changes a page number there, a writer takes an old page for the newest, and the next commit loses acknowledged changes. Only writers
-/// change the index, except for the marks of readers. So during a turn its checksum must be the one that the last writer noted.
+/// change the index, except for the marks of readers. So under the write lock its checksum must be the one that the last writer noted.
 /// We read the index where SQLite has mapped it. If we opened the file ourselves, closing it would release SQLite's locks on it (fcntl(2)).
 /// </summary>
 internal sealed unsafe partial class WalIndex
@@ -32,7 +32,7 @@ internal sealed unsafe partial class WalIndex
         _map = (delegate* unmanaged<nint, int, int, int, byte**, int>)(*(nint**)_file)[ShmMap];
     }
 
-    /// <summary>Returns the CRC-32C of the index without the marks of readers. Call it during a turn.</summary>
+    /// <summary>Returns the CRC-32C of the index without the marks of readers. Call it under the write lock.</summary>
     public uint Checksum()
     {
         var sum = uint.MaxValue;

@@ -104,12 +104,12 @@ public sealed class ManyHsmsTests(Members own) : IClassFixture<Members>
     }
 
     [Fact]
-    public void HSM_that_is_stopped_during_its_write_turn_is_terminated_and_the_others_keep_writing()
+    public void HSM_that_is_stopped_with_the_write_lock_is_terminated_and_the_others_keep_writing()
     {
         using var token = Token.Of(own);
         var makers = new KeyMakers(token, "stopped in its turn");
         makers.WaitForMore(10);
-        var stopped = StopInTurn();
+        var stopped = StopWithWriteLock();
         makers.WaitForMore(10);
         makers.Stop();
 
@@ -173,15 +173,15 @@ public sealed class ManyHsmsTests(Members own) : IClassFixture<Members>
         }
     }
 
-    /// <summary>Stops an HSM while it has the turn to write the cluster's store.</summary>
+    /// <summary>Stops an HSM while it has the write lock of the cluster's store.</summary>
     /// <returns>its process id</returns>
-    private int StopInTurn()
+    private int StopWithWriteLock()
     {
-        var (turns, began) = (own.Turns, Stopwatch.GetTimestamp());
+        var (lockPath, began) = (own.WriteLockPath, Stopwatch.GetTimestamp());
         while (true)
         {
             Assert.True(Stopwatch.GetElapsedTime(began) < TimeSpan.FromMinutes(2), "no HSM was met in its turn to write");
-            var pid = (int)TurnHolder.Read(turns).Pid;
+            var pid = (int)TurnHolder.Read(lockPath).Pid;
             if (pid == 0)
             {
                 continue;
@@ -192,7 +192,7 @@ public sealed class ManyHsmsTests(Members own) : IClassFixture<Members>
 
             // The signal takes effect later, and the supervisor may end the HSM before this thread continues.
             Waiting.Until(() => process.StandsStill || TurnHolder.StartOf(pid) != process.Started, "the HSM has stopped or ended");
-            if (TurnHolder.Read(turns).Pid == pid || Programs.Run("kill", ["-CONT", $"{pid}"]).ExitCode != 0)
+            if (TurnHolder.Read(lockPath).Pid == pid || Programs.Run("kill", ["-CONT", $"{pid}"]).ExitCode != 0)
             {
                 return pid;
             }

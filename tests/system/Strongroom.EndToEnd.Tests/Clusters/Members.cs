@@ -49,14 +49,14 @@ public sealed class Members() : QuickstartDeployment("--hsms", "3")
         public void Continue() => Signal(Pid, "-CONT");
     }
 
-    /// <summary>The file that records which HSM has the turn to write the cluster's store.</summary>
-    public string Turns => Assert.Single(Directory.GetFiles(Path.Combine(Dir, "clusters"), "*-lock", SearchOption.AllDirectories));
+    /// <summary>The file that records which HSM has the write lock of the cluster's store.</summary>
+    public string WriteLockPath => Assert.Single(Directory.GetFiles(Path.Combine(Dir, "clusters"), "*-lock", SearchOption.AllDirectories));
 
     /// <summary>The ids of the HSMs, in their order.</summary>
     public string[] Ids() => [.. List().Select(member => member.Hsm).Order(StringComparer.Ordinal)];
 
     /// <summary>
-    /// Sends SIGSTOP: the process is suspended, and its connections stay open. Each HSM has a turn to write once a second. This method avoids that turn,
+    /// Sends SIGSTOP: the process is suspended, and its connections stay open. Each HSM takes the write lock once a second. This method avoids that moment,
     /// because the supervisor would end an HSM that is suspended in it.
     /// </summary>
     public void Stop(Member member) =>
@@ -65,7 +65,7 @@ public sealed class Members() : QuickstartDeployment("--hsms", "3")
             {
                 var pid = member.Pid;
                 Signal(pid, "-STOP");
-                if (TurnHolder.Read(Turns).Pid != pid)
+                if (TurnHolder.Read(WriteLockPath).Pid != pid)
                 {
                     return true;
                 }

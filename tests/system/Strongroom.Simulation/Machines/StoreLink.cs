@@ -10,7 +10,7 @@ internal sealed class StoreLink(IStore store, Host host) : IStore
 
     public async ValueTask<ReadPage> ReadAsync(ReadRequest request, CancellationToken cancel) => await Reach(host, store).ReadAsync(request, cancel);
 
-    public async ValueTask<IStoreTurn> TakeTurnAsync(CancellationToken cancel) => await Reach(host, store).TakeTurnAsync(cancel);
+    public async ValueTask<IWriteLock> TakeWriteLockAsync(CancellationToken cancel) => await Reach(host, store).TakeWriteLockAsync(cancel);
 
     public async ValueTask CompactAsync(Revision upTo, CancellationToken cancel) => await Reach(host, store).CompactAsync(upTo, cancel);
 

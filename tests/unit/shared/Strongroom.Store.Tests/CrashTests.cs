@@ -37,7 +37,7 @@ public sealed class CrashTests : IDisposable
             await b.StartedAsync(Cancel);
             await RealTime.PassAsync(RandomNumberGenerator.GetInt32(100));
             var killed = a.KillAsync(Cancel);
-            await RealTime.PassAsync(RandomNumberGenerator.GetInt32(100)); // the second process must continue, even if the first died during its turn to commit
+            await RealTime.PassAsync(RandomNumberGenerator.GetInt32(100)); // the second process must continue, even if the first died with the write lock
             acknowledged.AddRange((await killed).Paths);
             acknowledged.AddRange((await b.KillAsync(Cancel)).Paths);
             await AllThereAsync(acknowledged);

@@ -35,7 +35,7 @@ internal sealed class SharedStore(IStore inner) : IStore
             ? throw new StoreAwayException("the store is away")
             : inner.ReadAsync(request with { Limit = Math.Min(request.Limit, PageSize) }, cancel);
 
-    public async ValueTask<IStoreTurn> TakeTurnAsync(CancellationToken cancel) => new Turn(this, await inner.TakeTurnAsync(cancel));
+    public async ValueTask<IWriteLock> TakeWriteLockAsync(CancellationToken cancel) => new WriteLock(this, await inner.TakeWriteLockAsync(cancel));
 
     public IStoreWatch Watch(string prefix, Revision after) => new PausingWatch(this, inner.Watch(prefix, after));
 
@@ -43,7 +43,7 @@ internal sealed class SharedStore(IStore inner) : IStore
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;
 
-    private sealed class Turn(SharedStore store, IStoreTurn inner) : IStoreTurn
+    private sealed class WriteLock(SharedStore store, IWriteLock inner) : IWriteLock
     {
         public async ValueTask<CommitOutcome> CommitAsync(StoreTransaction transaction, CancellationToken cancel)
         {

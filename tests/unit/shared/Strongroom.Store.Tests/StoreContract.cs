@@ -227,14 +227,14 @@ public abstract class StoreContract : IAsyncLifetime
 
     [Fact]
     [SystemTest(Needs.RealTime)]
-    public async Task Turn_blocks_other_writers_until_it_ends()
+    public async Task Write_lock_blocks_other_writers_until_it_is_released()
     {
-        var turn = await Store.TakeTurnAsync(Cancel);
+        var writeLock = await Store.TakeWriteLockAsync(Cancel);
         var other = Task.Run(async () => await PutAsync("other", "x"), Cancel);
         await RealTime.PassAsync(100);
         Assert.False(other.IsCompleted);
-        var outcome = await turn.CommitAsync(new([], [StoreOperation.Put("mine", Bytes("x"))]), Cancel);
-        await turn.DisposeAsync();
+        var outcome = await writeLock.CommitAsync(new([], [StoreOperation.Put("mine", Bytes("x"))]), Cancel);
+        await writeLock.DisposeAsync();
         Assert.True(await other.WaitAsync(Waiting.Limit, Cancel) > outcome.Revision);
     }
 

@@ -96,7 +96,7 @@ public sealed class TamperingWhileRunningTests : IAsyncLifetime
     [InlineData(100)]
     public async Task Truncating_the_shared_memory_stops_the_store(int remains)
     {
-        // Truncates the file during a turn, when no process reads it. A process that reads behind the file's end would crash.
+        // Truncates the file under the write lock, when no process reads it. A process that reads behind the file's end would crash.
         await _store.Committer.CommitAsync(
             _ =>
             {

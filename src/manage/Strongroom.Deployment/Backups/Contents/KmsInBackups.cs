@@ -67,7 +67,7 @@ public sealed class KmsInBackups(Layout layout)
         }
     }
 
-    /// <summary>Prepares <see cref="Arrival"/> for the KMS of a cluster's backup. The caller must have the deployment's turn.</summary>
+    /// <summary>Prepares <see cref="Arrival"/> for the KMS of a cluster's backup. The caller must have the deployment's lock.</summary>
     /// <param name="replacesKms">Whether the backup's KMS may replace the one that the deployment has for this cluster.</param>
     /// <returns>False if the deployment keeps its KMS of this cluster, or if the KMS of another cluster waits there.</returns>
     public bool TryReserve(DeployedCluster cluster, bool replacesKms = false)

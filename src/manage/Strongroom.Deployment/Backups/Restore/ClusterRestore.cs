@@ -66,7 +66,7 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
                 // The choice is doubtful if the repository has a later upload that claims to be older. A person must compare the two first.
                 Change("let the admins accept the cluster, and apply its shared settings", AcceptAsync, id: AcceptanceStepId)
                     .Unless(() => !Accepts || _options.IsDoubtful)
-                    .WithoutTurn(),
+                    .WithoutLock(),
             ]
         )
         {

@@ -14,7 +14,7 @@ public sealed class WaitingKms(Layout layout, IProgress<ProgressReport> progress
     /// <returns>The parts that could not be restored.</returns>
     public async Task<IReadOnlyList<RefusalException>> ReplaceEndpointAsync(CancellationToken cancel)
     {
-        using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
+        using var heldLock = await HsmChanges.BeginAsync(layout, progress, time, cancel);
         if (new KmsInBackups(layout).WaitingCluster is not { } waiting)
         {
             var kms = new KmsFiles(layout).Read()

@@ -61,7 +61,7 @@ public sealed class BackupTest(
             ]
         )
         {
-            TakesTurn = false,
+            TakesLock = false,
         };
 
     private BackupFile Backup => BackupFile.Read(_fetched.Path);

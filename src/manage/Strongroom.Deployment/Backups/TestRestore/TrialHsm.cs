@@ -22,7 +22,7 @@ internal sealed class TrialHsm : IAsyncDisposable
 
     private readonly TrialHsmFolder _folder;
     private readonly TimeProvider _time;
-    private readonly IDisposable _turn;
+    private readonly IDisposable _heldLock;
     private readonly IPAddress _address;
     private Process? _process;
 
@@ -32,7 +32,7 @@ internal sealed class TrialHsm : IAsyncDisposable
         _folder = new(layout);
         _time = time;
         _address = HsmAddress.Choose(DeploymentFile.Read(layout).Hsms.Select(hsm => hsm.Address).ToHashSet());
-        _turn = _folder.TryLock() ?? throw new RefusalException($"Another backup test is running in {layout.Root}.", "Wait until it has ended.");
+        _heldLock = _folder.TryLock() ?? throw new RefusalException($"Another backup test is running in {layout.Root}.", "Wait until it has ended.");
     }
 
     public HsmId Id { get; } = HsmId.New();
@@ -50,8 +50,8 @@ internal sealed class TrialHsm : IAsyncDisposable
     public static async Task RemoveLeftoversAsync(Layout layout, TimeProvider time)
     {
         var folder = new TrialHsmFolder(layout);
-        using var turn = folder.Exists ? folder.TryLock() : null;
-        if (turn is not null)
+        using var heldLock = folder.Exists ? folder.TryLock() : null;
+        if (heldLock is not null)
         {
             await RemoveAsync(folder, time);
         }
@@ -129,7 +129,7 @@ internal sealed class TrialHsm : IAsyncDisposable
         finally
         {
             _process?.Dispose();
-            _turn.Dispose();
+            _heldLock.Dispose();
         }
     }
 

@@ -62,7 +62,7 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
             );
         }
 
-        using var turn = BundleFiles.LockDraft(file);
+        using var heldLock = BundleFiles.LockDraft(file);
         var isUser = (await _list.ListUsersAsync(cancel)).Any(user => user.Name == name && user.Role == (ulong)Role.CryptoUser);
         var iamUser = _list.HasKms ? ApplicationPolicy.FindUser(_endpoint.Identities.Read().Record, name) : null;
         var (begun, isSet) = await FindDraftAsync(name, file, isUser, iamUser, cancel);

@@ -44,7 +44,7 @@ public sealed class AuthorityPassphrase(string ceremony, CustomerAuthority? cust
         }
 
         // Two commands at the same time could give the keys different passphrases.
-        using var turn = UnfinishedRoots.Lock(ceremony);
+        using var heldLock = UnfinishedRoots.Lock(ceremony);
         List<AuthorityKeyFile> files = [new(_roots.KeyFile(RootKind.Owner)), new(_roots.KeyFile(RootKind.Manufacturer))];
         if (customer is not null)
         {

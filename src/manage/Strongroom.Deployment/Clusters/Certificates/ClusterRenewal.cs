@@ -77,7 +77,7 @@ public sealed class ClusterRenewal(Layout layout, DeployedCluster cluster)
     {
         var members = cluster.Etcd
             ?? throw new RefusalException($"`up` runs no etcd for {cluster.Cluster}.", "For an etcd that you run yourself, see docs/operate/certificates.md.");
-        using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
+        using var heldLock = await HsmChanges.BeginAsync(layout, progress, time, cancel);
         await new OwnEtcd(layout, cluster.Id, members, time).RenewAsync(new SupervisorControl(layout, time).RestartAsync, cancel);
         progress.Done("etcd serves with new certificates");
     }

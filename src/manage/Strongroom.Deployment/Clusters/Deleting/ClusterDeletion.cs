@@ -11,7 +11,7 @@ namespace Strongroom.Deployment.Clusters.Deleting;
 
 /// <summary>
 /// Removes a cluster from DIR: stops its HSMs, then deletes their files and the cluster's store. strongroom.json lists the cluster until everything is deleted,
-/// so an interrupted deletion can be repeated. The caller must have the deployment's <see cref="ChangeTurn"/>.
+/// so an interrupted deletion can be repeated. The caller must have the deployment's <see cref="ChangeLock"/>.
 /// </summary>
 public sealed class ClusterDeletion(Layout layout, TimeProvider? time = null)
 {

@@ -41,7 +41,7 @@ public sealed class ClusterKeyRotation(
             ]
         )
         {
-            TakesTurn = false,
+            TakesLock = false,
         };
 
     /// <summary>Begins a rotation, and waits until all records are encrypted under the new key.</summary>

@@ -28,8 +28,8 @@ internal sealed class TrialHsmFolder(Layout layout)
     /// <summary>Whether the folder exists although no test is running.</summary>
     public bool IsLeftBehind()
     {
-        using var turn = Exists ? TryLock() : null;
-        return turn is not null && Exists;
+        using var heldLock = Exists ? TryLock() : null;
+        return heldLock is not null && Exists;
     }
 
     public void Create() => Directory.CreateDirectory(Root, PrivateFile.OwnerOnlyDirectory);

@@ -64,15 +64,15 @@ internal static class BundleFiles
             throw new RefusalException($"There is no folder {folder} for {Path.GetFileName(file)}. Nothing was changed.");
         }
 
-        var turn = FileLock.TryTake($"{DraftOf(file)}.lock", waits: true)
+        var heldLock = FileLock.TryTake($"{DraftOf(file)}.lock", waits: true)
             ?? throw new RefusalException($"Another command is about to write {file}. It may wait for admins.", "End that command, or choose another --out.");
         if (File.Exists(file))
         {
-            turn.Dispose();
+            heldLock.Dispose();
             throw new RefusalException($"Another command has just written {file}.");
         }
 
-        return turn;
+        return heldLock;
     }
 
     public static void RequireUnwritten(string file)

@@ -58,7 +58,7 @@ public static class EndpointEnvironment
         }
 
         // The server and a command may both do this after a change. The one that writes last must have read last.
-        using var turn = FileLock.Take(files.Environment + ".lock");
+        using var heldLock = FileLock.Take(files.Environment + ".lock");
         if (DevelopmentRecord.Exists(layout) && DevelopmentMode.IsOn(layout))
         {
             // An issued access key is checked, so it would fail beside a fixture's dummy session token.

@@ -116,7 +116,7 @@ public sealed class EndpointFiles(Layout layout)
         new($"{layout.Root} has no endpoint for AWS's clients yet.", OwnCommand.In(layout, "endpoint create"));
 
     /// <summary>Lets only one thread or process at a time write the endpoint's files. Don't change the records meanwhile.</summary>
-    internal IDisposable TakeTurn() => FileLock.Take(Path.Combine(Folder, "endpoint.lock"));
+    internal IDisposable TakeLock() => FileLock.Take(Path.Combine(Folder, "endpoint.lock"));
 
     internal void Write(EndpointRecord record)
     {

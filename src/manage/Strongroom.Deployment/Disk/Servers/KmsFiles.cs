@@ -135,7 +135,7 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
     }
 
     /// <summary>Lets only one command at a time enrol this server. The caller must dispose the result.</summary>
-    public IDisposable TakeTurn()
+    public IDisposable TakeLock()
     {
         Directory.CreateDirectory(Folder, PrivateFile.OwnerOnlyDirectory);
         return FileLock.Take(Path.Combine(Folder, "identity.lock"));
@@ -151,12 +151,12 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
     public async Task RotateAsync(Func<byte[], Task> enrol, CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(enrol);
-        using var turn = TakeTurn();
+        using var heldLock = TakeLock();
         await enrol(RenewNextIdentity(isRequested: _ => false));
         await UseNextIdentityAsync(cancel);
     }
 
-    /// <summary>Creates the next identity, and returns its public key. The caller must have the turn.</summary>
+    /// <summary>Creates the next identity, and returns its public key. The caller must have the lock.</summary>
     /// <param name="isRequested">Whether an open request names this public key. Then the identity of the earlier run stays.</param>
     internal byte[] RenewNextIdentity(Predicate<byte[]> isRequested)
     {
@@ -183,7 +183,7 @@ public sealed class KmsFiles(Layout layout) : IServerIdentity
 
     public async Task<byte[]?> AdoptAsync(ReadOnlyMemory<byte> publicKey, CancellationToken cancel)
     {
-        using var turn = TakeTurn();
+        using var heldLock = TakeLock();
         if (File.Exists(NextIdentityFile) && publicKey.Span.SequenceEqual(PublicKeyIn(NextIdentityFile)))
         {
             await UseNextIdentityAsync(cancel);

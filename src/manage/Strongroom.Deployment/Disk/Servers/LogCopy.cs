@@ -17,7 +17,7 @@ internal sealed class LogCopy(string folder)
     {
         foreach (var folder in Directory.Exists(copies) ? Directory.GetDirectories(copies) : [])
         {
-            using var turn = FileLock.Take(folder + ".lock");
+            using var heldLock = FileLock.Take(folder + ".lock");
             TrailPart[] expired = [.. TrailPart.In(folder).TakeWhile(part => isExpired(MarkFile.TryReadLast(part)?.Signature?.Head.Time ?? part.EndOfDay))];
 
             // The newest marks stay. Their signed time shows that the log was not cut off early.
@@ -28,7 +28,7 @@ internal sealed class LogCopy(string folder)
         }
     }
 
-    public IDisposable TakeTurn() => FileLock.Take(folder + ".lock");
+    public IDisposable TakeLock() => FileLock.Take(folder + ".lock");
 
     public bool Has(string name) => File.Exists(PathOf(name));
 
@@ -47,7 +47,7 @@ internal sealed class LogCopy(string folder)
         var size = parts.Sum(SizeOf);
         foreach (var part in parts.SkipLast(1).TakeWhile(_ => size > maxBytes).Where(part => IsIn(archive, part)))
         {
-            using var turn = TakeTurn();
+            using var heldLock = TakeLock();
             size -= SizeOf(part);
             Array.ForEach(FilesOf(part), File.Delete);
         }

@@ -28,7 +28,7 @@ public sealed class HsmAddition(Layout layout, IHsmCommands commands, IProgress<
         CancellationToken cancel
     )
     {
-        using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
+        using var heldLock = await HsmChanges.BeginAsync(layout, progress, time, cancel);
         var clusters = new ClusterControl(layout);
         var cluster = clusters.Find(clusterId);
         IdentityCaId.Require(wanted.Ceremony, IdentityCaId.OfCluster(layout, cluster.Cluster));
@@ -70,7 +70,7 @@ public sealed class HsmAddition(Layout layout, IHsmCommands commands, IProgress<
         IEnumerable<(string Name, string Value)>? given = null
     )
     {
-        using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
+        using var heldLock = await HsmChanges.BeginAsync(layout, progress, time, cancel);
         if (withServers && new EndpointFiles(layout).Exist)
         {
             throw new RefusalException($"{layout.Root} already has servers.", "Choose an empty --dir, or leave out --with-servers.");

@@ -5,7 +5,7 @@ using Strongroom.Deployment.Setup.Development;
 
 namespace Strongroom.Deployment.Hsms.Adding;
 
-/// <summary>Creates the state directory of a new HSM, with the HSM's own program. The caller must have the deployment's <see cref="ChangeTurn"/>.</summary>
+/// <summary>Creates the state directory of a new HSM, with the HSM's own program. The caller must have the deployment's <see cref="ChangeLock"/>.</summary>
 internal sealed class HsmCreation(Layout layout, IHsmCommands commands)
 {
     /// <summary>

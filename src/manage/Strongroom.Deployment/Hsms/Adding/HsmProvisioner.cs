@@ -12,7 +12,7 @@ namespace Strongroom.Deployment.Hsms.Adding;
 
 /// <summary>
 /// Creates, starts and certifies HSMs, and joins them to their cluster. Each step can be repeated after an interruption. The caller must have the deployment's
-/// turn (<see cref="HsmChanges"/>).
+/// lock (<see cref="HsmChanges"/>).
 /// </summary>
 /// <remarks>
 /// <c>again</c> is the command with which a person continues if the HSM stays sealed. <c>passphrase</c> opens the keys of the roots in the folder

@@ -23,7 +23,7 @@ public sealed class RootOfTrustChange(Layout layout, IHsmCommands commands, IPro
     public async Task RunAsync(string? clusterId, string? hsmId, string[] options, CancellationToken cancel)
     {
         DevelopmentMode.Refuse(layout);
-        using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
+        using var heldLock = await HsmChanges.BeginAsync(layout, progress, time, cancel);
         var cluster = _clusters.Find(clusterId);
         var wanted = hsmId is { } id ? HsmId.Parse(id).Value : null;
         var hsms = _clusters.Hsms(cluster).Where(hsm => (wanted ?? hsm.Hsm) == hsm.Hsm).ToArray();

@@ -15,7 +15,7 @@ public sealed class FipsChoice(Layout layout, IProgress<ProgressReport> progress
         }
 
         layout.Create();
-        using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
+        using var heldLock = await HsmChanges.BeginAsync(layout, progress, time, cancel);
         var deployment = DeploymentFile.Read(layout);
         fips.SaveForMachine(layout);
         progress.Done($"new HSMs in FIPS mode will use {fips.Module}, and new clusters in FIPS mode will require a FIPS provider");

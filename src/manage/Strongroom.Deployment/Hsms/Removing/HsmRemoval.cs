@@ -17,7 +17,7 @@ public sealed class HsmRemoval(Layout layout, IProgress<ProgressReport> progress
     /// <param name="credentials">The admins who approve this, at least one.</param>
     public async Task RunAsync(string? clusterId, string id, string? receiptFile, WireAdminWord[] credentials, CancellationToken cancel)
     {
-        using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
+        using var heldLock = await HsmChanges.BeginAsync(layout, progress, time, cancel);
         var clusters = new ClusterControl(layout);
         var cluster = clusters.Find(clusterId);
         var epoch = await EpochAsync(cluster, cancel);

@@ -30,7 +30,7 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
         var id = HsmId.Parse(hsmId);
 
         // Only one restart runs at a time. Otherwise two commands could each find that the other's HSM serves, and then stop both.
-        using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
+        using var heldLock = await HsmChanges.BeginAsync(layout, progress, time, cancel);
         var hsm = clusters.Hsms(cluster).FirstOrDefault(known => known.Hsm == id.Value)
             ?? throw new RefusalException($"{cluster.Cluster} has no HSM {id} on this machine.", OwnCommand.In(layout, "hsm list"));
         await OwnService.RequireAsync(layout, time, cancel);
@@ -57,7 +57,7 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
         await RequireOthersAsync(new ClusterControl(layout).Find(hsm.Cluster), hsm, seen, cancel);
     }
 
-    /// <summary>Restarts an HSM, and returns when it runs again. The caller must have the deployment's turn.</summary>
+    /// <summary>Restarts an HSM, and returns when it runs again. The caller must have the deployment's lock.</summary>
     internal async Task RestartAsync(HsmRecord hsm, CancellationToken cancel)
     {
         if (!await RestartAndUnsealAsync(new ClusterControl(layout).Find(hsm.Cluster), hsm, isSilent: false, cancel))
@@ -71,7 +71,7 @@ public sealed class HsmRestart(Layout layout, IHsmCommands commands, IProgress<P
     /// <returns>False if the HSM does not run again after its restart.</returns>
     public async Task<bool> SetAddressAsync(string? clusterId, string? hsmId, IPAddress address, CancellationToken cancel)
     {
-        using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
+        using var heldLock = await HsmChanges.BeginAsync(layout, progress, time, cancel);
         var clusters = new ClusterControl(layout);
         var cluster = clusters.Find(clusterId);
         var hsm = Find(clusters.Hsms(cluster), cluster, hsmId, OwnCommand.In(layout, "hsm list", "--cluster", cluster.Cluster));

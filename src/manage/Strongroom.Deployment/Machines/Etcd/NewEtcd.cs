@@ -13,7 +13,7 @@ namespace Strongroom.Deployment.Machines.Etcd;
 
 /// <summary>
 /// Creates an etcd whose only member is on this machine, with a new identity. strongroom.json names the etcd only when it is complete. So each attempt
-/// starts from nothing, and leaves its sources unchanged. The caller must have the deployment's turn.
+/// starts from nothing, and leaves its sources unchanged. The caller must have the deployment's lock.
 /// </summary>
 public sealed class NewEtcd(Layout layout, TimeProvider time)
 {

@@ -26,7 +26,7 @@ internal sealed class MemberExport(Layout layout, MachineList list, TimeProvider
     /// <param name="folder">Its content is replaced.</param>
     public async Task<StorePair> RunAsync(string database, string folder, CancellationToken cancel)
     {
-        using var turn = await Task.Run(() => ExportFolders.Lock(list.Files), cancel);
+        using var heldLock = await Task.Run(() => ExportFolders.Lock(list.Files), cancel);
         var (clients, peers) = ChoosePorts();
         var program = MemberProgram.Reader(list.Files, _data, clients, peers);
         using (var left = program.Find())

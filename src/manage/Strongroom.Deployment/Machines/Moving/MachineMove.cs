@@ -71,7 +71,7 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
         [
             Prepare("create a certificate for the new address", () => _next.Create(List.Member, address), id: "create-certificate")
                 .Unless(() => _next.Addresses?.To == address.ToString()),
-            Ensure("wait for the admins at the old address", AwaitApprovalsAsync, id: "await-admins-first").Unless(HasLeftOldAddress).WithoutTurn(),
+            Ensure("wait for the admins at the old address", AwaitApprovalsAsync, id: "await-admins-first").Unless(HasLeftOldAddress).WithoutLock(),
             Ensure("check the address again", CheckAfterWaitAsync, id: "check-again"),
             .. Others is [] ? alone : withOthers,
         ];
@@ -82,7 +82,7 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
             .. changes.Select(UnlessMoved),
             Change("finish the change", _next.Delete, id: "finish").Unless(() => _next.Addresses is null),
             Ensure("unseal the HSM", UnsealAsync, id: "unseal"),
-            Ensure("wait until this machine serves", AwaitServingAsync, id: "await-service").WithoutTurn(),
+            Ensure("wait until this machine serves", AwaitServingAsync, id: "await-service").WithoutLock(),
         ];
         await new ProcedureRunner(layout, progress, Time).RunAsync(
             new(Command, steps) { Cluster = List.Cluster.Cluster, OptionsToContinue = ["--address", address.ToString()] },
@@ -129,7 +129,7 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
         _next.Delete();
     }
 
-    private ProcedureStep[] Approve() => [Ensure("wait for the admins", AwaitApprovalsAsync, id: "await-admins").Unless(IsCommittedAsync).WithoutTurn()];
+    private ProcedureStep[] Approve() => [Ensure("wait for the admins", AwaitApprovalsAsync, id: "await-admins").Unless(IsCommittedAsync).WithoutLock()];
 
     private async Task CheckAsync(CancellationToken cancel)
     {

@@ -56,9 +56,9 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
         new(
             Command,
             [
-                Check("find the machines", FindAsync).WithoutTurn(),
-                Check("check that the others have a majority", RequireMajorityAsync).Unless(AreOut).WithoutTurn(),
-                Check("get the admins' approvals", AwaitApprovalsAsync).Unless(AreOut).WithoutTurn(),
+                Check("find the machines", FindAsync).WithoutLock(),
+                Check("check that the others have a majority", RequireMajorityAsync).Unless(AreOut).WithoutLock(),
+                Check("get the admins' approvals", AwaitApprovalsAsync).Unless(AreOut).WithoutLock(),
                 Check("check the majority again", RequireMajorityAsync).Unless(AreOut),
                 Change("mark the machines", MarkAsync).Unless(AreOut),
                 // The HSMs go first. Without them, a machine can't read the list of machines, so it does not add its member again.
@@ -68,12 +68,12 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
                     )
                     .Unless(AreOut),
                 Change("remove their members of etcd", RemoveMembersAsync).Unless(AreOut),
-                Ensure("wait until etcd refuses their certificates", AwaitRestartsAsync).WithoutTurn(),
+                Ensure("wait until etcd refuses their certificates", AwaitRestartsAsync).WithoutLock(),
                 Change("replace the KMS's keys", cancel => KmsKeys.RunAsync(_leaving.Select(machine => machine.KmsServer), PendingRequests.Credentials, cancel))
-                    .WithoutTurn(),
-                Ensure("make a backup", BackUpAsync).WithoutTurn(),
+                    .WithoutLock(),
+                Ensure("make a backup", BackUpAsync).WithoutLock(),
                 // This is last, because only the list shows that the removal is unfinished.
-                Change("take them off the list of machines", Forget).WithoutTurn(),
+                Change("take them off the list of machines", Forget).WithoutLock(),
             ]
         );
 

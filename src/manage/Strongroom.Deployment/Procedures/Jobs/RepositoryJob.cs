@@ -70,8 +70,8 @@ public static class RepositoryJob
         return
         [
             RequireSameFolder(turn, store),
-            Change("copy the backups", cancel => new RegionStoreChange(turn.Layout).ApplyAsync(region, store, files.ReadKeyText(region), cancel)).WithoutTurn(),
-            Ensure("wait until the servers have copied the logs", AwaitLogsAsync).WithoutTurn(),
+            Change("copy the backups", cancel => new RegionStoreChange(turn.Layout).ApplyAsync(region, store, files.ReadKeyText(region), cancel)).WithoutLock(),
+            Ensure("wait until the servers have copied the logs", AwaitLogsAsync).WithoutLock(),
         ];
 
         async Task AwaitLogsAsync(CancellationToken cancel)

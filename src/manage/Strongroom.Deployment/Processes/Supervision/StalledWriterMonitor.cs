@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 namespace Strongroom.Deployment.Processes.Supervision;
 
 /// <summary>
-/// Ends an HSM process that was stopped (by SIGSTOP or a debugger) while it had the turn to write to its cluster's store. Until it ends, no other HSM of the
+/// Ends an HSM process that was stopped (by SIGSTOP or a debugger) while it had the write lock of its cluster's store. Until it ends, no other HSM of the
 /// cluster can write. The supervisor then starts the HSM again, like any HSM that has ended.
 /// </summary>
 internal sealed class StalledWriterMonitor(Layout layout, TimeProvider time, ILogger log)

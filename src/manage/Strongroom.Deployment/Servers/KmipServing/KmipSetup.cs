@@ -30,7 +30,7 @@ public sealed class KmipSetup(Layout layout, TimeProvider time)
     {
         var endpoint = _endpoint.Read() ?? throw EndpointFiles.Missing(layout);
         new KmsFiles(layout).Require();
-        using var turn = await ChangeTurn.TakeAsync(layout, time, cancel);
+        using var heldLock = await ChangeLock.TakeAsync(layout, time, cancel);
         var old = Find();
         port ??= old?.Listens.Port ?? DefaultPort;
         if (port is < 1 or > ushort.MaxValue || port == endpoint.Port)
@@ -60,7 +60,7 @@ public sealed class KmipSetup(Layout layout, TimeProvider time)
                 .Append(own)
                 .Aggregate(all, (changed, one) => changed.With(ServiceSettings.Kind, one with { Key = key }))
         );
-        using (_endpoint.TakeTurn())
+        using (_endpoint.TakeLock())
         {
             new EndpointAuthority(_endpoint).AddRsa(endpoint, time.GetUtcNow());
         }

@@ -40,7 +40,7 @@ public sealed class KmsRotation(
             ]
         )
         {
-            TakesTurn = false,
+            TakesLock = false,
         };
 
     /// <summary>Begins a rotation, and waits until the old identity is withdrawn and all records are encrypted under the new key.</summary>
@@ -71,15 +71,15 @@ public sealed class KmsRotation(
 
         var open = await ListRequestsAsync(cancel);
         byte[] next;
-        using (_files.TakeTurn())
+        using (_files.TakeLock())
         {
             next = _files.RenewNextIdentity(key => open.Any(request => request.Acts.EndsWith(ApprovalActs.Target(kms.Server, key), StringComparison.Ordinal)));
         }
 
-        // The turn is free while admins sign. If the server replaces the next identity meanwhile, their approval does not fit it.
+        // The lock is free while admins sign. If the server replaces the next identity meanwhile, their approval does not fit it.
         await approve(new(ApprovedOperation.RotateKmsKey, kms.Server) { Key = next }, async () =>
         {
-            using var turn = _files.TakeTurn();
+            using var heldLock = _files.TakeLock();
             await admin.CallAsync<RotateKmsKeyRequest, RotateKmsKeyReply>(new(kms.Server, _files.PrepareNextIdentity()), cancel);
             await _files.UseNextIdentityAsync(cancel);
         });

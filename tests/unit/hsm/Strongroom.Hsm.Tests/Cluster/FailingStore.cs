@@ -6,24 +6,24 @@ namespace Strongroom.Hsm.Tests.Cluster;
 /// <param name="inner">The real store.</param>
 /// <param name="isFull">Whether the disk is full.</param>
 /// <param name="isAway">Whether the store can't be read.</param>
-/// <param name="beforeTurn">Called before each commit, after the HSM has checked the request.</param>
-internal sealed class FailingStore(IStore inner, Func<bool> isFull, Func<bool> isAway, Func<Task> beforeTurn) : IStore
+/// <param name="beforeLock">Called before each commit, after the HSM has checked the request.</param>
+internal sealed class FailingStore(IStore inner, Func<bool> isFull, Func<bool> isAway, Func<Task> beforeLock) : IStore
 {
     public ValueTask<ReadPage> ReadAsync(ReadRequest request, CancellationToken cancel) => inner.ReadAsync(request, cancel);
 
     public IStoreWatch Watch(string prefix, Revision after) => new Watcher(inner.Watch(prefix, after), isAway);
 
-    public async ValueTask<IStoreTurn> TakeTurnAsync(CancellationToken cancel)
+    public async ValueTask<IWriteLock> TakeWriteLockAsync(CancellationToken cancel)
     {
-        await beforeTurn();
-        return new Turn(await inner.TakeTurnAsync(cancel), isFull);
+        await beforeLock();
+        return new WriteLock(await inner.TakeWriteLockAsync(cancel), isFull);
     }
 
     public ValueTask CompactAsync(Revision upTo, CancellationToken cancel) => inner.CompactAsync(upTo, cancel);
 
     public ValueTask DisposeAsync() => inner.DisposeAsync();
 
-    private sealed class Turn(IStoreTurn inner, Func<bool> isFull) : IStoreTurn
+    private sealed class WriteLock(IWriteLock inner, Func<bool> isFull) : IWriteLock
     {
         public ValueTask<CommitOutcome> CommitAsync(StoreTransaction transaction, CancellationToken cancel) =>
             isFull() ? throw new StoreFullException("a test's store", null) : inner.CommitAsync(transaction, cancel);

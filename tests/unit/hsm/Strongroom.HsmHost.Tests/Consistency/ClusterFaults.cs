@@ -54,7 +54,7 @@ internal sealed class ClusterFaults
         await RealTime.PassAsync(MaxStall);
         if (TurnHolder.Read(_cluster.Store + "-lock") is { StandsStill: true })
         {
-            // The HSM was suspended in its turn to write, which blocks all others. The supervisor ends such an HSM.
+            // The HSM was suspended while it had the write lock, which blocks all others. The supervisor ends such an HSM.
             await RestartAsync(node);
             return;
         }

@@ -138,7 +138,7 @@ internal sealed class TestCluster(string? store, Func<int, string[]> program) : 
         await joining.JoinAsync(admission);
     }
 
-    /// <summary>Stops an HSM with SIGSTOP, but not in its turn to write: the others would wait for it until a supervisor ended it.</summary>
+    /// <summary>Stops an HSM with SIGSTOP, but not while it has the write lock: the others would wait for it until a supervisor ended it.</summary>
     public async Task SuspendAsync(Node node)
     {
         while (true)

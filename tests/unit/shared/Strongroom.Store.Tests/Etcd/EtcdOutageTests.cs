@@ -62,10 +62,10 @@ public sealed class EtcdOutageTests(SharedEtcd shared)
         await waiting.WaitAsync(Waiting.Limit, Cancel);
         Assert.Equal("1", await OnlyChangeAsync(watch));
 
-        // After a conflict, a writer stays in the queue until its turn ends. The writer behind it watches the queue, and must not skip it.
-        await using var other = await SharedEtcd.OpenAsync(etcd.Location("cluster-test"), maxTurn: Waiting.Limit);
-        await using var turn = await store.TakeTurnAsync(Cancel);
-        Assert.Equal(CommitStatus.Conflict, (await turn.CommitAsync(new([new("a", first)], [StoreOperation.Put("a", "2"u8.ToArray())]), Cancel)).Status);
+        // After a conflict, a writer stays in the queue until it releases the lock. The writer behind it watches the queue, and must not skip it.
+        await using var other = await SharedEtcd.OpenAsync(etcd.Location("cluster-test"), maxLockTime: Waiting.Limit);
+        await using var writeLock = await store.TakeWriteLockAsync(Cancel);
+        Assert.Equal(CommitStatus.Conflict, (await writeLock.CommitAsync(new([new("a", first)], [StoreOperation.Put("a", "2"u8.ToArray())]), Cancel)).Status);
         watches.BreakNext();
         await PutAsync(other, "b", "0");
         Assert.Equal(2, watches.Broken);

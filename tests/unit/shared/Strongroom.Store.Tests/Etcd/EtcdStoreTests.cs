@@ -70,20 +70,20 @@ public sealed class EtcdStoreTests(SharedEtcd etcd) : StoreContract
 
     [Fact]
     public async Task Writers_that_compare_the_same_record_succeed_at_the_second_attempt_if_none_is_skipped() =>
-        Assert.InRange(await CountAttemptsOfRivalsAsync(maxTurn: Waiting.Limit), 50, 149);
+        Assert.InRange(await CountAttemptsOfRivalsAsync(maxLockTime: Waiting.Limit), 50, 149);
 
-    // On a busy machine, every turn can take too long. That must cost only further attempts.
+    // On a busy machine, every write can take too long. That must cost only further attempts.
     [Fact]
     public async Task Writers_lose_no_commit_when_they_skip_each_other() => Assert.True(await CountAttemptsOfRivalsAsync(TimeSpan.FromMilliseconds(1)) >= 50);
 
     // Five writers add ten to one number each.
-    private async Task<int> CountAttemptsOfRivalsAsync(TimeSpan maxTurn)
+    private async Task<int> CountAttemptsOfRivalsAsync(TimeSpan maxLockTime)
     {
         await PutAsync("head", "0");
         var stores = new List<IStore>();
         for (var i = 0; i < 5; i++)
         {
-            stores.Add(await SharedEtcd.OpenAsync(_location, maxTurn));
+            stores.Add(await SharedEtcd.OpenAsync(_location, maxLockTime));
         }
         var attempts = await Task.WhenAll(
             stores.Select(store =>
@@ -93,13 +93,13 @@ public sealed class EtcdStoreTests(SharedEtcd etcd) : StoreContract
                         var attempts = 0;
                         for (var commit = 0; commit < 10; commit++)
                         {
-                            await using var turn = await store.TakeTurnAsync(Cancel);
+                            await using var writeLock = await store.TakeWriteLockAsync(Cancel);
                             CommitOutcome outcome;
                             do
                             {
                                 attempts++;
                                 var head = (await store.ReadAsync(new("head"), Cancel)).Records![0];
-                                outcome = await turn.CommitAsync(
+                                outcome = await writeLock.CommitAsync(
                                     new([new("head", head.Modified)], [StoreOperation.Put("head", Bytes($"{int.Parse(Text(head.Value)) + 1}"))]),
                                     Cancel
                                 );
@@ -121,18 +121,18 @@ public sealed class EtcdStoreTests(SharedEtcd etcd) : StoreContract
     }
 
     [Fact]
-    public async Task Turn_of_a_failed_writer_is_skipped()
+    public async Task Lock_of_a_failed_writer_is_skipped()
     {
         var revision = await PutAsync("a", "1");
         await using var dead = await OpenAsync();
-        var turn = await dead.TakeTurnAsync(Cancel);
-        Assert.Equal(CommitStatus.Conflict, (await turn.CommitAsync(new([new("a", Revision.None)], [StoreOperation.Put("a", Bytes("2"))]), Cancel)).Status);
+        var writeLock = await dead.TakeWriteLockAsync(Cancel);
+        Assert.Equal(CommitStatus.Conflict, (await writeLock.CommitAsync(new([new("a", Revision.None)], [StoreOperation.Put("a", Bytes("2"))]), Cancel)).Status);
         var outcome = await Store
             .CommitAsync(new([new("a", revision)], [StoreOperation.Put("a", Bytes("3"))]), Cancel)
             .AsTask()
             .WaitAsync(TimeSpan.FromSeconds(30), Cancel);
         Assert.Equal(CommitStatus.Committed, outcome.Status);
-        await turn.DisposeAsync();
+        await writeLock.DisposeAsync();
     }
 
     [Fact]

@@ -16,9 +16,9 @@ public sealed class SharedEtcd : IAsyncDisposable
 
     internal Task<EtcdServers> Servers => _servers.Value;
 
-    /// <summary>Opens a store whose writers skip the writer before them after <paramref name="maxTurn"/>.</summary>
-    internal static Task<EtcdStore> OpenAsync(string location, TimeSpan maxTurn) =>
-        EtcdStore.OpenAsync(EtcdLocation.Parse(location), new() { MaxTurn = maxTurn }, TestContext.Current.CancellationToken);
+    /// <summary>Opens a store whose writers skip the writer before them after <paramref name="maxLockTime"/>.</summary>
+    internal static Task<EtcdStore> OpenAsync(string location, TimeSpan maxLockTime) =>
+        EtcdStore.OpenAsync(EtcdLocation.Parse(location), new() { MaxLockTime = maxLockTime }, TestContext.Current.CancellationToken);
 
     /// <summary>Creates a separate store for one test.</summary>
     internal async Task<string> CreateAsync()

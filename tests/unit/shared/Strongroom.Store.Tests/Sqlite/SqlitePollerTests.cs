@@ -23,11 +23,11 @@ public sealed class SqlitePollerTests : IDisposable
     public async Task Commits_are_noticed_after_temporary_faults()
     {
         await using var store = await SqliteStore.OpenAsync(_files.Database, _options, Cancel);
-        using var turns = new TurnLock(_files, _options);
+        using var lockFile = new WriteLockFile(_files, _options);
         var faults = new Queue<Exception>([new StoreBusyException("busy"), new StoreFullException("full", null), new IOException("full", hresult: 28)]);
         await using var poller = new SqlitePoller(
             () => Throw(faults),
-            turns,
+            lockFile,
             new SqliteReader(SqliteDatabase.Connect(_files.Database), _files),
             Revision.None,
             _options
@@ -41,10 +41,10 @@ public sealed class SqlitePollerTests : IDisposable
     [Fact]
     public async Task Waiting_for_commits_fails_with_the_cause_after_an_unexpected_fault()
     {
-        using var turns = new TurnLock(_files, _options);
+        using var lockFile = new WriteLockFile(_files, _options);
         await using var poller = new SqlitePoller(
             () => throw new InvalidOperationException("a defect"),
-            turns,
+            lockFile,
             new SqliteReader(SqliteDatabase.Connect(_files.Database), _files),
             Revision.None,
             _options

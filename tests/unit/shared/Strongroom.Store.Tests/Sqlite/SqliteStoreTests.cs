@@ -26,8 +26,8 @@ public sealed class SqliteStoreTests : StoreContract
     public async Task Failed_close_releases_the_locks()
     {
         await Store.DisposeAsync();
-        await using var closing = await SqliteStore.OpenAsync(Database, new() { TurnDeadline = TimeSpan.Zero }, Cancel);
-        using var other = new TurnLock(new(Database), new());
+        await using var closing = await SqliteStore.OpenAsync(Database, new() { LockDeadline = TimeSpan.Zero }, Cancel);
+        using var other = new WriteLockFile(new(Database), new());
         await other.TakeAsync(Cancel);
         Assert.False(other.Join());
 
@@ -48,7 +48,7 @@ public sealed class SqliteStoreTests : StoreContract
     }
 
     [Fact]
-    public async Task All_writers_get_their_turns()
+    public async Task All_writers_get_the_lock()
     {
         await using var other = await SqliteStore.OpenAsync(Database, new(), Cancel);
         IStore[] stores = [Store, other];
@@ -116,12 +116,12 @@ public sealed class SqliteStoreTests : StoreContract
 
     [Fact]
     [SystemTest(Needs.RealTime)]
-    public async Task Turn_is_refused_with_the_reason_after_the_time_limit_and_released_when_it_comes()
+    public async Task Lock_is_refused_with_the_reason_after_the_time_limit_and_released_when_it_comes()
     {
-        await using var other = await SqliteStore.OpenAsync(Database, new() { TurnDeadline = TimeSpan.FromSeconds(2) }, Cancel);
-        var turn = await Store.TakeTurnAsync(Cancel);
+        await using var other = await SqliteStore.OpenAsync(Database, new() { LockDeadline = TimeSpan.FromSeconds(2) }, Cancel);
+        var writeLock = await Store.TakeWriteLockAsync(Cancel);
         await Assert.ThrowsAsync<StoreBusyException>(async () => await ((IStore)other).CommitAsync(new([], [StoreOperation.Put("b", Bytes("2"))]), Cancel));
-        await turn.DisposeAsync();
+        await writeLock.DisposeAsync();
         await PutAsync("a", "1");
         Assert.Equal(CommitStatus.Committed, (await ((IStore)other).CommitAsync(new([], [StoreOperation.Put("b", Bytes("2"))]), Cancel)).Status);
     }

@@ -146,7 +146,7 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
         _files.CreateFolder();
         var hasAuthority = Authority.Text is not null;
         moved = moved with { AwaitsCertificate = moved.AwaitsCertificate || !hasAuthority, IsOfDrill = isTrial };
-        using var turn = _files.TakeTurn();
+        using var heldLock = _files.TakeLock();
         _files.Write(record is null || (hasAuthority && !isWhereItWas) ? Issue(moved) : moved);
         EndpointEnvironment.Write(layout);
         return moved;
@@ -181,7 +181,7 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
             Share(Setting.EndpointNames, names);
         }
 
-        using var turn = _files.TakeTurn();
+        using var heldLock = _files.TakeLock();
         var record = WithOrigins(Issue(new EndpointRecord(EndpointRecord.CurrentFormat, address.ToString(), port, region, plainHttp) { Names = names }));
         _files.Write(record);
         EndpointEnvironment.Write(layout);
@@ -200,7 +200,7 @@ public sealed class EndpointSetup(Layout layout, TimeProvider time)
 
     private EndpointRecord Change(Func<EndpointRecord, EndpointRecord> change)
     {
-        using var turn = _files.TakeTurn();
+        using var heldLock = _files.TakeLock();
         var before = Require();
         var after = change(before);
         if (after != before)

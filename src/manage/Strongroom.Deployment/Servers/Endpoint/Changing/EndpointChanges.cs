@@ -54,7 +54,7 @@ public sealed class EndpointChanges(Layout layout, IProgress<ProgressReport> pro
     {
         var files = new EndpointFiles(layout);
         var own = new OwnCertificate(certificate, key, authority, files.Read() ?? throw EndpointFiles.Missing(layout), time.GetUtcNow());
-        using var turn = files.TakeTurn();
+        using var heldLock = files.TakeLock();
         new EndpointAuthority(files).Install(own);
         progress.Done("this machine's endpoint, console, Vault API and KMIP use the certificate for new connections");
         progress.Line($"Clients verify it with {files.Authority}.");

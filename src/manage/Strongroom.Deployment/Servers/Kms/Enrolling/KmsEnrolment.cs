@@ -30,7 +30,7 @@ public sealed class KmsEnrolment(
         {
             await ReplaceIdentityAsync(clusterId, there, cancel);
 
-            // The turn has ended by now. The server needs it for a scheduled rotation that is due.
+            // The lock is released by now. The server needs it for a scheduled rotation that is due.
             await KmsReturn.AwaitAsync(layout, approve: null, progress, time, cancel);
             return;
         }
@@ -73,7 +73,7 @@ public sealed class KmsEnrolment(
 
         await using var admin = await login();
         ApprovedChange enrolment;
-        using (files.TakeTurn())
+        using (files.TakeLock())
         {
             await RequireWithdrawnAsync(admin, kms, cancel);
             enrolment = files.EnrolmentAs(await files.ServerNameAsync(cluster, admin, cancel));
@@ -81,7 +81,7 @@ public sealed class KmsEnrolment(
 
         await approve(admin, enrolment, async () =>
         {
-            using var turn = files.TakeTurn();
+            using var heldLock = files.TakeLock();
             await RequireWithdrawnAsync(admin, kms, cancel);
             await files.ReplaceIdentityAsync(cluster, admin, cancel);
         });

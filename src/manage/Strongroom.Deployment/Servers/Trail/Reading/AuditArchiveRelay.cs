@@ -11,7 +11,7 @@ public static class AuditArchiveRelay
     private const int MaxLength = 40 << 20;
 
     // A segment is read into memory, so only one is read at a time.
-    private static readonly SemaphoreSlim Turn = new(1);
+    private static readonly SemaphoreSlim RelayLock = new(1);
 
     /// <summary>If the control plane does not answer, the archive says so.</summary>
     public static async Task<AuditArchive> AskAsync(IControlPlane control, string cluster, CancellationToken cancel)
@@ -79,7 +79,7 @@ public static class AuditArchiveRelay
             throw new IOException("The control plane has not listed this part of an audit log. Try again.");
         }
 
-        await Turn.WaitAsync(cancel);
+        await RelayLock.WaitAsync(cancel);
         try
         {
             using var content = new MemoryStream();
@@ -89,7 +89,7 @@ public static class AuditArchiveRelay
         }
         finally
         {
-            Turn.Release();
+            RelayLock.Release();
         }
     }
 

@@ -17,7 +17,7 @@ internal sealed class LogFetcher(LogStore store, string copies)
     public async Task<ArchivedLog> FetchAsync(string source, CancellationToken cancel)
     {
         var copy = LogCopy.Create(copies, source);
-        using var turn = await Task.Run(copy.TakeTurn, cancel);
+        using var heldLock = await Task.Run(copy.TakeLock, cancel);
         for (var attempts = 5; ; attempts--)
         {
             try

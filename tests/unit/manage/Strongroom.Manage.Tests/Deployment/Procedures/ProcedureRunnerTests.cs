@@ -71,14 +71,14 @@ public sealed class ProcedureRunnerTests : IDisposable
     }
 
     [Fact]
-    public async Task Turn_is_free_only_during_a_step_without_it()
+    public async Task Lock_is_free_only_during_a_step_without_it()
     {
         List<bool> areFree = [];
         var look = ProcedureStep.Ensure("look", () =>
             areFree.Add(Record.Exception(() => File.Open(_directory["changes.lock"], FileMode.OpenOrCreate).Dispose()) is null)
         );
 
-        await RunAsync(look, look.WithoutTurn(), look);
+        await RunAsync(look, look.WithoutLock(), look);
 
         Assert.Equal([false, true, false], areFree);
     }

@@ -3,14 +3,14 @@ using Strongroom.Store.Sqlite;
 namespace Strongroom.Store.Tests.Sqlite;
 
 /// <summary>The queue of writers. Each HSM has its own open lock file.</summary>
-public sealed class TurnLockTests : IDisposable
+public sealed class WriteLockFileTests : IDisposable
 {
     private readonly TestFolder _folder = new();
-    private readonly TurnLock _holder;
-    private readonly TurnLock _waiting;
-    private readonly TurnLock _third;
+    private readonly WriteLockFile _holder;
+    private readonly WriteLockFile _waiting;
+    private readonly WriteLockFile _third;
 
-    public TurnLockTests() => (_holder, _waiting, _third) = (Open(), Open(), Open());
+    public WriteLockFileTests() => (_holder, _waiting, _third) = (Open(), Open(), Open());
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
@@ -24,7 +24,7 @@ public sealed class TurnLockTests : IDisposable
 
     [Fact]
     [SystemTest(Needs.RealTime)]
-    public async Task Abandoned_wait_does_not_end_a_later_turn_of_the_same_HSM()
+    public async Task Abandoned_wait_does_not_release_a_later_lock_of_the_same_HSM()
     {
         await _holder.TakeAsync(Cancel);
         await GiveUpAsync();
@@ -33,7 +33,7 @@ public sealed class TurnLockTests : IDisposable
         _holder.Give();
         await later;
 
-        // At about this time, the abandoned waits get their turns and end them.
+        // At about this time, the abandoned waits get the lock and release it.
         for (var i = 0; i < 50; i++)
         {
             Assert.False(_third.TryTake());
@@ -65,5 +65,5 @@ public sealed class TurnLockTests : IDisposable
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => wait);
     }
 
-    private TurnLock Open() => new(new SqliteFiles(_folder.File("store.db")), new());
+    private WriteLockFile Open() => new(new SqliteFiles(_folder.File("store.db")), new());
 }

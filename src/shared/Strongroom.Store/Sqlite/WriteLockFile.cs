@@ -8,12 +8,12 @@ namespace Strongroom.Store.Sqlite;
 
 /// <summary>
 /// The queue of a database's writers. It is a lock file with two byte locks. A writer first locks byte 0 (it is next), and then byte 1 (it
-/// is its turn). So a writer that ends its turn can't take the next one before the waiting writers. (SQLite's own busy handler sleeps and
+/// is next). So a writer that releases the lock can't take it again before the waiting writers. (SQLite's own busy handler sleeps and
 /// tries again. With several writers, some would wait for seconds.)
 /// The file also contains a note about the state in which the last writer left the files: size and last write time of the database and its
-/// WAL, and a checksum of the WAL's index. If they are different at the next turn, a program that is not an HSM has written to them.
+/// WAL, and a checksum of the WAL's index. If they are different when the lock is taken again, a program that is not an HSM has written to them.
 /// </summary>
-internal sealed class TurnLock : IDisposable
+internal sealed class WriteLockFile : IDisposable
 {
     private const long Place = 0;
     private const long Turn = 1;
@@ -27,25 +27,25 @@ internal sealed class TurnLock : IDisposable
     private readonly SafeFileHandle _file;
     private readonly FileIdentity _identity;
 
-    // Set in the turn that opens the database, and cleared in the turn that closes it.
+    // Set when the database is opened, and cleared when it is closed, both under the write lock.
     private WalIndex? _index;
 
     // Excludes the other threads of this process, because byte locks only exclude other open files.
     private readonly SemaphoreSlim _own = new(1);
 
-    // The open file that has the lock of the current turn. It is this process's own file, or the one that waited for the turn. Changed only
-    // during a turn.
-    private SafeFileHandle _turn;
+    // The open file that has the write lock. It is this process's own file, or the one that waited for the lock. Changed only
+    // under the write lock.
+    private SafeFileHandle _lockedFile;
 
-    // Changed only during a turn.
+    // Changed only under the write lock.
     private TurnHolder _holder = new(Environment.ProcessId, TurnHolder.StartOf(Environment.ProcessId), 0);
 
-    public TurnLock(SqliteFiles files, SqliteStoreOptions options)
+    public WriteLockFile(SqliteFiles files, SqliteStoreOptions options)
     {
         _files = files;
         _options = options;
         _file = File.OpenHandle(files.Lock, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite);
-        _turn = _file;
+        _lockedFile = _file;
         _identity = LinuxFile.Stat(_file).Identity;
         var length = RandomAccess.GetLength(_file);
         if (length < TurnHolder.Offset + TurnHolder.Length)
@@ -55,17 +55,17 @@ internal sealed class TurnLock : IDisposable
         }
     }
 
-    /// <summary>Waits for the turn.</summary>
-    /// <exception cref="StoreBusyException">The turn did not come before the deadline.</exception>
+    /// <summary>Waits for the lock.</summary>
+    /// <exception cref="StoreBusyException">The lock was not free before the deadline.</exception>
     public async ValueTask TakeAsync(CancellationToken cancel)
     {
-        if (!await _own.WaitAsync(_options.TurnDeadline, cancel))
+        if (!await _own.WaitAsync(_options.LockDeadline, cancel))
         {
             throw Busy();
         }
         try
         {
-            _turn = TryTakeBoth() ? _file : await WaitInKernelAsync(cancel);
+            _lockedFile = TryTakeBoth() ? _file : await WaitInKernelAsync(cancel);
         }
         catch
         {
@@ -75,7 +75,7 @@ internal sealed class TurnLock : IDisposable
         NoteHolder();
     }
 
-    /// <summary>Takes the turn if no other writer has it.</summary>
+    /// <summary>Takes the lock if no other writer has it.</summary>
     public bool TryTake()
     {
         if (!_own.Wait(0, CancellationToken.None))
@@ -96,7 +96,7 @@ internal sealed class TurnLock : IDisposable
         }
         if (taken)
         {
-            _turn = _file;
+            _lockedFile = _file;
             NoteHolder();
         }
         return taken;
@@ -114,7 +114,7 @@ internal sealed class TurnLock : IDisposable
         }
     }
 
-    /// <summary>Registers this process as one that has the database open. Call it during a turn.</summary>
+    /// <summary>Registers this process as one that has the database open. Call it under the write lock.</summary>
     /// <returns>True if no other process has the database open. Then the note is not compared, because a power loss may have changed the
     /// times of the files.</returns>
     public bool Join()
@@ -125,7 +125,7 @@ internal sealed class TurnLock : IDisposable
             : throw new StoreException($"{_files.Lock}: another program holds the lock with which HSMs show that they have the store open.");
     }
 
-    /// <summary>Checks that the files are as the last writer left them. Call it during a turn.</summary>
+    /// <summary>Checks that the files are as the last writer left them. Call it under the write lock.</summary>
     /// <exception cref="StoreDamagedException">The files were changed, or the lock file was replaced.</exception>
     public void CheckNote()
     {
@@ -137,7 +137,7 @@ internal sealed class TurnLock : IDisposable
         Span<byte> found = stackalloc byte[NoteLength];
         if (RandomAccess.Read(_file, noted, 0) != NoteLength || noted[0] != Idle)
         {
-            return; // The last writer died during its turn, or there was none yet. So there is nothing to compare.
+            return; // The last writer died with the lock, or there was none yet. So there is nothing to compare.
         }
         Describe(found);
         if (!noted[1..WalNote].SequenceEqual(found[1..WalNote]))
@@ -154,14 +154,14 @@ internal sealed class TurnLock : IDisposable
         }
     }
 
-    /// <summary>Includes the WAL's index in the note from now on. Call it during a turn.</summary>
+    /// <summary>Includes the WAL's index in the note from now on. Call it under the write lock.</summary>
     /// <param name="index">Null before its connection is closed.</param>
     public void LookAfter(WalIndex? index) => _index = index;
 
-    /// <summary>Notes that the files are about to be written. Call it during a turn.</summary>
+    /// <summary>Notes that the files are about to be written. Call it under the write lock.</summary>
     public void NoteBusy() => RandomAccess.Write(_file, [Busied], 0);
 
-    /// <summary>Notes the present state of the files. Call it during a turn.</summary>
+    /// <summary>Notes the present state of the files. Call it under the write lock.</summary>
     public void NoteIdle()
     {
         Span<byte> note = stackalloc byte[NoteLength];
@@ -219,13 +219,13 @@ internal sealed class TurnLock : IDisposable
 
     private void End()
     {
-        if (_turn == _file)
+        if (_lockedFile == _file)
         {
             RangeLock.Give(_file, Turn);
         }
         else
         {
-            _turn.Dispose(); // this also releases its lock
+            _lockedFile.Dispose(); // this also releases its lock
         }
         _own.Release();
     }
@@ -242,8 +242,8 @@ internal sealed class TurnLock : IDisposable
     }
 
     // Waiting in the kernel has neither a deadline nor a cancellation, so it runs on a separate thread. If the caller gives up, that thread
-    // ends the turn as soon as it gets it.
-    // Locks belong to an open file, so each wait opens the lock file again. Then an abandoned wait can't end a turn that this process gets
+    // releases the lock as soon as it gets it.
+    // Locks belong to an open file, so each wait opens the lock file again. Then an abandoned wait can't release a lock that this process gets
     // later.
     private async Task<SafeFileHandle> WaitInKernelAsync(CancellationToken cancel)
     {
@@ -266,7 +266,7 @@ internal sealed class TurnLock : IDisposable
         );
         try
         {
-            await waiting.WaitAsync(_options.TurnDeadline, _options.Clock, cancel);
+            await waiting.WaitAsync(_options.LockDeadline, _options.Clock, cancel);
             return file;
         }
         catch (Exception gaveUp)
@@ -280,7 +280,7 @@ internal sealed class TurnLock : IDisposable
         new(
             string.Create(
                 CultureInfo.InvariantCulture,
-                $"{_files.Lock}: another writer has not ended its turn for {_options.TurnDeadline.TotalSeconds:0.#} s; the change was not written."
+                $"{_files.Lock}: another writer has not ended its turn for {_options.LockDeadline.TotalSeconds:0.#} s; the change was not written."
             )
         );
 }

@@ -1,13 +1,13 @@
 namespace Strongroom.Store;
 
 /// <summary>
-/// A writer's turn. Disposing it ends the turn. During a turn no other HSM commits in SQLite. In etcd, turns are only advisory, so another
-/// HSM could commit, but usually does not. With turns, many writers do not conflict again and again.
+/// A store's write lock. Disposing it releases the lock. While it is held, no other HSM commits in SQLite. In etcd, the lock is only advisory, so another
+/// HSM could commit, but usually does not. With the lock, many writers do not conflict again and again.
 /// </summary>
-public interface IStoreTurn : IAsyncDisposable
+public interface IWriteLock : IAsyncDisposable
 {
     /// <summary>
-    /// Whether other HSMs have probably committed shortly before this turn. If so, apply their commits first, because a transaction without
+    /// Whether other HSMs have probably committed shortly before the lock was taken. If so, apply their commits first, because a transaction without
     /// them conflicts.
     /// </summary>
     bool OthersWrote => false;

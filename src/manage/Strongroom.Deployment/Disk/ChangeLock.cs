@@ -2,28 +2,28 @@ namespace Strongroom.Deployment.Disk;
 
 /// <summary>
 /// Lets only one command at a time create, join, remove or delete HSMs of a deployment. Each of these takes several steps. Without this lock, two commands at
-/// the same time could continue with the half-finished work of the other. The turn also ends when the process ends.
+/// the same time could continue with the half-finished work of the other. The lock is also released when the process ends.
 /// </summary>
-public sealed class ChangeTurn : IDisposable
+public sealed class ChangeLock : IDisposable
 {
     // A command may wait for a passphrase that a person types.
     private static readonly TimeSpan MaxWait = TimeSpan.FromMinutes(10);
     private readonly FileStream _held;
 
-    private ChangeTurn(FileStream held) => _held = held;
+    private ChangeLock(FileStream held) => _held = held;
 
     /// <summary>Waits until no other command changes the deployment's HSMs.</summary>
-    /// <param name="waits">Called once if another command has the turn.</param>
-    /// <exception cref="RefusalException">Another command has had the turn for ten minutes.</exception>
-    public static async Task<ChangeTurn> TakeAsync(Layout layout, TimeProvider time, CancellationToken cancel, Action? waits = null)
+    /// <param name="waits">Called once if another command has the lock.</param>
+    /// <exception cref="RefusalException">Another command has had the lock for ten minutes.</exception>
+    public static async Task<ChangeLock> TakeAsync(Layout layout, TimeProvider time, CancellationToken cancel, Action? waits = null)
     {
         ArgumentNullException.ThrowIfNull(layout);
         Directory.CreateDirectory(layout.Root);
         for (var poll = new PollTimer(MaxWait, time); ; await poll.PauseAsync(cancel))
         {
-            if (TryTake(layout) is { } turn)
+            if (TryTake(layout) is { } heldLock)
             {
-                return turn;
+                return heldLock;
             }
 
             waits?.Invoke();
@@ -37,15 +37,15 @@ public sealed class ChangeTurn : IDisposable
         }
     }
 
-    /// <summary>Ends the turn.</summary>
+    /// <summary>Releases the lock.</summary>
     public void Dispose() => _held.Dispose();
 
-    private static ChangeTurn? TryTake(Layout layout)
+    private static ChangeLock? TryTake(Layout layout)
     {
         var path = Path.Combine(layout.Root, "changes.lock");
         try
         {
-            return new ChangeTurn(new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None));
+            return new ChangeLock(new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None));
         }
         catch (IOException) when (File.Exists(path))
         {

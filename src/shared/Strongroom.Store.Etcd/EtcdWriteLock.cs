@@ -3,10 +3,10 @@ using Google.Protobuf;
 namespace Strongroom.Store.Etcd;
 
 /// <summary>
-/// A writer's turn. As long as no other process writes, a commit needs only one transaction. If a writer meets another one, it enters the
-/// <see cref="WriterQueue"/>, so that its next attempt succeeds. After that, it enters the queue at the beginning of each turn until no other process writes.
+/// The advisory write lock. As long as no other process writes, a commit needs only one transaction. If a writer meets another one, it enters the
+/// <see cref="WriterQueue"/>, so that its next attempt succeeds. After that, it enters the queue each time it takes the lock, until no other process writes.
 /// </summary>
-internal sealed class EtcdTurn(EtcdStore store) : IStoreTurn
+internal sealed class EtcdWriteLock(EtcdStore store) : IWriteLock
 {
     private readonly ByteString _place = store.Keys.Writer(Guid.NewGuid());
 
@@ -81,11 +81,11 @@ internal sealed class EtcdTurn(EtcdStore store) : IStoreTurn
         }
         catch (StoreException passing) when (!passing.Fatal)
         {
-            // The other writers skip this writer's place in the queue, and a later turn compacts the history.
+            // The other writers skip this writer's place in the queue, and a later writer compacts the history.
         }
         finally
         {
-            store.EndTurn();
+            store.ReleaseLock();
         }
     }
 }

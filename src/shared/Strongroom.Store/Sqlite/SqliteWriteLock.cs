@@ -1,6 +1,6 @@
 namespace Strongroom.Store.Sqlite;
 
-internal sealed class SqliteTurn(SqliteFiles files, TurnLock turns, SqliteWriter writer) : IStoreTurn
+internal sealed class SqliteWriteLock(SqliteFiles files, WriteLockFile lockFile, SqliteWriter writer) : IWriteLock
 {
     public ValueTask<CommitOutcome> CommitAsync(StoreTransaction transaction, CancellationToken cancel)
     {
@@ -15,14 +15,14 @@ internal sealed class SqliteTurn(SqliteFiles files, TurnLock turns, SqliteWriter
     internal CommitOutcome Write(Func<CommitOutcome> write)
     {
         CommitOutcome outcome;
-        turns.NoteBusy();
+        lockFile.NoteBusy();
         try
         {
             outcome = write();
         }
         finally
         {
-            turns.NoteIdle();
+            lockFile.NoteIdle();
         }
         files.Check();
         return outcome;
@@ -30,7 +30,7 @@ internal sealed class SqliteTurn(SqliteFiles files, TurnLock turns, SqliteWriter
 
     public ValueTask DisposeAsync()
     {
-        turns.Give();
+        lockFile.Give();
         return ValueTask.CompletedTask;
     }
 }

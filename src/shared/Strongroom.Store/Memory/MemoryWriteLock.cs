@@ -1,12 +1,12 @@
 namespace Strongroom.Store.Memory;
 
-internal sealed class MemoryTurn(MemoryStore store) : IStoreTurn
+internal sealed class MemoryWriteLock(MemoryStore store) : IWriteLock
 {
     public ValueTask<CommitOutcome> CommitAsync(StoreTransaction transaction, CancellationToken cancel) => ValueTask.FromResult(store.Commit(transaction));
 
     public ValueTask DisposeAsync()
     {
-        store.EndTurn();
+        store.ReleaseLock();
         return ValueTask.CompletedTask;
     }
 }
