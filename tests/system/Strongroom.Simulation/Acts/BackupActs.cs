@@ -61,16 +61,16 @@ internal static class BackupActs
     // Opening a named pipe blocks, as a file on a dead mount does.
     private static Plan Stall(Site site) => Plan.Event("a request to the region's store gets no answer", async () =>
         {
-            var card = Path.Combine(Site.RegionStore, $"backup-{ResourceName.Draw()}{StoredBackupCard.Ending}");
-            using (var pipe = Process.Start("mkfifo", [card]))
+            var manifest = Path.Combine(Site.RegionStore, $"backup-{ResourceName.Draw()}{BackupManifest.Ending}");
+            using (var pipe = Process.Start("mkfifo", [manifest]))
             {
                 await pipe.WaitForExitAsync();
             }
 
             await site.Machine.PassAsync(TimeSpan.FromMinutes(2));
             await BackUpAsync(site, CancellationToken.None);
-            using var released = new FileStream(card, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
-            File.Delete(card);
+            using var released = new FileStream(manifest, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
+            File.Delete(manifest);
         });
 
     private static Plan ExpireLost(Site site) =>

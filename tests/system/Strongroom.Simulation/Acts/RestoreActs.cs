@@ -126,14 +126,14 @@ internal static class RestoreActs
         return await restore.RunAsync(cancel) is [var missing, ..] ? throw missing : file;
     }
 
-    // The backup's card in the store has the root key.
+    // The backup's manifest in the store has the root key.
     private static string? FindRootKey(string file, BackupFile backup)
     {
         var regionKey = Convert.FromHexString(File.ReadAllText(Path.Combine(Disk.Root, "backups.key")).Trim());
         var copy = Path.Combine(Site.Safe, $"{backup.Hsm}.root.key");
         if (
-            StoredBackupCard
-                .Parse(File.ReadAllBytes(Path.ChangeExtension(file, StoredBackupCard.Ending)), Path.GetFileNameWithoutExtension(file))
+            BackupManifest
+                .Parse(File.ReadAllBytes(Path.ChangeExtension(file, BackupManifest.Ending)), Path.GetFileNameWithoutExtension(file))
                 .OpenRootKey(regionKey) is
             { } key
         )

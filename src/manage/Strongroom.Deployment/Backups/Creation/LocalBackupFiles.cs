@@ -70,7 +70,7 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
     {
         try
         {
-            return _regions.TargetOf(region) is { } target ? StoredBackupCard.IdOf(_regions.ReadKey(target)) : null;
+            return _regions.TargetOf(region) is { } target ? BackupManifest.IdOf(_regions.ReadKey(target)) : null;
         }
         catch (Exception unread) when (unread is IOException or UnauthorizedAccessException or FormatException)
         {

@@ -19,7 +19,7 @@ internal static class Notices
     /// <param name="files">From <see cref="Transfers.ListByNameAsync"/>.</param>
     public static bool HasNotice(this IReadOnlyDictionary<string, StoredFile> files, string name) => files.GetValueOrDefault(name) is { Bytes: 0 };
 
-    /// <summary>Returns the notice's name for a successor, and any other name unchanged. A successor never replaces a backup or a card.</summary>
+    /// <summary>Returns the notice's name for a successor, and any other name unchanged. A successor never replaces a backup or a manifest.</summary>
     public static string OriginalOf(string name) => name.Split('~') is [var notice, _] && Endings.Contains(Path.GetExtension(notice)) ? notice : name;
 
     /// <summary>Returns a listing in which each notice has the size and date of its newest file. If the dates are equal, a withdrawal counts.</summary>

@@ -73,7 +73,7 @@ internal static class Transfers
         return await store.HashAsync(name, version, target, cancel);
     }
 
-    /// <summary>Reads a card or a probe.</summary>
+    /// <summary>Reads a manifest or a probe.</summary>
     public static async Task<byte[]> ReadSmallAsync(this IRegionStore store, string name, string? version, CancellationToken cancel)
     {
         var buffer = new byte[MaxSmallBytes];
@@ -85,7 +85,7 @@ internal static class Transfers
         }
         catch (NotSupportedException)
         {
-            throw new DamagedCardException($"{name} has more than {MaxSmallBytes} bytes.");
+            throw new DamagedManifestException($"{name} has more than {MaxSmallBytes} bytes.");
         }
     }
 

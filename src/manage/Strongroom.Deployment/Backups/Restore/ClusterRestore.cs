@@ -233,7 +233,7 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
 
     private async Task InstallRepositoryAsync(CancellationToken cancel)
     {
-        // Without a card, only the opened backup names its CAs.
+        // Without a manifest, only the opened backup names its CAs.
         if (_originalCa is null)
         {
             _originalCa = new IdentityCaInBackups(layout, Cluster).ReadRestored();

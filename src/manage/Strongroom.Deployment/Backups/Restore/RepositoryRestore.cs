@@ -11,8 +11,8 @@ using Strongroom.Deployment.Procedures.Reporting;
 namespace Strongroom.Deployment.Backups.Restore;
 
 /// <summary>
-/// Chooses and fetches the newest whole backup of a store. The cards only give the order. The HSM compares each card with the opened backup before it
-/// restores anything, so a card can't claim too much. It can claim too little: the store's dates reveal that.
+/// Chooses and fetches the newest whole backup of a store. The manifests only give the order. The HSM compares each manifest with the opened backup before it
+/// restores anything, so a manifest can't claim too much. It can claim too little: the store's dates reveal that.
 /// </summary>
 /// <param name="keyFile">The file with the region key. Null if none was given.</param>
 public sealed class RepositoryRestore(
@@ -179,7 +179,7 @@ public sealed class RepositoryRestore(
     {
         var path = _folder.FileOf(backup.Id);
         await FetchAsync(backup, restore is null ? null : path, cancel);
-        var rootKey = options.RootKey is null && backup.Card?.RootKey is not null && key is not null ? OpenRootKey(backup, key) : null;
+        var rootKey = options.RootKey is null && backup.Manifest?.RootKey is not null && key is not null ? OpenRootKey(backup, key) : null;
         ShowPlan(backup);
         IsDoubtful = later is not null;
         if (later is not null)
@@ -195,7 +195,7 @@ public sealed class RepositoryRestore(
             CryptographicOperations.ZeroMemory(rootKey);
             if (PlannedCeremony is not null)
             {
-                RestoreChecks.CompareIdentityCas(PlannedCeremony, backup.Card?.IdentityCa, progress);
+                RestoreChecks.CompareIdentityCas(PlannedCeremony, backup.Manifest?.IdentityCa, progress);
             }
 
             return [];
@@ -215,7 +215,7 @@ public sealed class RepositoryRestore(
                 AtLeast = Backup is null ? backup.Entry?.Position ?? new(0, 0) : new(0, 0),
                 Source = (settings, key),
                 IsDoubtful = IsDoubtful,
-                IdentityCa = backup.Card?.IdentityCa,
+                IdentityCa = backup.Manifest?.IdentityCa,
                 WhenLoaded = _folder.ShredRootKey,
             };
             return await restore(path, file, given);
@@ -293,7 +293,7 @@ public sealed class RepositoryRestore(
             )
         );
         progress.Line($"You need {backup.OpensWith}, the identity CAs of the ceremony, and the admins' passwords of that time.");
-        if (backup.Card?.Shares is not null && options.HasExternalKey)
+        if (backup.Manifest?.Shares is not null && options.HasExternalKey)
         {
             progress.Line($"You need no shares if {entry.Hsm} had the same external key, and that key works.");
         }
@@ -317,7 +317,7 @@ public sealed class RepositoryRestore(
         {
             throw new RefusalException(
                 $"The root of trust of {backup.Id} is a file.",
-                backup.Card?.RootKey is null
+                backup.Manifest?.RootKey is null
                     ? "Give a copy of its HSM's root.key with --root-key, or choose another backup with --backup."
                     : "Give the region key with --key."
             );
@@ -330,9 +330,9 @@ public sealed class RepositoryRestore(
     {
         try
         {
-            return backup.Card!.OpenRootKey(Convert.FromHexString(key));
+            return backup.Manifest!.OpenRootKey(Convert.FromHexString(key));
         }
-        catch (IOException) when (backup.Card!.RegionKeyId == StoredBackupCard.IdOf(Convert.FromHexString(key)))
+        catch (IOException) when (backup.Manifest!.RegionKeyId == BackupManifest.IdOf(Convert.FromHexString(key)))
         {
             throw new UnusableBackupException("its card was changed");
         }

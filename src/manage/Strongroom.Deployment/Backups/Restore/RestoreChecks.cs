@@ -73,7 +73,7 @@ internal sealed class RestoreChecks(Layout layout, RestoreInput input, JournalEn
         }
     }
 
-    /// <summary>Only warns, because the keys must not be lost with the CAs, and because a card can be forged.</summary>
+    /// <summary>Only warns, because the keys must not be lost with the CAs, and because a manifest can be forged.</summary>
     public static void CompareIdentityCas(string ceremony, string? ofBackup, IProgress<ProgressReport> progress)
     {
         if (ofBackup is null)

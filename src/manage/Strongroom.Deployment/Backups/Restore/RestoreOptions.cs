@@ -13,10 +13,13 @@ public sealed record RestoreOptions(string? RootKey, IPAddress? Address, bool Wi
     /// <summary>Whether the new HSM gets an external key. That key also opens a backup that was made under it.</summary>
     public bool HasExternalKey { get; init; }
 
-    /// <summary>Whether a backup that reached the repository later was not chosen, only because of its card. A person must check that before the acceptance.</summary>
+    /// <summary>
+    /// Whether a backup that reached the repository later was not chosen, only because of its manifest. A person must
+    /// check that before the acceptance.
+    /// </summary>
     internal bool IsDoubtful { get; init; }
 
-    /// <summary>The identity CAs that the backup's card names. Null if they are unknown.</summary>
+    /// <summary>The identity CAs that the backup's manifest names. Null if they are unknown.</summary>
     internal string? IdentityCa { get; init; }
 
     /// <summary>Called when <see cref="RootKey"/> is no longer needed.</summary>
@@ -28,7 +31,7 @@ public sealed record RestoreOptions(string? RootKey, IPAddress? Address, bool Wi
     /// <summary>The name of this machine, if the records are restored into an etcd that Strongroom runs. Otherwise null.</summary>
     public string? Machine { get; init; }
 
-    /// <summary>The position that the backup's card claims. The HSM refuses a backup that is older. Null for a file that a person has chosen.</summary>
+    /// <summary>The position that the backup's manifest claims. The HSM refuses a backup that is older. Null for a file that a person has chosen.</summary>
     internal BackupPosition? AtLeast { get; init; }
 
     /// <summary>The store from which the backup was fetched, and the region key if one was given.</summary>

@@ -9,7 +9,7 @@ namespace Strongroom.Deployment.Backups.Restore;
 
 /// <summary>
 /// Chooses the repository and the region key of a restored cluster. Those in the backup may have been replaced since. Those of the command may be a copy and
-/// an outdated key. So the repository's content decides between the two. A forged card can't bring in a third place or key.
+/// an outdated key. So the repository's content decides between the two. A forged manifest can't bring in a third place or key.
 /// </summary>
 internal sealed class RestoredRepository(Layout layout, DeployedCluster cluster, IProgress<ProgressReport> progress)
 {
@@ -110,13 +110,13 @@ internal sealed class RestoredRepository(Layout layout, DeployedCluster cluster,
         );
     }
 
-    private static string IdOf(string key) => StoredBackupCard.IdOf(Convert.FromHexString(key));
+    private static string IdOf(string key) => BackupManifest.IdOf(Convert.FromHexString(key));
 
     private static bool IsPlaceOf(RegionRecord store, string? name) => store.Store.TrimEnd('/') == name?.TrimEnd('/');
 
-    private StoredBackupCard? NewestIn(IEnumerable<ListedBackup> listed) => listed.FirstOrDefault(backup => backup.Entry?.Content == cluster.Cluster)?.Card;
+    private BackupManifest? NewestIn(IEnumerable<ListedBackup> listed) => listed.FirstOrDefault(backup => backup.Entry?.Content == cluster.Cluster)?.Manifest;
 
-    // The cards in a copy still name the original.
+    // The manifests in a copy still name the original.
     private async Task<bool> IsNamedByNewestBackupAsync(RegionRecord source, CancellationToken cancel)
     {
         var listed = await ListedBackup.ListAsync(source, cancel);
@@ -127,7 +127,7 @@ internal sealed class RestoredRepository(Layout layout, DeployedCluster cluster,
     {
         var id = IdOf(key);
         var newest = NewestIn(listed);
-        var withKey = Array.FindAll(listed, backup => backup.Card?.RegionKeyId == id);
+        var withKey = Array.FindAll(listed, backup => backup.Manifest?.RegionKeyId == id);
         if (withKey is [])
         {
             return await OpensLogsAsync(new(store, Convert.FromHexString(key), cluster.Cluster), cancel) ? KeyUse.AfterAllBackups : KeyUse.NotRecent;

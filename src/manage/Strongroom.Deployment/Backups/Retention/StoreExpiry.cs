@@ -6,8 +6,8 @@ namespace Strongroom.Deployment.Backups.Retention;
 
 /// <summary>
 /// Deletes the backups that a deployment may not delete itself. This runs elsewhere, with other credentials. A thief on one of the deployment's machines can
-/// write any card and any notice, even a card that makes junk look like the newest backup. The thief can't change the store's own dates, so every rule that
-/// protects a backup uses these.
+/// write any manifest and any notice, even a manifest that makes junk look like the newest backup. The thief can't
+/// change the store's own dates, so every rule that protects a backup uses these.
 /// </summary>
 /// <param name="keptDays">No regular backup that is younger is deleted.</param>
 public sealed class StoreExpiry(RegionRecord settings, int keptDays, IProgress<ProgressReport> progress, TimeProvider time)
@@ -88,7 +88,7 @@ public sealed class StoreExpiry(RegionRecord settings, int keptDays, IProgress<P
                 [
                     .. Notices
                         .Endings.Prepend(RegionUpload.Ending)
-                        .Prepend(StoredBackupCard.Ending)
+                        .Prepend(BackupManifest.Ending)
                         .SelectMany(ending => files.Where(file => Notices.OriginalOf(file.Name) == backup.Id + ending).OrderBy(file => file.Written))
                         .Select(file => file.Name)
                         .Distinct(),
@@ -164,7 +164,7 @@ public sealed class StoreExpiry(RegionRecord settings, int keptDays, IProgress<P
         return ResourceName.IsOf(name, "probe-") || (isNotice && !backups.Contains(id));
     }
 
-    // For each cluster: the newest backup that is whole, and the newest whole one with the KMS. A card can claim any position, so no backup replaces
+    // For each cluster: the newest backup that is whole, and the newest whole one with the KMS. A manifest can claim any position, so no backup replaces
     // one that arrived after it.
     private static async Task<HashSet<ListedBackup>> FindLastAsync(IRegionStore store, IEnumerable<ListedBackup> listed, CancellationToken cancel)
     {

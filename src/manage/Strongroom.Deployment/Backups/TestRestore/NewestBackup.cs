@@ -97,8 +97,8 @@ internal sealed class NewestBackup(Layout layout, BackupEntry entry, string? reg
                 return (file, new RootKeyCopies(layout).FileOf(maker));
             }
 
-            var card = StoredBackupCard.Parse(await store.ReadSmallAsync(entry.Backup + StoredBackupCard.Ending, null, cancel), entry.Backup);
-            var key = card.OpenRootKey(_regions.ReadKey(region!)) ?? throw new IOException("the repository does not have its root key");
+            var manifest = BackupManifest.Parse(await store.ReadSmallAsync(entry.Backup + BackupManifest.Ending, null, cancel), entry.Backup);
+            var key = manifest.OpenRootKey(_regions.ReadKey(region!)) ?? throw new IOException("the repository does not have its root key");
             return (file, downloads.WriteRootKey(key));
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException)

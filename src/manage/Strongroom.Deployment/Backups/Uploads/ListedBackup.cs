@@ -4,26 +4,26 @@ using Strongroom.Deployment.Backups.Repositories;
 
 namespace Strongroom.Deployment.Backups.Uploads;
 
-/// <summary>A backup in a store, as one of its cards describes it. Nothing in it is verified.</summary>
+/// <summary>A backup in a store, as one of its manifests describes it. Nothing in it is verified.</summary>
 public sealed class ListedBackup
 {
-    internal ListedBackup(string id, StoredBackupCard? card, StoredFile[] files, string? fault)
+    internal ListedBackup(string id, BackupManifest? manifest, StoredFile[] files, string? fault)
     {
         Id = id;
-        Card = card;
+        Manifest = manifest;
         Files = files;
         Fault = fault;
     }
 
     public string Id { get; }
 
-    /// <summary>Null if the backup has no card that can be read.</summary>
-    public BackupEntry? Entry => Card?.Backup;
+    /// <summary>Null if the backup has no manifest that can be read.</summary>
+    public BackupEntry? Entry => Manifest?.Backup;
 
     /// <summary>Why it can't be restored, as far as the listing shows that; null if it seems to be whole.</summary>
     public string? Fault { get; }
 
-    /// <summary>Whether the store failed when its card was read. It may then be the newest whole backup of any cluster.</summary>
+    /// <summary>Whether the store failed when its manifest was read. It may then be the newest whole backup of any cluster.</summary>
     public bool IsUnread { get; private init; }
 
     /// <summary>Whether the store has a notice of its deletion.</summary>
@@ -31,17 +31,17 @@ public sealed class ListedBackup
 
     /// <summary>The secret that a person must provide to open it.</summary>
     public string OpensWith =>
-        Card switch
+        Manifest switch
         {
             null => "",
-            { RootKey: not null } => $"the region key{(Card.RegionKeyId is { } id ? $" {id}" : "")}",
+            { RootKey: not null } => $"the region key{(Manifest.RegionKeyId is { } id ? $" {id}" : "")}",
             { RootOfTrust: "file" } => $"the root.key of {Entry!.Hsm}",
             { Shares: { } shares } => string.Create(CultureInfo.InvariantCulture, $"{shares.Threshold} shares of set {shares.Set}"),
             { RootOfTrust: "passphrase" } => $"the passphrase of {Entry!.Hsm}",
             _ => $"the passphrase or shares of {Entry!.Hsm}",
         };
 
-    internal StoredBackupCard? Card { get; }
+    internal BackupManifest? Manifest { get; }
 
     /// <summary>When its file reached the store, by the store's clock.</summary>
     internal DateTimeOffset? Arrived => Files.FirstOrDefault()?.Written;
@@ -78,7 +78,7 @@ public sealed class ListedBackup
         }
     }
 
-    /// <summary>Returns the backups that a restore tries, the newest first. Those without a card come before all, because they may be newer.</summary>
+    /// <summary>Returns the backups that a restore tries, the newest first. Those without a manifest come before all, because they may be newer.</summary>
     /// <param name="cluster">Null: the only one in the repository.</param>
     internal static ListedBackup[] InOrderOfRestore(ListedBackup[] listed, string? cluster, string store)
     {
@@ -100,7 +100,7 @@ public sealed class ListedBackup
     {
         var versions = Notices.Resolve(files).OrderBy(file => file.Written).ThenBy(file => file.Version is null).ToLookup(file => file.Name);
         var listed = new List<ListedBackup>();
-        foreach (var some in RegionUpload.IdsIn(files, RegionUpload.Ending).Union(RegionUpload.IdsIn(files, StoredBackupCard.Ending)).Chunk(8))
+        foreach (var some in RegionUpload.IdsIn(files, RegionUpload.Ending).Union(RegionUpload.IdsIn(files, BackupManifest.Ending)).Chunk(8))
         {
             listed.AddRange(await Task.WhenAll(some.Select(id => ReadAsync(store, id, versions, cancel))));
         }
@@ -119,24 +119,24 @@ public sealed class ListedBackup
     /// <summary>Whether a whole backup has the KMS. A restore then skips the backups that lack it.</summary>
     internal static bool OfferKms(ListedBackup[] candidates) => candidates.Any(backup => backup is { Fault: null, Entry.HasKms: true });
 
-    // In a bucket with versions, a thief can add versions but not remove them. So the oldest card and the oldest file are tried first.
+    // In a bucket with versions, a thief can add versions but not remove them. So the oldest manifest and the oldest file are tried first.
     private static async Task<ListedBackup> ReadAsync(IRegionStore store, string id, ILookup<string, StoredFile> versions, CancellationToken cancel)
     {
         var files = versions[id + RegionUpload.Ending].ToArray();
         var fault = "it has no card";
-        foreach (var version in versions[id + StoredBackupCard.Ending].Take(4))
+        foreach (var version in versions[id + BackupManifest.Ending].Take(4))
         {
             try
             {
-                var card = StoredBackupCard.Parse(await store.ReadSmallAsync(version.Name, version.Version, cancel), id);
-                var fitting = Array.FindAll(files, file => card.Backup.Bytes == 0 || file.Bytes == card.Backup.Bytes);
+                var manifest = BackupManifest.Parse(await store.ReadSmallAsync(version.Name, version.Version, cancel), id);
+                var fitting = Array.FindAll(files, file => manifest.Backup.Bytes == 0 || file.Bytes == manifest.Backup.Bytes);
                 var whyNoneFits = files is [] ? "its file is missing" : "its size has changed";
-                return new(id, card, fitting, fitting is [] ? whyNoneFits : null)
+                return new(id, manifest, fitting, fitting is [] ? whyNoneFits : null)
                 {
                     IsDeletionScheduled = versions[id + Notices.Deleting].Any(notice => notice is { Version: null, Bytes: 0 }),
                 };
             }
-            catch (DamagedCardException damaged)
+            catch (DamagedManifestException damaged)
             {
                 fault = damaged.Message;
             }

@@ -124,8 +124,8 @@ public sealed class LostBackups(Layout layout, string named)
                 continue;
             }
 
-            // The card is deleted first, so a backup without one is from an interrupted deletion.
-            var isUnneeded = isKnown ? WhyKept(found.made, found.backup, request, record) is null : !names.ContainsKey(id + StoredBackupCard.Ending);
+            // The manifest is deleted first, so a backup without one is from an interrupted deletion.
+            var isUnneeded = isKnown ? WhyKept(found.made, found.backup, request, record) is null : !names.ContainsKey(id + BackupManifest.Ending);
 
             // If the file of the last way back is gone, an older backup may be the only one that works.
             var isLastMissing =

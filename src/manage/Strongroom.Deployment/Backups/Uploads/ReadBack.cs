@@ -9,7 +9,7 @@ internal static class ReadBack
 {
     public static readonly TimeSpan Every = TimeSpan.FromDays(1);
 
-    /// <summary>Compares the file with the hash from its upload, and opens its card. Returns what is wrong, or null.</summary>
+    /// <summary>Compares the file with the hash from its upload, and opens its manifest. Returns what is wrong, or null.</summary>
     /// <exception cref="IOException">The store does not return the files.</exception>
     public static async Task<string?> FindDamageAsync(IRegionStore store, BackupEntry backup, byte[] regionKey, CancellationToken cancel)
     {
@@ -20,12 +20,12 @@ internal static class ReadBack
             return "its content has changed";
         }
 
-        var text = await store.ReadSmallAsync(backup.Backup + StoredBackupCard.Ending, null, cancel);
+        var text = await store.ReadSmallAsync(backup.Backup + BackupManifest.Ending, null, cancel);
         try
         {
-            var card = StoredBackupCard.Parse(text, backup.Backup);
-            card.OpenRootKey(regionKey);
-            return hash == (card.Backup.Sha256 ?? hash) && BackupPosition.Order(card.Backup.Position) == BackupPosition.Order(backup.Position)
+            var manifest = BackupManifest.Parse(text, backup.Backup);
+            manifest.OpenRootKey(regionKey);
+            return hash == (manifest.Backup.Sha256 ?? hash) && BackupPosition.Order(manifest.Backup.Position) == BackupPosition.Order(backup.Position)
                 ? null
                 : "its card describes other content";
         }

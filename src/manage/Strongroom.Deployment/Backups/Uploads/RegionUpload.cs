@@ -7,7 +7,7 @@ using Strongroom.Deployment.Hsms;
 namespace Strongroom.Deployment.Backups.Uploads;
 
 /// <summary>
-/// Writes and deletes a backup in a store. A backup's card is written last and deleted first, so a backup without a card is from an interrupted step.
+/// Writes and deletes a backup in a store. A backup's manifest is written last and deleted first, so a backup without a manifest is from an interrupted step.
 /// </summary>
 internal static class RegionUpload
 {
@@ -27,24 +27,24 @@ internal static class RegionUpload
         var stored = backup with { Bytes = content.Length, Sha256 = await store.UploadAsync(backup.Backup + Ending, content, cancel) };
         var root = BackupFile.ReadOrNull(file)?.RootOfTrust;
         var rootKey = root is null or RootsOfTrust.InFile ? await new RootKeyCopies(layout).ReadAsync(backup.Hsm!, cancel) : null;
-        var card = StoredBackupCard.Of(stored, rootKey, regionKey) with
+        var manifest = BackupManifest.Of(stored, rootKey, regionKey) with
         {
             RootOfTrust = root,
             Shares = BackupShares.Read(file),
             IdentityCa = IdentityCaId.OfHsm(layout, backup.Hsm),
         };
-        var name = backup.Backup + StoredBackupCard.Ending;
+        var name = backup.Backup + BackupManifest.Ending;
         try
         {
-            await store.UploadAsync(name, card.Write(), cancel);
+            await store.UploadAsync(name, manifest.Write(), cancel);
         }
         catch (OverwriteRefusedException)
         {
-            // The card of an interrupted attempt has another nonce, but is as good.
-            var earlier = StoredBackupCard.Parse(await store.ReadSmallAsync(name, null, cancel), backup.Backup);
+            // The manifest of an interrupted attempt has another nonce, but is as good.
+            var earlier = BackupManifest.Parse(await store.ReadSmallAsync(name, null, cancel), backup.Backup);
             if (
                 earlier.Backup.Sha256 != stored.Sha256
-                || earlier.RegionKeyId != card.RegionKeyId
+                || earlier.RegionKeyId != manifest.RegionKeyId
                 || (rootKey is not null && earlier.OpenRootKey(regionKey) is null)
             )
             {
@@ -61,7 +61,7 @@ internal static class RegionUpload
         var notice = backup + ending;
         try
         {
-            await store.DeleteAsync(backup + StoredBackupCard.Ending, cancel);
+            await store.DeleteAsync(backup + BackupManifest.Ending, cancel);
             await store.DeleteAsync(backup + Ending, cancel);
         }
         catch (DeletionRefusedException)
@@ -81,9 +81,9 @@ internal static class RegionUpload
     /// <summary>The ending of the notice with which a refused deletion is announced.</summary>
     public static string NoticeOf(BackupEntry backup) => backup is { IsExtra: true, State: BackupState.Ready } ? Notices.Replaced : Notices.Deleting;
 
-    /// <summary>Whether a store's files include a backup and its card.</summary>
+    /// <summary>Whether a store's files include a backup and its manifest.</summary>
     public static bool IsListed(IReadOnlyDictionary<string, StoredFile> files, BackupEntry backup) =>
-        files.ContainsKey(backup.Backup + Ending) && files.ContainsKey(backup.Backup + StoredBackupCard.Ending);
+        files.ContainsKey(backup.Backup + Ending) && files.ContainsKey(backup.Backup + BackupManifest.Ending);
 
     /// <summary>Returns the ids of the backups that have a file with this ending.</summary>
     public static IEnumerable<string> IdsIn(IEnumerable<StoredFile> files, string ending) =>

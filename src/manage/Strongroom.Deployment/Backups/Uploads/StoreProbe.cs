@@ -46,20 +46,20 @@ internal static class StoreProbe
         string? misfit = null;
         IOException? unread = null;
         var files = await store.ListAsync(withVersions: false, cancel);
-        foreach (var id in RegionUpload.IdsIn(files.OrderByDescending(file => file.Written), StoredBackupCard.Ending))
+        foreach (var id in RegionUpload.IdsIn(files.OrderByDescending(file => file.Written), BackupManifest.Ending))
         {
-            StoredBackupCard? card = null;
+            BackupManifest? manifest = null;
             try
             {
-                card = StoredBackupCard.Parse(await store.ReadSmallAsync(id + StoredBackupCard.Ending, null, cancel), id);
-                if (card.OpenRootKey(key) is not null || card.RegionKeyId == StoredBackupCard.IdOf(key))
+                manifest = BackupManifest.Parse(await store.ReadSmallAsync(id + BackupManifest.Ending, null, cancel), id);
+                if (manifest.OpenRootKey(key) is not null || manifest.RegionKeyId == BackupManifest.IdOf(key))
                 {
                     return null;
                 }
             }
-            catch (DamagedCardException)
+            catch (DamagedManifestException)
             {
-                misfit ??= card is null ? null : id;
+                misfit ??= manifest is null ? null : id;
             }
             catch (IOException failed)
             {
@@ -86,8 +86,8 @@ internal static class StoreProbe
         var name = $"probe-{ResourceName.Draw()}";
         try
         {
-            await store.UploadAsync(name, StoredBackupCard.Of(entry, secret, key).Write(), cancel);
-            StoredBackupCard.Parse(await store.ReadSmallAsync(name, null, cancel), id).OpenRootKey(key);
+            await store.UploadAsync(name, BackupManifest.Of(entry, secret, key).Write(), cancel);
+            BackupManifest.Parse(await store.ReadSmallAsync(name, null, cancel), id).OpenRootKey(key);
         }
         finally
         {

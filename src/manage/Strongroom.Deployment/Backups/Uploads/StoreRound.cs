@@ -11,7 +11,7 @@ internal sealed class StoreRound(Layout layout, ApiFile records, string name, IR
     // cloudhsm-api.json stores this text, and it also serves as the code of this damage. So it must not change.
     private const string WrongSize = "its size has changed";
 
-    // Anybody who can write to the store can add cards. With these limits, they can't make cloudhsm-api.json too large to read.
+    // Anybody who can write to the store can add manifests. With these limits, they can't make cloudhsm-api.json too large to read.
     private const int MaxForeign = 5000;
     private const int MaxEntryBytes = 8 << 10;
 
@@ -59,7 +59,7 @@ internal sealed class StoreRound(Layout layout, ApiFile records, string name, IR
     }
 
     private static bool IsOffered(Dictionary<string, StoredFile> files, string id) =>
-        files.ContainsKey(id + StoredBackupCard.Ending) && !files.HasNotice(id + Notices.Replaced);
+        files.ContainsKey(id + BackupManifest.Ending) && !files.HasNotice(id + Notices.Replaced);
 
     private static BackupEntry Compare(BackupEntry entry, Dictionary<string, StoredFile> files)
     {
@@ -149,7 +149,7 @@ internal sealed class StoreRound(Layout layout, ApiFile records, string name, IR
         var room = MaxForeign - records.Current.Backups.Count(backup => backup.IsForeign);
         foreach (
             var id in RegionUpload
-                .IdsIn(files.Values.OrderBy(file => file.Written), StoredBackupCard.Ending)
+                .IdsIn(files.Values.OrderBy(file => file.Written), BackupManifest.Ending)
                 .Except(records.Current.Backups.Select(backup => backup.Backup))
                 .Where(id => IsOffered(files, id))
         )
@@ -175,8 +175,8 @@ internal sealed class StoreRound(Layout layout, ApiFile records, string name, IR
     // A backup of this deployment's cluster keeps its region if that region uses this store. Other backups are listed in the store's region.
     private async Task<BackupEntry> TakeUpAsync(RegionRecord settings, string id, bool isAnnounced, CancellationToken cancel)
     {
-        var card = StoredBackupCard.Parse(await store.ReadSmallAsync(id + StoredBackupCard.Ending, null, cancel), id);
-        var backup = card.Backup with { Policy = null, PolicyIds = null };
+        var manifest = BackupManifest.Parse(await store.ReadSmallAsync(id + BackupManifest.Ending, null, cancel), id);
+        var backup = manifest.Backup with { Policy = null, PolicyIds = null };
         backup = SizeOf(backup) > MaxEntryBytes ? backup with { Tags = [] } : backup;
         if (SizeOf(backup) > MaxEntryBytes)
         {
@@ -185,7 +185,7 @@ internal sealed class StoreRound(Layout layout, ApiFile records, string name, IR
 
         var isSamePlace = _regions.ReadTarget(backup.Region) is { } target && (target.Store, target.S3Endpoint) == (settings.Store, settings.S3Endpoint);
         var isOfThisCluster = isSamePlace && records.Current.Find(backup.Content) is { Deleted: null };
-        if (card.OpenRootKey(_key) is { } rootKey)
+        if (manifest.OpenRootKey(_key) is { } rootKey)
         {
             new RootKeyCopies(layout).Add(backup.Hsm!, rootKey);
         }
@@ -207,6 +207,6 @@ internal sealed class StoreRound(Layout layout, ApiFile records, string name, IR
             Sharing = new(),
         };
 
-        static int SizeOf(BackupEntry entry) => new StoredBackupCard(StoredBackupCard.CurrentFormat, entry, null).Write().Length;
+        static int SizeOf(BackupEntry entry) => new BackupManifest(BackupManifest.CurrentFormat, entry, null).Write().Length;
     }
 }

@@ -68,7 +68,10 @@ public sealed class RegionFiles(Layout layout)
     /// <summary>Returns the region whose store has a backup, or will get it. Returns null if it stays in DIR.</summary>
     public string? StoreOf(BackupEntry backup) => backup.Store is { } name && File.Exists(RecordFile(name)) ? name : TargetOf(backup.Region);
 
-    /// <summary>Returns the regions whose stores have backups of an HSM. If its root of trust was a file, the card of each backup contains that key.</summary>
+    /// <summary>
+    /// Returns the regions whose stores have backups of an HSM. If its root of trust was a file, the manifest of each
+    /// backup contains that key.
+    /// </summary>
     internal string[] FindRegionsWith(string hsm) =>
         [.. new ApiRecordFile(layout).Read().Backups.Where(backup => backup.Hsm == hsm).Select(StoreOf).OfType<string>().Distinct()];
 

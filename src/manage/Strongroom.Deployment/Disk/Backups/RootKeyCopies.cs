@@ -43,7 +43,7 @@ public sealed class RootKeyCopies(Layout layout)
         }
     }
 
-    /// <summary>Keeps the root key from the card of another machine's backup, unless that HSM's key is already here.</summary>
+    /// <summary>Keeps the root key from the manifest of another machine's backup, unless that HSM's key is already here.</summary>
     internal void Add(string hsm, byte[] rootKey)
     {
         if (!File.Exists(FileOf(hsm)))

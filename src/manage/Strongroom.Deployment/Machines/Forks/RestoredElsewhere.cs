@@ -8,7 +8,7 @@ namespace Strongroom.Deployment.Machines.Forks;
 
 /// <summary>
 /// Recognises a cluster that has continued on other machines, while this one was off. A restore begins a new epoch with a new HSM, which this machine does not
-/// know. A sealed HSM can't authenticate the repository's cards, so this only warns.
+/// know. A sealed HSM can't authenticate the repository's manifests, so this only warns.
 /// </summary>
 public static class RestoredElsewhere
 {

@@ -169,7 +169,7 @@ public sealed class StoreCheckTests : IAsyncLifetime
     [InlineData("choose", "", "AccessDenied")]
     [InlineData("restore", "-typo", "has no backups")]
     [InlineData("expire", "-typo", "has no backups")]
-    public async Task Card_that_the_store_withholds_is_not_taken_for_damage(string act, string suffix, string cause)
+    public async Task Manifest_that_the_repository_withholds_is_not_taken_for_damage(string act, string suffix, string cause)
     {
         var (store, progress) = (_world.InS3(_server.Url), new Progress<Deployment.Procedures.Reporting.ProgressReport>());
         await _world.SetStoreAsync(store);
