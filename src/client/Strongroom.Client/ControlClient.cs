@@ -243,7 +243,7 @@ public sealed class ControlClient(string socketPath) : IAsyncDisposable
     /// <summary>Makes the HSM check the approvals of a job, and do its part.</summary>
     public Task RunJobAsync(RunJobRequest request, CancellationToken cancel = default) => CallAsync<RunJobRequest, RunJobReply>(request, cancel);
 
-    /// <summary>Returns the request for these acts. Returns null if there is none and <paramref name="request"/> does not ask to create it.</summary>
+    /// <summary>Returns the request for these operations. Returns null if there is none and <paramref name="request"/> does not ask to create it.</summary>
     public async Task<WirePendingRequest?> OpenRequestAsync(OpenRequestRequest request, CancellationToken cancel = default) =>
         (await CallAsync<OpenRequestRequest, OpenRequestReply>(request, cancel).ConfigureAwait(false)).Requests is [var found] ? found : null;
 

@@ -39,11 +39,11 @@ internal static class StoredObjects
         }
     }
 
-    public static Task DoAsync(this StandingLogin login, Func<HsmSession, Task> act, CancellationToken cancel) =>
+    public static Task DoAsync(this StandingLogin login, Func<HsmSession, Task> operation, CancellationToken cancel) =>
         login.AskAsync(
             async session =>
             {
-                await act(session).InContext();
+                await operation(session).InContext();
                 return true;
             },
             cancel

@@ -63,14 +63,14 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
         return words.Count == 0 ? refusal : await RequestAsync(statement, isFinal, refusal, cancel);
     }
 
-    /// <summary>Whether passwords can approve the acts of a service. Without a quorum, one password permits the act in a login too.</summary>
+    /// <summary>Whether passwords can approve the operations of a service. Without a quorum, one password permits the operation in a login too.</summary>
     public bool MayApprove(QuorumService service) => state.Settings.PasswordApprovals || state.Quorum.Of(service) < 2;
 
     /// <summary>Checks all credentials, and returns each admin once. A wrong one is logged as a failed login.</summary>
     /// <param name="statement">A second factor signs its SHA-256.</param>
     public async ValueTask<Outcome<UserRecord[]>> AuthenticateAsync(IEnumerable<AdminCredential> words, string statement, CancellationToken cancel)
     {
-        statement = ApprovalActs.Shorten(statement, MaxQuotedLength);
+        statement = OperationTexts.Shorten(statement, MaxQuotedLength);
         byte[] said = new byte[SignerKey.ValueSize];
         Digest.Compute(DigestAlgorithm.Sha256, Encoding.UTF8.GetBytes(statement), said);
         var admins = new Dictionary<UserId, UserRecord>();
@@ -116,7 +116,7 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
         });
 
     /// <summary>Returns the admins' names for the audit log. An unknown name is not logged, because it may be a mistyped password.</summary>
-    /// <param name="isDone">Whether the act was permitted. With too few admins, a request has permitted it.</param>
+    /// <param name="isDone">Whether the operation was permitted. With too few admins, a request has permitted it.</param>
     public string NamesForAudit(IReadOnlyList<AdminCredential> words, bool isDone)
     {
         string[] names = IsRequest(words) ? [] : [.. words.Select(word => state.Users.NameForAudit(word.Name, Role.Admin) ?? "?").Distinct()];
@@ -136,7 +136,7 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
     private async ValueTask<Outcome<Mandate>> RequestAsync(string statement, bool isFinal, Cause? tooFew, CancellationToken cancel)
     {
         // The approvers of a request see only its text. Admins who type their passwords also see what the command has printed.
-        if (ApprovalActs.IsShortened(statement))
+        if (OperationTexts.IsShortened(statement))
         {
             Cause refusal = AdminRefusals.TooFew(state.Quorum.Of(QuorumService.Cluster));
             return refusal with { Text = $"{refusal.Text}, with their passwords, because the text is too long for a request" };
@@ -153,7 +153,7 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
             return opened.Rv == Rv.DeviceMemory ? opened.Cause : tooFew ?? opened.Cause;
         }
 
-        Cause waits = AdminRefusals.RequestWaits(opened.Value.Number, opened.Value.Acts, opened.Value.Missing, statement);
+        Cause waits = AdminRefusals.RequestWaits(opened.Value.Number, opened.Value.Operations, opened.Value.Missing, statement);
         return tooFew is null ? waits : tooFew with { Text = $"{tooFew.Text}: {waits.Text}" };
     }
 

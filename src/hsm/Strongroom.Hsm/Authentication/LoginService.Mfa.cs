@@ -112,14 +112,14 @@ internal sealed partial class LoginService
         }
 
         Login? keeps = login!.User == user.Id ? login : null;
-        string act = change.Key is { } given
+        string operationText = change.Key is { } given
             ? $"give the {RoleNames.Of(role)} {user.Name} the second factor with the SHA-256 {SignerKey.Fingerprint(given.Span)}{(change.ChangeQuorum ? ", also as approval key" : "")}"
             : $"remove the second factor of the {RoleNames.Of(role)} {user.Name}";
         Outcome<UserRecord> changed = await gate.RunAsync(
             caller,
             permission,
             mandate => accounts.ChangeMfaAsync(mandate, name, role, change.Key, change.ChangeQuorum, change.Password, keeps, cancel),
-            act: change.Password is null ? act : $"{act}, and set a new password"
+            operationText: change.Password is null ? operationText : $"{operationText}, and set a new password"
         );
 
         // If the caller has logged out meanwhile, it stays logged out.

@@ -43,18 +43,19 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
 
         // The requests of release 0.9.0 name no key, like its tokens. Approvers see them as "ANY key".
         bool takesAnyKey = !state.Membership.CanAllRead(FormRecord.OnDemand);
-        Mandate? requested = requests.Permit(ActOf(login!, named), service)
-            ?? (takesAnyKey ? requests.Permit(ActOf(login!, named with { Key = null }), service) : null);
+        Mandate? requested = requests.Permit(OperationTextOf(login!, named), service)
+            ?? (takesAnyKey ? requests.Permit(OperationTextOf(login!, named with { Key = null }), service) : null);
         return requested is null ? passed.Cause : InLogin(login!, requested);
     }
 
     /// <summary>Like <see cref="Admit(CallingInstance, Permission, NamedOperation?)"/>, but opens a request if approvals are missing.</summary>
-    /// <param name="act">For an act that is not a <paramref name="operation"/>: completes the sentence "ADMIN may", with everything that it changes.</param>
-    public async ValueTask<Outcome<Mandate>> AdmitAsync(CallingInstance caller, Permission permission, NamedOperation? operation, string? act)
+    /// <param name="operationText">Used if <paramref name="operation"/> is null. It completes the sentence
+    /// "ADMIN may", with everything that it changes.</param>
+    public async ValueTask<Outcome<Mandate>> AdmitAsync(CallingInstance caller, Permission permission, NamedOperation? operation, string? operationText)
     {
         Login? login = logins.Current(caller);
         Outcome<Mandate> admitted = Admit(caller, permission, operation);
-        if (admitted.Cause != Refusals.QuorumNeeded || !Permissions.CheckRole(login, permission).IsOk || (operation is null && act is null))
+        if (admitted.Cause != Refusals.QuorumNeeded || !Permissions.CheckRole(login, permission).IsOk || (operation is null && operationText is null))
         {
             return admitted;
         }
@@ -64,8 +65,8 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
             return AdminRefusals.NotRequested(fault);
         }
 
-        // Callers choose parts of the text. A line feed would add an act to the request.
-        string text = ApprovalActs.Escape(operation is { } named ? ActOf(login!, named) : $"{login!.Name} may {act}");
+        // Callers choose parts of the text. A line feed would add an operation to the request.
+        string text = OperationTexts.Escape(operation is { } named ? OperationTextOf(login!, named) : $"{login!.Name} may {operationText}");
         Outcome<Mandate> requested = await requests.PermitOrOpenAsync(
             text,
             Permissions.ServiceOf(permission),
@@ -91,12 +92,12 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
     public Outcome CheckRole(CallingInstance caller, Permission permission) => Permissions.CheckRole(logins.Current(caller), permission);
 
     /// <summary>Takes an approved token or request, if the operation needs approvals. Without either, it opens a request.</summary>
-    /// <param name="act">Completes the sentence "ADMIN may".</param>
+    /// <param name="operationText">Completes the sentence "ADMIN may".</param>
     /// <param name="isFinal">See <see cref="ApprovalRequests.Permit"/>.</param>
     public async ValueTask<Outcome<Mandate>> AdmitOrRequestAsync(
         CallingInstance caller,
         Permission permission,
-        string act,
+        string operationText,
         bool isFinal,
         CancellationToken cancel
     )
@@ -109,7 +110,7 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
         }
 
         Outcome<Mandate> requested = await requests.PermitOrOpenAsync(
-            $"{login!.Name} may {act}",
+            $"{login!.Name} may {operationText}",
             Permissions.ServiceOf(permission),
             isFinal,
             cancel,
@@ -146,10 +147,10 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
         Permission permission,
         Func<Mandate, ValueTask<Outcome>> change,
         NamedOperation? operation = null,
-        string? act = null
+        string? operationText = null
     )
     {
-        Outcome<Mandate> permitted = await AdmitAsync(caller, permission, operation, act);
+        Outcome<Mandate> permitted = await AdmitAsync(caller, permission, operation, operationText);
         if (!permitted.IsOk)
         {
             return permitted.Cause;
@@ -165,10 +166,10 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
         Permission permission,
         Func<Mandate, ValueTask<Outcome<T>>> change,
         NamedOperation? operation = null,
-        string? act = null
+        string? operationText = null
     )
     {
-        Outcome<Mandate> permitted = await AdmitAsync(caller, permission, operation, act);
+        Outcome<Mandate> permitted = await AdmitAsync(caller, permission, operation, operationText);
         if (!permitted.IsOk)
         {
             return permitted.Cause;
@@ -310,8 +311,8 @@ internal sealed class QuorumGate(ClusterView state, Logins logins, QuorumTokens 
             _ => state.Quorum.Of(service),
         };
 
-    private static string ActOf(Login login, NamedOperation named) =>
-        ApprovalActs.Operation(login.Name, named.Operation.ToString(), (int)named.Role, named.SignedTarget);
+    private static string OperationTextOf(Login login, NamedOperation named) =>
+        OperationTexts.Operation(login.Name, named.Operation.ToString(), (int)named.Role, named.SignedTarget);
 
     // Anybody can list requests, and a name that no user has may be a mistyped password.
     private Cause? FindFault(NamedOperation named)

@@ -5,7 +5,7 @@ using Strongroom.Hsm.Users;
 namespace Strongroom.Hsm.Authorization;
 
 /// <summary>
-/// Names a user or key for the admins who approve an act with it. The fingerprint covers the record, so an approval is not valid for a record that was
+/// Names a user or key for the admins who approve an operation with it. The fingerprint covers the record, so an approval is not valid for a record that was
 /// changed or replaced afterwards.
 /// </summary>
 internal sealed class RecordNames(UserTable users, LastingKeys keys)
@@ -18,7 +18,7 @@ internal sealed class RecordNames(UserTable users, LastingKeys keys)
     /// <param name="components">The encoded secret of the key. Empty if the object has none.</param>
     public string Of(HsmObject item, ReadOnlySpan<byte> components)
     {
-        // The owner chooses the label. A line feed in it would add an act to the request.
+        // The owner chooses the label. A line feed in it would add an operation to the request.
         string label = string.Concat(
             Encoding
                 .UTF8.GetString(item.Attributes.Get(AttributeType.Label))

@@ -15,8 +15,8 @@ internal sealed class TrustApproval(QuorumGate gate, KeyRing ring, ClusterView s
             return Refusals.ObjectUnknown;
         }
 
-        string act = $"{(marked.Has(ObjectFlags.Trusted) ? "trust" : "stop trusting")} {names.Of(seen, [])}{Describe(caller, seen)}";
-        Outcome<Mandate> admitted = await gate.AdmitAsync(caller, Permission.SetTrusted, operation: null, act);
+        string operationText = $"{(marked.Has(ObjectFlags.Trusted) ? "trust" : "stop trusting")} {names.Of(seen, [])}{Describe(caller, seen)}";
+        Outcome<Mandate> admitted = await gate.AdmitAsync(caller, Permission.SetTrusted, operation: null, operationText);
         if (!admitted.IsOk || gate.Required(QuorumService.Cluster, null) < 2)
         {
             return admitted;

@@ -45,7 +45,7 @@ internal sealed class KeyEvents(ClusterView state, Journal journal)
     }
 
     /// <summary>Logs a change or a destruction.</summary>
-    /// <param name="before">From <see cref="Find"/>, before the act.</param>
+    /// <param name="before">From <see cref="Find"/>, before the operation.</param>
     public void Changed(CallingInstance caller, in AuditEvent e, HsmObject? before)
     {
         string? labels = null;

@@ -12,14 +12,14 @@ public static class AdminRefusals
 
     public static Cause TooFewToAccept(int needed) => new(Rv.FunctionRejected, $"the cluster's quorum requires approvals from {needed} different admins");
 
-    public static Cause RequestWaits(ulong number, string acts, int missing) =>
-        new(Rv.FunctionRejected, $"request {number} (code {ApprovalActs.Code(acts)}) waits for {missing} more admin(s)");
+    public static Cause RequestWaits(ulong number, string operations, int missing) =>
+        new(Rv.FunctionRejected, $"request {number} (code {OperationTexts.Code(operations)}) waits for {missing} more admin(s)");
 
-    /// <summary>Also names the other parts of a long act, so that admins can approve all of them in one run.</summary>
-    public static Cause RequestWaits(ulong number, string part, int missing, string act)
+    /// <summary>Also names the other parts of a long operation, so that admins can approve all of them in one run.</summary>
+    public static Cause RequestWaits(ulong number, string part, int missing, string operation)
     {
         Cause waits = RequestWaits(number, part, missing);
-        string[] codes = [.. ApprovalActs.Split(act).Select(ApprovalActs.Code)];
+        string[] codes = [.. OperationTexts.Split(operation).Select(OperationTexts.Code)];
         return codes.Length == 1
             ? waits
             : waits with

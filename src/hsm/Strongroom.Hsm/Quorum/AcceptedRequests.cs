@@ -2,7 +2,7 @@ using Strongroom.Store.Commits;
 
 namespace Strongroom.Hsm.Quorum;
 
-/// <summary>An accepted store may lack the rejection or the use of a request. So its requests end, and admins must approve their acts again.</summary>
+/// <summary>An accepted store may lack the rejection or the use of a request. So its requests end, and admins must approve their operations again.</summary>
 internal static class AcceptedRequests
 {
     /// <summary>The records stay, so that their numbers are not used twice.</summary>

@@ -10,11 +10,11 @@ internal sealed class ApprovalEvents(Journal journal, UserTable users)
 {
     public async ValueTask OpenedAsync(RequestInfo request, AuditSubject? requester)
     {
-        UserRecord? target = ApprovalActs.FindUser(request.Acts) is { } named ? users.Find((Role)named.Role, named.Name) : null;
-        foreach (string part in EventText.Split($"request {request.Number}: {request.Acts.Replace("\n", "; ", StringComparison.Ordinal)}"))
+        UserRecord? target = OperationTexts.FindUser(request.Operations) is { } named ? users.Find((Role)named.Role, named.Name) : null;
+        foreach (string part in EventText.Split($"request {request.Number}: {request.Operations.Replace("\n", "; ", StringComparison.Ordinal)}"))
         {
             await journal.RecordAsync(
-                Events.OpenRequest.Of(requester ?? AuditSubject.Hsm, Rv.Ok, KeyIn(request.Acts), target?.Name, target?.Role ?? Role.None, part)
+                Events.OpenRequest.Of(requester ?? AuditSubject.Hsm, Rv.Ok, KeyIn(request.Operations), target?.Name, target?.Role ?? Role.None, part)
             );
         }
     }
@@ -28,11 +28,11 @@ internal sealed class ApprovalEvents(Journal journal, UserTable users)
         );
     }
 
-    public ValueTask UsedAsync(string act) => journal.RecordTextAsync(AuditOperation.ApproveRequest, $"used: {act}");
+    public ValueTask UsedAsync(string operation) => journal.RecordTextAsync(AuditOperation.ApproveRequest, $"used: {operation}");
 
-    /// <summary>Logs that an admin's password has approved a statement. The act's own event follows.</summary>
+    /// <summary>Logs that an admin's password has approved a statement. The operation's own event follows.</summary>
     public ValueTask GavePasswordAsync(UserRecord admin, string statement) =>
         journal.RecordAsync(Events.ApproveWithPassword.Of(AuditSubject.Hsm, Rv.Ok, admin.Name, admin.Role, EventText.Split(statement).FirstOrDefault()));
 
-    private static ObjectHandle KeyIn(string acts) => new(ApprovalActs.FindKey(acts) ?? 0);
+    private static ObjectHandle KeyIn(string operations) => new(OperationTexts.FindKey(operations) ?? 0);
 }

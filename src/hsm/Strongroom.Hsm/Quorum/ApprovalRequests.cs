@@ -9,15 +9,16 @@ using Strongroom.Store.Commits;
 namespace Strongroom.Hsm.Quorum;
 
 /// <summary>
-/// Requests that wait in the cluster until admins approve them. A request names its acts, is valid for a day, and permits each act once. The approvals are
-/// counted again in the transaction of each act, and that transaction marks the act as used.
+/// Requests that wait in the cluster until admins approve them. A request names its operations, is valid for a day, and
+/// permits each operation once. The approvals are counted again in the transaction of each operation, and that
+/// transaction marks the operation as used.
 /// </summary>
 public sealed class ApprovalRequests
 {
     private const int MaxWaiting = 32;
-    private const int ReservedForShortActs = 8;
+    private const int ReservedForShortOperations = 8;
     private const int MaxStored = 512;
-    private const int MaxActs = 32;
+    private const int MaxOperations = 32;
     private const int MaxSigners = 16;
 
     private const long Day = 24 * 3600;
@@ -28,7 +29,7 @@ public sealed class ApprovalRequests
     // Each new request also writes this record. So two requests never share a commit, and the second one sees the first.
     internal const string Newest = ModuleRecord.Prefix + "newest-request";
 
-    private static readonly Cause BadActs = new(Rv.ArgumentsBad, "a request needs 1 to 32 different acts, and the service User, Quorum or Cluster");
+    private static readonly Cause BadOperations = new(Rv.ArgumentsBad, "a request needs 1 to 32 different acts, and the service User, Quorum or Cluster");
     private static readonly Cause TooOld = new(Rv.FunctionNotSupported, "an HSM of the cluster can't read requests. Upgrade all HSMs");
     private static readonly Cause TooMany = new(
         Rv.DeviceMemory,
@@ -74,33 +75,33 @@ public sealed class ApprovalRequests
     /// <summary>Returns the <see cref="Waiting"/> requests, and then approved ones that admins can still reject.</summary>
     public IEnumerable<RequestInfo> Open => Waiting.UnionBy(Valid.Select(Describe).Where(request => !request.IsUsed), request => request.Id).Take(MaxWaiting);
 
-    /// <summary>Returns the request that has exactly these acts, and has not used them all. Returns null if there is none.</summary>
+    /// <summary>Returns the request that has exactly these operations, and has not used them all. Returns null if there is none.</summary>
     /// <param name="service">A request of another service may need fewer approvals, so it is never returned.</param>
-    public RequestInfo? Find(string acts, QuorumService service = QuorumService.Cluster) =>
-        Valid.FirstOrDefault(request => request.Service == service && request.Text == acts && request.Uses.Contains(0ul)) is { } found ? Describe(found) : null;
+    public RequestInfo? Find(string operations, QuorumService service = QuorumService.Cluster) =>
+        Valid.FirstOrDefault(request => request.Service == service && request.Text == operations && request.Uses.Contains(0ul)) is { } found ? Describe(found) : null;
 
     /// <summary>Like <see cref="Find"/>, but creates the request if there is none.</summary>
     /// <param name="requester">Null for the administrator of the HSM's host.</param>
     public async ValueTask<Outcome<RequestInfo>> OpenAsync(
-        string acts,
+        string operations,
         string question,
         QuorumService service,
         CancellationToken cancel,
         AuditSubject? requester = null
     )
     {
-        string[] lines = acts.Split('\n');
+        string[] lines = operations.Split('\n');
         if (
             service is not (QuorumService.User or QuorumService.Quorum or QuorumService.Cluster)
-            || lines.Length > MaxActs
+            || lines.Length > MaxOperations
             || lines.Contains("")
             || lines.Distinct().Count() < lines.Length
         )
         {
-            return BadActs;
+            return BadOperations;
         }
 
-        if (Find(acts, service) is { } known)
+        if (Find(operations, service) is { } known)
         {
             return known;
         }
@@ -134,7 +135,7 @@ public sealed class ApprovalRequests
             return asked.Cause;
         }
 
-        Outcome<UserRecord> user = Verify(admin, ApprovalActs.Digest(_cluster, id, asked.Value.Expires, asked.Value.Text), signature);
+        Outcome<UserRecord> user = Verify(admin, OperationTexts.Digest(_cluster, id, asked.Value.Expires, asked.Value.Text), signature);
         Outcome<RequestInfo> done = user.IsOk
             ? await _committer.TryAsync(view => AddApprovals(view, asked.Value, [(user.Value.Id, user.Value.TokenKey.ToArray())], answer), cancel)
             : user.Cause;
@@ -154,31 +155,32 @@ public sealed class ApprovalRequests
             return asked.Cause;
         }
 
-        Outcome<UserRecord> user = Verify(admin, ApprovalActs.DigestOfRejection(_cluster, id), signature);
+        Outcome<UserRecord> user = Verify(admin, OperationTexts.DigestOfRejection(_cluster, id), signature);
         Outcome done = user.IsOk ? await _committer.TryAsync(view => Reject(view, asked.Value), cancel) : user.Cause;
         await _events.DecidedAsync(Events.RejectRequest, asked.Value, admin, sender, done.Rv);
         return done;
     }
 
     /// <summary>
-    /// Uses up the approval of an act that happens outside the store. Without one, it opens a request, and the refusal names that. The caller acts afterwards.
+    /// Uses up the approval of an operation that happens outside the store. Without one, it opens a request, and the
+    /// refusal names that. The caller acts afterwards.
     /// </summary>
-    public async ValueTask<Outcome> TakeAsync(string act, QuorumService service, CancellationToken cancel)
+    public async ValueTask<Outcome> TakeAsync(string operation, QuorumService service, CancellationToken cancel)
     {
-        Outcome<Mandate> permitted = await PermitOrOpenAsync(act, service, isFinal: true, cancel);
+        Outcome<Mandate> permitted = await PermitOrOpenAsync(operation, service, isFinal: true, cancel);
         if (!permitted.IsOk)
         {
             return permitted.Cause;
         }
 
         Outcome done = await _committer.TryAsync(permitted.Value, _ => Proposal.Write(Outcome.Ok, Change.Put(Newest, BitConverter.GetBytes(Draw()))), cancel);
-        await (done.IsOk ? _events.UsedAsync(act) : ValueTask.CompletedTask);
+        await (done.IsOk ? _events.UsedAsync(operation) : ValueTask.CompletedTask);
         return done;
     }
 
-    /// <summary>Like <see cref="Permit"/>, but opens a request if the act is not approved. The refusal names that request.</summary>
+    /// <summary>Like <see cref="Permit"/>, but opens a request if the operation is not approved. The refusal names that request.</summary>
     internal async ValueTask<Outcome<Mandate>> PermitOrOpenAsync(
-        string act,
+        string operation,
         QuorumService service,
         bool isFinal,
         CancellationToken cancel,
@@ -190,21 +192,21 @@ public sealed class ApprovalRequests
             return away.Cause;
         }
 
-        if (Permit(act, service, isFinal) is { } mandate)
+        if (Permit(operation, service, isFinal) is { } mandate)
         {
             return mandate;
         }
 
-        Outcome<RequestInfo> opened = await OpenPartsAsync(act, service, cancel, requester);
-        return opened.IsOk ? AdminRefusals.RequestWaits(opened.Value.Number, opened.Value.Acts, opened.Value.Missing, act) : opened.Cause;
+        Outcome<RequestInfo> opened = await OpenPartsAsync(operation, service, cancel, requester);
+        return opened.IsOk ? AdminRefusals.RequestWaits(opened.Value.Number, opened.Value.Operations, opened.Value.Missing, operation) : opened.Cause;
     }
 
-    /// <summary>Opens the requests for one act, and returns the first that lacks approvals.</summary>
-    internal async ValueTask<Outcome<RequestInfo>> OpenPartsAsync(string act, QuorumService service, CancellationToken cancel, AuditSubject? requester = null)
+    /// <summary>Opens the requests for one operation, and returns the first that lacks approvals.</summary>
+    internal async ValueTask<Outcome<RequestInfo>> OpenPartsAsync(string operation, QuorumService service, CancellationToken cancel, AuditSubject? requester = null)
     {
-        string[] parts = ApprovalActs.Split(act);
+        string[] parts = OperationTexts.Split(operation);
         int missing = parts.Count(part => Find(part, service) is null);
-        if (missing > 1 && Waiting.Count() + missing > MaxWaiting - ReservedForShortActs)
+        if (missing > 1 && Waiting.Count() + missing > MaxWaiting - ReservedForShortOperations)
         {
             return TooMany;
         }
@@ -224,11 +226,11 @@ public sealed class ApprovalRequests
         return requests.Find(request => request.Missing > 0) ?? requests[0];
     }
 
-    /// <summary>Returns the permission for an act if enough admins have approved a request with it. Otherwise returns null.</summary>
-    /// <param name="isFinal">False for a step that only prepares the act, or repeats it without a change. It does not use the act up.</param>
-    internal Mandate? Permit(string act, QuorumService service, bool isFinal = true)
+    /// <summary>Returns the permission for an operation if enough admins have approved a request with it. Otherwise returns null.</summary>
+    /// <param name="isFinal">False for a step that only prepares the operation, or repeats it without a change. It does not use the operation up.</param>
+    internal Mandate? Permit(string operation, QuorumService service, bool isFinal = true)
     {
-        string[] parts = ApprovalActs.Split(act);
+        string[] parts = OperationTexts.Split(operation);
         Mandate[] mandates = [.. parts.Select(part => PermitPart(part, service, isFinal)).OfType<Mandate>()];
         if (mandates.Length < parts.Length)
         {
@@ -241,14 +243,14 @@ public sealed class ApprovalRequests
         );
     }
 
-    private Mandate? PermitPart(string act, QuorumService service, bool isFinal)
+    private Mandate? PermitPart(string operation, QuorumService service, bool isFinal)
     {
         ulong use = Draw() | 1;
         return Valid.FirstOrDefault(Allows) is { } found ? new Mandate(Refuse, use: UseUp) : null;
 
         bool Allows(RequestRecord request)
         {
-            int at = request.Acts.IndexOf(act);
+            int at = request.Operations.IndexOf(operation);
             return at >= 0
                 && (!isFinal || request.Uses[at] == 0 || request.Uses[at] == use)
                 && Approvers(request).Count() >= _state.Quorum.Of(service);
@@ -263,16 +265,16 @@ public sealed class ApprovalRequests
                 return [];
             }
 
-            int at = request.Acts.IndexOf(act);
+            int at = request.Operations.IndexOf(operation);
             return request.Uses[at] == 0 ? [(request with { Uses = request.Uses.SetItem(at, use) }).Put()] : [];
         }
     }
 
-    /// <summary>Returns the changes that end the unused requests for exactly this act. Otherwise they could permit it a second time.</summary>
-    internal Change[] EndRequestsFor(ISealedView view, string act) =>
+    /// <summary>Returns the changes that end the unused requests for exactly this operation. Otherwise they could permit it a second time.</summary>
+    internal Change[] EndRequestsFor(ISealedView view, string operation) =>
         [
             .. Valid
-                .Where(request => request.Uses.Contains(0ul) && ApprovalActs.Split(act).Contains(request.Text) && view.Version(request.Path) is not null)
+                .Where(request => request.Uses.Contains(0ul) && OperationTexts.Split(operation).Contains(request.Text) && view.Version(request.Path) is not null)
                 .Select(request => (request with { Expires = 0 }).Put()),
         ];
 
@@ -335,16 +337,16 @@ public sealed class ApprovalRequests
         IEnumerable<RequestRecord> otherParts = Valid.Where(other =>
             other.Id != request.Id
             && other.Uses.Contains(0ul)
-            && ApprovalActs.ArePartsOfOneAct(request.Text, other.Text)
+            && OperationTexts.ArePartsOfOneOperation(request.Text, other.Text)
             && view.Version(other.Path) is not null
         );
         return Proposal.Write(Outcome.Ok, [.. otherParts.Prepend(request).Select(ended => (ended with { Expires = 0 }).Put())]);
     }
 
-    // The release of an HSM does not use its act up, but the HSM may have destroyed its keys since.
+    // The release of an HSM does not use its operation up, but the HSM may have destroyed its keys since.
     private bool HasReleasedHsm(ISealedView view, RequestRecord request)
     {
-        Member[] named = [.. _state.Membership.Members.Values.Where(member => request.Acts.Contains(ApprovalActs.WithdrawHsm(member.Hsm, _cluster)))];
+        Member[] named = [.. _state.Membership.Members.Values.Where(member => request.Operations.Contains(OperationTexts.WithdrawHsm(member.Hsm, _cluster)))];
         foreach (Member member in named)
         {
             view.Version(WithdrawnRecord.PathOf(member.IdentityKey));
@@ -365,7 +367,7 @@ public sealed class ApprovalRequests
         bool isTooOld =
             _state.Membership.WrittenForm < ModuleRecord.Form || (wanted.Service == QuorumService.Quorum && !_state.Membership.CanAllRead(FormRecord.OnDemand));
         // Without a quorum, any admin's password approves a job.
-        bool needsKeys = _state.Quorum.Of(wanted.Service) > 1 || !wanted.Text.StartsWith(ApprovalActs.JobBeginning, StringComparison.Ordinal);
+        bool needsKeys = _state.Quorum.Of(wanted.Service) > 1 || !wanted.Text.StartsWith(OperationTexts.JobBeginning, StringComparison.Ordinal);
         if (isTooOld)
         {
             return Proposal.Refuse<Outcome<RequestInfo>>(TooOld);

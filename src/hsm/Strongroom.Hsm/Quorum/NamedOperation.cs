@@ -16,7 +16,7 @@ public readonly record struct NamedOperation(ApprovedOperation Operation, string
         Key is null && Operation is ApprovedOperation.EnrolKmsServer or ApprovedOperation.RotateKmsKey or ApprovedOperation.EnrolKeyPartner;
 
     /// <summary>The target as approvers see and sign it.</summary>
-    internal string SignedTarget => ApprovalActs.Target(Target, Key?.ToArray());
+    internal string SignedTarget => OperationTexts.Target(Target, Key?.ToArray());
 
     /// <summary>An operation on a user, whose name may be given in upper case too.</summary>
     public static NamedOperation OnUser(ApprovedOperation operation, string name, Role role)
@@ -37,13 +37,13 @@ public readonly record struct NamedOperation(ApprovedOperation Operation, string
     public static NamedOperation OnPassword(string name, Role role, KeyServices withdrawn) =>
         OnUser(
             ApprovedOperation.ChangePassword,
-            ApprovalActs.PasswordTarget(name, withdrawn.HasFlag(KeyServices.Approvals), withdrawn.HasFlag(KeyServices.MultiFactor)),
+            OperationTexts.PasswordTarget(name, withdrawn.HasFlag(KeyServices.Approvals), withdrawn.HasFlag(KeyServices.MultiFactor)),
             role
         );
 
     /// <summary>Returns null if nothing is withdrawn.</summary>
     internal static string? Describe(KeyServices withdrawn) =>
-        ApprovalActs.RemovedKeys(withdrawn.HasFlag(KeyServices.Approvals), withdrawn.HasFlag(KeyServices.MultiFactor));
+        OperationTexts.RemovedKeys(withdrawn.HasFlag(KeyServices.Approvals), withdrawn.HasFlag(KeyServices.MultiFactor));
 
     /// <summary>Whether a token for this operation permits another. Released clients ask for tokens without a key, which approvers see as "ANY key".</summary>
     internal bool Covers(NamedOperation? wanted) => wanted is { } other && (this == other || this == other with { Key = null });

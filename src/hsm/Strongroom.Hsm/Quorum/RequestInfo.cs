@@ -5,7 +5,7 @@ public sealed record RequestInfo(
     ulong Number,
     string Id,
     long Expires,
-    string Acts,
+    string Operations,
     string Question,
     string Answer,
     string[] Approvers,

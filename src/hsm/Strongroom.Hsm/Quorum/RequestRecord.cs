@@ -9,9 +9,9 @@ namespace Strongroom.Hsm.Quorum;
 
 /// <summary>
 /// A request for approvals, in the record <c>module/requests/ID</c>:
-/// <c>[1, number, expires (Unix s), service, question, answer, [act, use …], [admin's id, key …]]</c>.
+/// <c>[1, number, expires (Unix s), service, question, answer, [operation, use …], [admin's id, key …]]</c>.
 /// </summary>
-/// <param name="Uses">For each act: the random number of the permission that has used it; 0 while it is unused.</param>
+/// <param name="Uses">For each operation: the random number of the permission that has used it; 0 while it is unused.</param>
 /// <param name="Signers">The admins who have approved it, each with the key that has signed or with a <see cref="PasswordMark"/>.</param>
 internal sealed record RequestRecord(
     string Id,
@@ -20,7 +20,7 @@ internal sealed record RequestRecord(
     QuorumService Service,
     string Question,
     string Answer,
-    ImmutableArray<string> Acts,
+    ImmutableArray<string> Operations,
     ImmutableArray<ulong> Uses,
     ImmutableArray<(UserId User, byte[] Key)> Signers
 )
@@ -31,7 +31,7 @@ internal sealed record RequestRecord(
 
     public string Path => Prefix + Id;
 
-    public string Text => string.Join('\n', Acts);
+    public string Text => string.Join('\n', Operations);
 
     /// <summary>Takes the place of the key if an admin approves with a password. It matches no key, so older HSMs don't count the approval.</summary>
     public static byte[] PasswordMark(UserRecord admin) => Encoding.ASCII.GetBytes($"password {admin.Generation}");
@@ -50,10 +50,10 @@ internal sealed record RequestRecord(
         writer.WriteInt32((int)Service);
         writer.WriteTextString(Question);
         writer.WriteTextString(Answer);
-        writer.WriteStartArray(2 * Acts.Length);
-        foreach ((string act, ulong use) in Acts.Zip(Uses))
+        writer.WriteStartArray(2 * Operations.Length);
+        foreach ((string operation, ulong use) in Operations.Zip(Uses))
         {
-            writer.WriteTextString(act);
+            writer.WriteTextString(operation);
             writer.WriteUInt64(use);
         }
 
@@ -94,7 +94,7 @@ internal sealed record RequestRecord(
             );
             for (reader.ReadStartArray(); reader.PeekState() != CborReaderState.EndArray; )
             {
-                request = request with { Acts = request.Acts.Add(reader.ReadTextString()), Uses = request.Uses.Add(reader.ReadUInt64()) };
+                request = request with { Operations = request.Operations.Add(reader.ReadTextString()), Uses = request.Uses.Add(reader.ReadUInt64()) };
             }
 
             reader.ReadEndArray();

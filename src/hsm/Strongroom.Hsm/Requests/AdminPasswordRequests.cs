@@ -83,7 +83,7 @@ public sealed class AdminPasswordRequests
     {
         // The id is random, so a signature is valid for only one request.
         string statement =
-            $"approve request {request.Number} with the code {ApprovalActs.Code(request.Text)} and the id {request.Id}: {ApprovalActs.Escape(string.Join("; ", request.Acts))}";
+            $"approve request {request.Number} with the code {OperationTexts.Code(request.Text)} and the id {request.Id}: {OperationTexts.Escape(string.Join("; ", request.Operations))}";
         Outcome<UserRecord[]> admins = await _credentials.AuthenticateAsync(credentials, statement, cancel);
         if (!admins.IsOk)
         {

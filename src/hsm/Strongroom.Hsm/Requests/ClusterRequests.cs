@@ -107,7 +107,7 @@ public sealed class ClusterRequests
                 caller,
                 Permission.ChangeSettings,
                 mandate => _committer.TryAsync(mandate, view => ProposeSettings(view, wanted.Value, Changed(_state.Settings, changes).Value), cancel),
-                act: $"change the cluster's settings: {detail}"
+                operationText: $"change the cluster's settings: {detail}"
             );
         _journal.Management(caller, Events.ChangeSetting.Of(who, done.Rv, detail));
         return done;
@@ -158,8 +158,8 @@ public sealed class ClusterRequests
     /// <param name="describe">Names the certificates for approvers. Called only for an admin.</param>
     public ValueTask<Outcome> RenewCertificateAsync(CallingInstance caller, Func<string> describe, Func<Mandate, ValueTask<Outcome>> renew)
     {
-        string? act = _gate.CheckRole(caller, Permission.RenewCertificate).IsOk ? $"install the certificate {describe()}" : null;
-        return ChangeCertificateAsync(caller, Permission.RenewCertificate, null, renew, act);
+        string? operationText = _gate.CheckRole(caller, Permission.RenewCertificate).IsOk ? $"install the certificate {describe()}" : null;
+        return ChangeCertificateAsync(caller, Permission.RenewCertificate, null, renew, operationText);
     }
 
     private Cause? RefuseSettings(ClusterSettings wanted)
@@ -199,11 +199,11 @@ public sealed class ClusterRequests
         Permission permission,
         string? detail,
         Func<Mandate, ValueTask<Outcome>> change,
-        string? act = null
+        string? operationText = null
     )
     {
         AuditSubject who = caller.Subject;
-        Outcome done = await _gate.RunAsync(caller, permission, change, act: act);
+        Outcome done = await _gate.RunAsync(caller, permission, change, operationText: operationText);
         _journal.Management(caller, Events.RenewCertificate.Of(who, done.Rv, detail));
         return done;
     }

@@ -64,7 +64,7 @@ public sealed class KmsRotationRequests
             Events.RotateKmsKey,
             name,
             Refusals.KmsServerName,
-            ApprovalActs.Target(name, next.ToArray()),
+            OperationTexts.Target(name, next.ToArray()),
             mandate =>
                 _committer.TryAsync(
                     mandate,

@@ -82,7 +82,7 @@ public sealed class KmsServerRequests
             Events.EnrolKmsServer,
             server.Name,
             Refusals.KmsServerName,
-            ApprovalActs.Target(server.Name, server.Key.ToArray()),
+            OperationTexts.Target(server.Name, server.Key.ToArray()),
             mandate => WriteAsync(mandate, server, cancel),
             server.Key
         );
@@ -110,8 +110,8 @@ public sealed class KmsServerRequests
         Outcome done = Enrolments.IsName(name) ? await _committer.TryLookAsync(cancel) : Refusals.KmsServerName;
         if (done.IsOk && _state.Kms.Servers.GetValueOrDefault(name)?.Key != key)
         {
-            string act = key is { } given ? ApprovalActs.EnrolKmsServer(name, given.ToArray()) : ApprovalActs.WithdrawKmsServer(name);
-            Outcome<Mandate> permitted = await _words.ProveAsync(words, act, cancel);
+            string operation = key is { } given ? OperationTexts.EnrolKmsServer(name, given.ToArray()) : OperationTexts.WithdrawKmsServer(name);
+            Outcome<Mandate> permitted = await _words.ProveAsync(words, operation, cancel);
             done = permitted.IsOk ? await CommitAsync(permitted.Value) : permitted.Cause;
             await _journal.RecordAsync(
                 key is null ? AuditOperation.WithdrawKmsServer : AuditOperation.EnrolKmsServer,

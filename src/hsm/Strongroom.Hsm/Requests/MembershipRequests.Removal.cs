@@ -142,7 +142,7 @@ public sealed partial class MembershipRequests
     // Whether an HSM is already removed. Then an interrupted removal only has to delete its files.
     private bool IsGone(string hsm) => !_membership.Members.ContainsKey(hsm) && _membership.IsWithdrawn(hsm);
 
-    private string Withdrawal(string hsm) => ApprovalActs.WithdrawHsm(hsm, _options.Cluster);
+    private string Withdrawal(string hsm) => OperationTexts.WithdrawHsm(hsm, _options.Cluster);
 
     // Returns why an HSM can't leave: no other HSM that stays would have the cluster's keys, or those of its KMS. It is evaluated in the
     // change that lets the HSM leave. That change therefore depends on the record of every member.

@@ -96,8 +96,8 @@ public sealed partial class MembershipRequests
     /// <param name="credentials">The admins' credentials.</param>
     public async ValueTask<Outcome> AdmitAsync(Member wanted, IReadOnlyList<AdminCredential> credentials, CancellationToken cancel)
     {
-        string act = ApprovalActs.AdmitHsm(wanted.Hsm, wanted.IdentityKey.Span, _options.Cluster);
-        Outcome<Mandate> allowed = await PermitAsync(credentials, isSilent: true, act, isFinal: !_membership.Members.ContainsKey(wanted.Hsm), cancel);
+        string operationText = OperationTexts.AdmitHsm(wanted.Hsm, wanted.IdentityKey.Span, _options.Cluster);
+        Outcome<Mandate> allowed = await PermitAsync(credentials, isSilent: true, operationText, isFinal: !_membership.Members.ContainsKey(wanted.Hsm), cancel);
         Outcome done = allowed.IsOk ? await DecideAsync(allowed.Value, _ => ProposeAdmission(wanted), cancel) : allowed.Cause;
         await RecordAsync(AuditOperation.AdmitHsm, wanted.Hsm, credentials, done);
         return done;

@@ -69,7 +69,7 @@ public sealed class MtlsRequests
                 caller,
                 Permission.ChangeTrustAnchors,
                 mandate => _mtls.RegisterAsync(mandate, pem.Value, cancel),
-                act: $"accept clients of the CA {describe(pem.Value)}"
+                operationText: $"accept clients of the CA {describe(pem.Value)}"
             )
             : pem.Cause;
         _journal.Management(caller, Events.RegisterTrustAnchor.Of(who, done.Rv, done.IsOk ? $"anchor {done.Value.Reference}" : null));
@@ -81,7 +81,7 @@ public sealed class MtlsRequests
     {
         AuditSubject who = caller.Subject;
 
-        // References are used again, so the act also names the certificates.
+        // References are used again, so the operation also names the certificates.
         string named = _state.Anchors.TryGetValue(reference, out ClientTrustAnchor? anchor)
             ? $" with the SHA-256 {SignerKey.Fingerprint(Encoding.UTF8.GetBytes(anchor.Certificates))}"
             : "";
@@ -89,7 +89,7 @@ public sealed class MtlsRequests
             caller,
             Permission.ChangeTrustAnchors,
             mandate => _mtls.DeregisterAsync(mandate, reference, cancel),
-            act: $"remove the trust anchor {reference}{named}"
+            operationText: $"remove the trust anchor {reference}{named}"
         );
         _journal.Management(caller, Events.DeregisterTrustAnchor.Of(who, done.Rv, done.IsOk ? $"anchor {reference}" : null));
         return done;
@@ -131,7 +131,7 @@ public sealed class MtlsRequests
                 caller,
                 Permission.SetMtlsEnforcement,
                 mandate => _mtls.EnforceAsync(mandate, isEnforced, shown!, cancel),
-                act: isEnforced ? "refuse clients without a certificate" : "accept clients without a certificate"
+                operationText: isEnforced ? "refuse clients without a certificate" : "accept clients without a certificate"
             );
         }
     }

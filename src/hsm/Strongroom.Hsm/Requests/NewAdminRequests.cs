@@ -42,7 +42,7 @@ public sealed class NewAdminRequests
     }
 
     /// <summary>Encrypts a newcomer's password and key for <see cref="CreateAsync"/>. It needs no login, and stores nothing.</summary>
-    /// <param name="signature">By the key, over <see cref="ApprovalActs.DigestOfNewAdmin"/>.</param>
+    /// <param name="signature">By the key, over <see cref="OperationTexts.DigestOfNewAdmin"/>.</param>
     public Outcome<byte[]> Prepare(string name, ReadOnlyMemory<byte> password, ReadOnlyMemory<byte> key, ReadOnlyMemory<byte> signature)
     {
         Outcome<string> normal = UserNames.Normalize(name);
@@ -56,7 +56,7 @@ public sealed class NewAdminRequests
             return refusal;
         }
 
-        if (!SignerKey.Verify(key, ApprovalActs.DigestOfNewAdmin(_options.Cluster, normal.Value), signature.Span))
+        if (!SignerKey.Verify(key, OperationTexts.DigestOfNewAdmin(_options.Cluster, normal.Value), signature.Span))
         {
             return SignerKey.IsOne(key) ? Refusals.ChallengeWrong : Refusals.TokenKeyWrong;
         }
@@ -87,7 +87,7 @@ public sealed class NewAdminRequests
         _journal.Management(caller, kind.Of(who, done.Rv, known, Role.Admin));
         if (done.IsOk)
         {
-            string fingerprint = $"fingerprint {ApprovalActs.FingerprintOfNewAdmin(encrypted.Span)}";
+            string fingerprint = $"fingerprint {OperationTexts.FingerprintOfNewAdmin(encrypted.Span)}";
             _journal.Management(caller, Events.RegisterApprovalKey.Of(who, done.Rv, known, Role.Admin, fingerprint));
         }
 
@@ -121,9 +121,9 @@ public sealed class NewAdminRequests
             return Refusals.ApprovalKeyInUse;
         }
 
-        string act =
-            $"{(existing is null ? "create" : "renew")} the admin {name}, whose password and approval key have the fingerprint {ApprovalActs.FingerprintOfNewAdmin(encrypted.Span)}";
-        return (await _gate.RunAsync(caller, Permission.CreateUsers, mandate => _committer.TryAsync(mandate, Propose, cancel), act: act)).WithoutValue();
+        string operationText =
+            $"{(existing is null ? "create" : "renew")} the admin {name}, whose password and approval key have the fingerprint {OperationTexts.FingerprintOfNewAdmin(encrypted.Span)}";
+        return (await _gate.RunAsync(caller, Permission.CreateUsers, mandate => _committer.TryAsync(mandate, Propose, cancel), operationText: operationText)).WithoutValue();
 
         Proposal<Outcome<UserRecord>> Propose(ISealedView view)
         {

@@ -180,12 +180,12 @@ public sealed class QuorumRequests
             QuorumService.Cluster => "changes of the cluster",
             _ => "changes of users, of the cluster and of the quorum",
         };
-        string act = value == 1 ? $"let ONE admin make {subject}, without approvals" : $"require {value} approvals for {subject}";
+        string operationText = value == 1 ? $"let ONE admin make {subject}, without approvals" : $"require {value} approvals for {subject}";
 
         // Admins must not be asked to approve a change that will fail.
         Outcome done = _gate.CheckRole(caller, Permission.SetQuorumValues).Cause
             ?? await _quorum.RefuseValueAsync(service, value, cancel)
-            ?? await _gate.RunAsync(caller, Permission.SetQuorumValues, mandate => _quorum.SetValueAsync(mandate, service, value, cancel), act: act);
+            ?? await _gate.RunAsync(caller, Permission.SetQuorumValues, mandate => _quorum.SetValueAsync(mandate, service, value, cancel), operationText: operationText);
         _journal.Management(caller, Events.SetQuorum.Of(who, done.Rv, done.IsOk ? DescribeValue(service, value) : null));
         return done;
     }
@@ -260,8 +260,8 @@ public sealed class QuorumRequests
             }
 
             // Otherwise a password could approve after all, with a key that it has registered.
-            string act = $"register the approval key with the SHA-256 {SignerKey.Fingerprint(key.Span)}";
-            return await _gate.RunAsync(caller, Permission.ChangeMfa, mandate => _accounts.RegisterQuorumKeyAsync(mandate, login, key, cancel), act: act);
+            string operationText = $"register the approval key with the SHA-256 {SignerKey.Fingerprint(key.Span)}";
+            return await _gate.RunAsync(caller, Permission.ChangeMfa, mandate => _accounts.RegisterQuorumKeyAsync(mandate, login, key, cancel), operationText: operationText);
         }
     }
 

@@ -20,22 +20,22 @@ public sealed class RightsRequests
     }
 
     /// <summary>Permits a KMS server to give out a right once, or opens a request for it.</summary>
-    /// <param name="act">Describes the right. Empty only asks for the setting.</param>
+    /// <param name="operation">Describes the right. Empty only asks for the setting.</param>
     /// <returns>Whether the setting is on.</returns>
-    public async ValueTask<Outcome<bool>> PermitAsync(CallingInstance caller, string act, CancellationToken cancel)
+    public async ValueTask<Outcome<bool>> PermitAsync(CallingInstance caller, string operation, CancellationToken cancel)
     {
         if (_ring.Admit(caller) is { IsOk: false } refusal)
         {
             return refusal.Cause;
         }
 
-        if (!_state.Settings.ApproveRights || act is "")
+        if (!_state.Settings.ApproveRights || operation is "")
         {
             return _state.Settings.ApproveRights;
         }
 
-        // The prefix keeps a server from using up the approval of another kind of act.
-        var taken = await _requests.TakeAsync($"in the KMS, {act.ReplaceLineEndings(" ")}", QuorumService.User, cancel);
+        // The prefix keeps a server from using up the approval of another kind of operation.
+        var taken = await _requests.TakeAsync($"in the KMS, {operation.ReplaceLineEndings(" ")}", QuorumService.User, cancel);
         return taken.IsOk ? true : taken.Cause;
     }
 }

@@ -111,17 +111,17 @@ public sealed class SharedRecordRequests
         }
 
         Change change = record.Content.IsEmpty ? Change.Delete(path) : Change.Put(path, record.Write());
-        if (needs.Act is null)
+        if (needs.OperationText is null)
         {
             return Proposal.Write<Outcome<ulong>>(next.Version, [change, .. needs.Changes]);
         }
 
-        if (_requests.Permit(needs.Act, QuorumService.Cluster, isFinal: !needs.IsStep) is { } mandate && mandate.Refuse(view) is null)
+        if (_requests.Permit(needs.OperationText, QuorumService.Cluster, isFinal: !needs.IsStep) is { } mandate && mandate.Refuse(view) is null)
         {
             return Proposal.Write<Outcome<ulong>>(next.Version, [change, .. needs.Changes, .. mandate.UseUp(view)]);
         }
 
-        unapproved = needs.Act;
+        unapproved = needs.OperationText;
         return Refuse(needs.IsStep ? MachineListRules.Unapproved : Refusals.QuorumNeeded);
 
         static Proposal<Outcome<ulong>> Refuse(Outcome<ulong> answer) => Proposal.Refuse(answer);

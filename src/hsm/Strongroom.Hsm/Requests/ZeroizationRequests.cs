@@ -33,7 +33,7 @@ public sealed class ZeroizationRequests
             caller,
             Permission.ZeroizeHsm,
             async mandate => hsm == _options.Hsm ? await zeroize(mandate) : Refusals.AnotherHsm,
-            act: hsm == _options.Hsm ? $"destroy the keys of {hsm}" : null
+            operationText: hsm == _options.Hsm ? $"destroy the keys of {hsm}" : null
         );
         if (!done.IsOk)
         {

@@ -58,7 +58,7 @@ public sealed record ClusterSettings(bool Pkcs1Decryption)
     /// <summary>Whether clients on an HSM's machine can use an unencrypted Unix socket.</summary>
     public bool LocalSocket { get; init; } = true;
 
-    /// <summary>Whether admins' approvals must name their act, and whether destroying a key needs the approvals for managing it.</summary>
+    /// <summary>Whether admins' approvals must name their operation, and whether destroying a key needs the approvals for managing it.</summary>
     public bool NamedApprovals { get; init; }
 
     /// <summary>Whether admins' passwords can take the place of their approval keys while the cluster serves.</summary>

@@ -92,8 +92,8 @@ internal sealed class JobRules(ClusterView state, string hsm)
             return new(Refusal: TooOld);
         }
 
-        string act = Describe(name, ArgumentsOf(job) ?? throw new FormatException("it has no arguments"));
-        return new(act) { Changes = [Change.Put(MarkPrefix + name, SHA256.HashData(record.Content.Span))] };
+        string operation = Describe(name, ArgumentsOf(job) ?? throw new FormatException("it has no arguments"));
+        return new(operation) { Changes = [Change.Put(MarkPrefix + name, SHA256.HashData(record.Content.Span))] };
     }
 
     /// <summary>Whether a record only puts the repository of an approved job into effect.</summary>
@@ -112,16 +112,16 @@ internal sealed class JobRules(ClusterView state, string hsm)
     private static string Describe(string name, JsonNode arguments) =>
         name switch
         {
-            JobNames.Shares => ApprovalActs.JobBeginning
+            JobNames.Shares => OperationTexts.JobBeginning
                 + DescribeShares(SharedJson.Parse((string?)arguments["share_set"]) ?? throw new FormatException("it has no set")),
-            JobNames.Certificates => ApprovalActs.RenewCertificates(
+            JobNames.Certificates => OperationTexts.RenewCertificates(
                 (arguments["hsms"]?.AsArray() ?? []).Select(one => (string?)one ?? ""),
                 (bool?)arguments["with_cluster"] ?? false
             ),
             JobNames.Repository =>
-                $"{ApprovalActs.JobBeginning}move the backups of {arguments["region"]?.ToJsonString()} to this repository: {RetentionRules.DescribeStore(arguments["store"])}",
+                $"{OperationTexts.JobBeginning}move the backups of {arguments["region"]?.ToJsonString()} to this repository: {RetentionRules.DescribeStore(arguments["store"])}",
             JobNames.Receiver =>
-                $"{ApprovalActs.JobBeginning}send the audit logs{((bool?)arguments["calls"] == true ? " and the trail" : "")} to the receiver {arguments["name"]?.ToJsonString()} at {arguments["to"]?.ToJsonString()} {RetentionRules.ConnectionOf(arguments)}",
+                $"{OperationTexts.JobBeginning}send the audit logs{((bool?)arguments["calls"] == true ? " and the trail" : "")} to the receiver {arguments["name"]?.ToJsonString()} at {arguments["to"]?.ToJsonString()} {RetentionRules.ConnectionOf(arguments)}",
             _ => throw new FormatException("this release does not know the job"),
         };
 
@@ -129,7 +129,7 @@ internal sealed class JobRules(ClusterView state, string hsm)
     private static string DescribeShares(JsonNode set)
     {
         string[] holders = [.. (set["holders"]?.AsArray() ?? []).Select(holder => (string?)holder?["name"] ?? "")];
-        return $"replace the shares by set {(string?)set["id"]} ({(int?)set["threshold"]} of {holders.Length}), held by {ApprovalActs.Escape(string.Join(", ", holders))}";
+        return $"replace the shares by set {(string?)set["id"]} ({(int?)set["threshold"]} of {holders.Length}), held by {OperationTexts.Escape(string.Join(", ", holders))}";
     }
 
     private bool HasFinished(string name, string member, JsonNode job) =>

@@ -35,7 +35,7 @@ internal sealed class MachineListRules(ClusterView state, ApprovalRequests reque
 
         if (before is not null && IsMove(before, after))
         {
-            return new(MachineActs.Move(before.Name, before.Address, after.Address, after.ComputePin()));
+            return new(MachineOperationTexts.Move(before.Name, before.Address, after.Address, after.ComputePin()));
         }
 
         if (after.IsStolen)
@@ -81,7 +81,7 @@ internal sealed class MachineListRules(ClusterView state, ApprovalRequests reque
         bool isMarkedNow = isStolenNow || (after.IsBeingRemoved && !before.IsBeingRemoved);
         if (after.Stage == ListedMachine.Leaving || (isMarkedNow && after.Stage == before.Stage))
         {
-            return new(MachineActs.Remove(before.Name, before.Address, before.ComputePin()), IsStep: true);
+            return new(MachineOperationTexts.Remove(before.Name, before.Address, before.ComputePin()), IsStep: true);
         }
 
         if (before.Stage == ListedMachine.Joining && after.Stage == ListedMachine.Member)
@@ -92,11 +92,11 @@ internal sealed class MachineListRules(ClusterView state, ApprovalRequests reque
         return after.Stage == before.Stage ? Requirement.None : Refused;
     }
 
-    // This act has only the machine's name. So OfUpdate also requires the act of the removal, which has the certificate.
+    // This operation has only the machine's name. So OfUpdate also requires the operation of the removal, which has the certificate.
     private bool MayMarkAsStolen(ListedMachine before, ListedMachine after) =>
         after.IsBeingRemoved
         && after.Stage == before.Stage
-        && requests.Permit(MachineActs.TreatAsStolen(before.Name), QuorumService.Cluster, isFinal: false) is not null;
+        && requests.Permit(MachineOperationTexts.TreatAsStolen(before.Name), QuorumService.Cluster, isFinal: false) is not null;
 
     // A continued removal withdraws only the HSMs and the KMS server that are still listed.
     private bool HidesFromRemoval(ListedMachine before, ListedMachine after) =>
@@ -122,12 +122,12 @@ internal sealed class MachineListRules(ClusterView state, ApprovalRequests reque
         byte[] pin = machine.ComputePin();
         string? approved = requests
             .Open.Where(request => !request.IsUsed && request.Approvers.Length >= state.Quorum.Cluster)
-            .SelectMany(request => request.Acts.Split('\n'))
+            .SelectMany(request => request.Operations.Split('\n'))
             .FirstOrDefault(Adds);
         return approved is null ? Refused : new(approved, IsStep: true);
 
-        // The record does not state the root of trust, so any word of the act can stand for it.
-        bool Adds(string act) => act.Split(' ').Any(word => act == MachineActs.Add(machine.Name, machine.Address, machine.Zone, word, pin));
+        // The record does not state the root of trust, so any word of the operation can stand for it.
+        bool Adds(string operation) => operation.Split(' ').Any(word => operation == MachineOperationTexts.Add(machine.Name, machine.Address, machine.Zone, word, pin));
     }
 
     private bool HasHsm(ListedMachine machine) => machine.Hsms.Any(state.Membership.Members.ContainsKey);

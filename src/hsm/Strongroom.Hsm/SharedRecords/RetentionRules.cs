@@ -24,8 +24,8 @@ internal static class RetentionRules
     public static bool IsSetByRestore(string name) =>
         name.StartsWith(SharedJson.Settings, StringComparison.Ordinal) && !name.StartsWith(OfApi, StringComparison.Ordinal);
 
-    /// <returns>The act that admins must approve. Null if the change needs no approvals.</returns>
-    public static string? FindAct(SharedRecordSet records, SharedRecord record)
+    /// <returns>The operation that admins must approve. Null if the change needs no approvals.</returns>
+    public static string? FindOperationText(SharedRecordSet records, SharedRecord record)
     {
         return record.Name switch
         {
@@ -99,13 +99,13 @@ internal static class RetentionRules
     // Each setting of a repository can keep backups from arriving, or from being read. A further repository takes a region's backups away from the first.
     private static string? OfRepository(SharedRecordSet records, string region, JsonNode? before, JsonNode? after)
     {
-        string act = after is null
+        string operation = after is null
             ? $"stop storing the backups of {region} in a repository"
             : $"store the backups of {region} in this repository: {DescribeRepository(before, after)}";
         bool hasRepository = records.ByName.Values.Any(other =>
             other.Name.StartsWith(Regions, StringComparison.Ordinal) && SharedJson.ReadSetting(other) is not null
         );
-        return hasRepository && !JsonNode.DeepEquals(before, after) ? act : null;
+        return hasRepository && !JsonNode.DeepEquals(before, after) ? operation : null;
     }
 
     // Anybody can list requests, so they must not show a key.

@@ -8,7 +8,7 @@ namespace Strongroom.Hsm.SharedRecords;
 internal sealed class SharedRecordGuard(ClusterView state, ApprovalRequests requests, JobRules jobs, Clock clock)
 {
     // The protocol can't list a longer request.
-    private const int MaxActLength = 4096;
+    private const int MaxOperationLength = 4096;
 
     private static readonly TimeSpan RestoreWithin = TimeSpan.FromMinutes(10);
     private static readonly Cause Malformed = new(Rv.ArgumentsBad, "the shared record is not valid, or too long to show to admins");
@@ -56,7 +56,7 @@ internal sealed class SharedRecordGuard(ClusterView state, ApprovalRequests requ
     }
 
     private static Requirement RequireReadable(Requirement needs) =>
-        needs.Act is { } act && (act.Length > MaxActLength || act.AsSpan().ContainsAnyExceptInRange(' ', '~')) ? new(Refusal: Malformed) : needs;
+        needs.OperationText is { } operation && (operation.Length > MaxOperationLength || operation.AsSpan().ContainsAnyExceptInRange(' ', '~')) ? new(Refusal: Malformed) : needs;
 
     private Requirement Judge(SharedRecord record)
     {
@@ -65,12 +65,12 @@ internal sealed class SharedRecordGuard(ClusterView state, ApprovalRequests requ
             return _machines.Of(record);
         }
 
-        string? act = RetentionRules.FindAct(state.Shared, record);
-        if (act is null || jobs.Permits(record) || (clock.Now.SinceBoot < _restoreEnds && RetentionRules.IsSetByRestore(record.Name)))
+        string? operation = RetentionRules.FindOperationText(state.Shared, record);
+        if (operation is null || jobs.Permits(record) || (clock.Now.SinceBoot < _restoreEnds && RetentionRules.IsSetByRestore(record.Name)))
         {
             return Requirement.None;
         }
 
-        return new(act);
+        return new(operation);
     }
 }

@@ -21,7 +21,7 @@ internal static class CertificateNames
         {
             certificates.ImportFromPem(pem);
             var names = certificates.Select(one => $"{one.Subject}, valid until {one.NotAfter.ToUniversalTime():u}");
-            return ApprovalActs.Shorten(ApprovalActs.Escape(string.Join("; ", names)), MaxNamesLength);
+            return OperationTexts.Shorten(OperationTexts.Escape(string.Join("; ", names)), MaxNamesLength);
         }
         catch (CryptographicException)
         {

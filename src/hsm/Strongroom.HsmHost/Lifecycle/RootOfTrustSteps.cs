@@ -166,9 +166,9 @@ internal sealed class RootOfTrustSteps(
         var variables = VariablesText.Of(choice.External?.VariablesFile, running.Root!);
         var tpm = choice.Device is null ? "" : $", in the TPM {choice.Device}";
         var place = choice.External is { } key ? $", under the key {key}{variables}" : tpm;
-        var act = $"change the root of trust of {state.Hsm.Hsm} to {choice}{place}, without the holders of {set.Summary}";
+        var operation = $"change the root of trust of {state.Hsm.Hsm} to {choice}{place}, without the holders of {set.Summary}";
         var approved = running is { State: HsmState.Active, Cluster: { } cluster }
-            ? await cluster.Module.Approvals.TakeAsync(act.ReplaceLineEndings(" "), Hsm.Settings.QuorumService.Cluster, cancel)
+            ? await cluster.Module.Approvals.TakeAsync(operation.ReplaceLineEndings(" "), Hsm.Settings.QuorumService.Cluster, cancel)
             : new Cause(Rv.FunctionRejected, "the HSM does not serve");
         if (!approved.IsOk)
         {

@@ -32,7 +32,7 @@ internal static class PendingRequests
             request.Number,
             request.Id,
             (ulong)request.Expires,
-            request.Acts,
+            request.Operations,
             request.Question,
             request.Answer,
             string.Join(", ", request.Approvers),

@@ -47,7 +47,7 @@ public abstract class CustomerChoices(Layout layout) : SetupChoices, IAsyncDispo
     public async Task<HsmClient> AsAdminAsync(CancellationToken cancel) => _admin ??= await LoginAsync(cancel);
 
     /// <summary>Makes a change with the approvals that it needs.</summary>
-    public virtual Task ApproveAsync(Func<Task> act, CancellationToken cancel) => act();
+    public virtual Task ApproveAsync(Func<Task> operation, CancellationToken cancel) => operation();
 
     /// <summary>Returns the admins who admit a further HSM. By default, the setting auto-join replaces them.</summary>
     public virtual async Task<WireAdminWord[]> PermitJoiningAsync(CancellationToken cancel)

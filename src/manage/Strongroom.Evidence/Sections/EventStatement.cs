@@ -16,7 +16,7 @@ internal static class EventStatement
     {
         var e = entry.Event;
         var (topic, text) = ShownEvents.Find(e.Operation)!.Value;
-        var act = text.Replace("{key}", e is { Operation: AuditOperation.GiveKey, Key: null } ? "a deleted user's keys" : Key(e.Key), StringComparison.Ordinal)
+        var operation = text.Replace("{key}", e is { Operation: AuditOperation.GiveKey, Key: null } ? "a deleted user's keys" : Key(e.Key), StringComparison.Ordinal)
             .Replace("{hsm}", entry.Log.Hsm, StringComparison.Ordinal)
             .Replace("{second}", Key(e.SecondKey), StringComparison.Ordinal)
             .Replace("{user}", Target(entry), StringComparison.Ordinal);
@@ -40,7 +40,7 @@ internal static class EventStatement
             _ => $" The HSM refused it with {StandardNames.OfResult(e.Result)}.",
         };
         return new EvidenceStatement(
-            $"{Period.Text(e.Time)}: {act}{owner}{mechanism}{actor}{detail}.{refusal}",
+            $"{Period.Text(e.Time)}: {operation}{owner}{mechanism}{actor}{detail}.{refusal}",
             EvidenceStatement.Logged,
             JsonNode.Parse(JsonLines.ToText(entry))!.AsObject(),
             entry
@@ -60,12 +60,12 @@ internal static class EventStatement
     // The HSM logs no names that do not exist, because people type passwords there by mistake.
     public static string Target(AuditEntry entry) => entry.Event.Target is { } user ? User(user.Role, user.Name) : "an unnamed user";
 
-    // Shows a request's act as its approvers saw it.
+    // Shows a request's operation as its approvers saw it.
     private static string DetailOf(EventRecord e) =>
         e.Operation is AuditOperation.OpenRequest or AuditOperation.ApproveRequest
-        && e.Detail.Split(": ", 2) is [var request, var act]
-        && act.StartsWith("as ", StringComparison.Ordinal)
-            ? $"{request}: {ApprovalText.OfAct(act)}"
+        && e.Detail.Split(": ", 2) is [var request, var operation]
+        && operation.StartsWith("as ", StringComparison.Ordinal)
+            ? $"{request}: {ApprovalText.OfOperation(operation)}"
             : e.Detail;
 
     private static string Key(ulong? handle) => handle is { } key ? ClusterKeyList.Reference(key) : "an unnamed key";

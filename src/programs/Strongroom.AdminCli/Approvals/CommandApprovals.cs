@@ -99,26 +99,29 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
         return [.. _credentials];
     }
 
-    /// <summary>Like <see cref="AskAdmins"/>, for acts that need no admin if the setting auto-join is on.</summary>
+    /// <summary>Like <see cref="AskAdmins"/>, for operations that need no admin if the setting auto-join is on.</summary>
     public WireAdminWord[] AskAdminsIfChosen(string purpose) => AreChosen ? AskAdmins(purpose) : [];
 
-    /// <summary>Runs a repeatable act that sends the admins' credentials. If they are too few, the HSM opens a request, which a token file can approve.</summary>
-    public Task RunAsync(Func<Task> act, CancellationToken cancel)
+    /// <summary>
+    /// Runs a repeatable operation that sends the admins' credentials. If they are too few, the HSM opens a request,
+    /// which a token file can approve.
+    /// </summary>
+    public Task RunAsync(Func<Task> action, CancellationToken cancel)
     {
         if (Waits)
         {
-            return RepeatAsync(act, request => AwaitAsync(request, cancel), cancel);
+            return RepeatAsync(action, request => AwaitAsync(request, cancel), cancel);
         }
 
-        return TokenPath is { } file ? RepeatAsync(act, request => ApproveByFileAsync(request, file, answer: "", cancel), cancel) : act();
+        return TokenPath is { } file ? RepeatAsync(action, request => ApproveByFileAsync(request, file, answer: "", cancel), cancel) : action();
     }
 
-    /// <summary>Runs an act after <see cref="LoginAsync"/>, for which the HSM itself opens a request.</summary>
-    public async Task RunRequestedAsync(Func<Task> act, CancellationToken cancel)
+    /// <summary>Runs an operation after <see cref="LoginAsync"/>, for which the HSM itself opens a request.</summary>
+    public async Task RunRequestedAsync(Func<Task> action, CancellationToken cancel)
     {
         try
         {
-            await RunWithRequestsAsync(act, cancel);
+            await RunWithRequestsAsync(action, cancel);
         }
         catch (HsmRefusedException refused) when (PendingRequests.IsWaiting(refused))
         {
@@ -323,8 +326,8 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
         }
     }
 
-    // An act can need several requests, one after the other. Each is approved only once, so the loop ends.
-    private async Task RepeatAsync(Func<Task> act, Func<WirePendingRequest, Task> approve, CancellationToken cancel)
+    // An operation can need several requests, one after the other. Each is approved only once, so the loop ends.
+    private async Task RepeatAsync(Func<Task> action, Func<WirePendingRequest, Task> approve, CancellationToken cancel)
     {
         RepeatedInput.Keep();
         HashSet<string> approved = [];
@@ -332,7 +335,7 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
         {
             try
             {
-                await act();
+                await action();
                 return;
             }
             catch (Exception refused) when (PendingRequests.FindAwaitedCode(refused) is { } code && !approved.Contains(code))
@@ -367,7 +370,7 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
     {
         var file = RequestFile.Of(Cluster.Cluster, request);
         await File.WriteAllBytesAsync(path, file.Format(), cancel);
-        Screen.Note($"{path} is for request {request.Number}, with the code {ApprovalActs.Code(request.Acts)}.");
+        Screen.Note($"{path} is for request {request.Number}, with the code {OperationTexts.Code(request.Acts)}.");
         await AwaitSignaturesAsync((int)request.Missing, path, async () =>
         {
             var signed = await Requests.AddSignaturesAsync(request, file.SignaturesIn(QuorumTokenFile.Read(path), path), answer, cancel);
@@ -403,6 +406,6 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
     private async Task<WirePendingRequest> OpenAsync(QuorumService service, ApprovedChange change, CancellationToken cancel)
     {
         var adapted = await new EarlierHsms(new ClusterControl(parsed.Layout()), Cluster).AdaptAsync(change, cancel);
-        return await Requests.OpenAsync(adapted.ActOf(Names[0]), "", service, cancel);
+        return await Requests.OpenAsync(adapted.OperationTextOf(Names[0]), "", service, cancel);
     }
 }

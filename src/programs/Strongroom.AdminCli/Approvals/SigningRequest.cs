@@ -46,8 +46,8 @@ internal sealed class SigningRequest(string path, byte[] value, ApprovalRequest?
     {
         if (Waiting is not null)
         {
-            Screen.Line($"{user} approves the request with the code {ApprovalActs.Code(Waiting.Acts)} in {Printable.Text(Waiting.Cluster)}:");
-            Array.ForEach(Waiting.Acts.Split('\n'), act => Screen.Line($"  {ApprovalText.OfAct(act)}"));
+            Screen.Line($"{user} approves the request with the code {OperationTexts.Code(Waiting.Acts)} in {Printable.Text(Waiting.Cluster)}:");
+            Array.ForEach(Waiting.Acts.Split('\n'), operation => Screen.Line($"  {ApprovalText.OfOperation(operation)}"));
             return;
         }
 

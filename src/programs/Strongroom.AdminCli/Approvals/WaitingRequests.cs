@@ -92,7 +92,7 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
         }
 
         var waiting = (await client.CallAsync<ListRequestsRequest, ListRequestsReply>(new(), cancel)).Requests;
-        if (codes.Concat(rejected).Except(waiting.Select(request => ApprovalActs.Code(request.Acts))).FirstOrDefault() is { } unknown)
+        if (codes.Concat(rejected).Except(waiting.Select(request => OperationTexts.Code(request.Acts))).FirstOrDefault() is { } unknown)
         {
             throw new RefusalException(
                 $"{cluster} has no open request with the code {unknown}. Nothing was changed.",
@@ -103,10 +103,10 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
         if (rejected is not [])
         {
             List<string> ended = [];
-            foreach (var request in waiting.Where(request => rejected.Contains(ApprovalActs.Code(request.Acts))))
+            foreach (var request in waiting.Where(request => rejected.Contains(OperationTexts.Code(request.Acts))))
             {
-                // The HSM ends all parts of a long act together.
-                if (ended.Exists(acts => ApprovalActs.ArePartsOfOneAct(acts, request.Acts)))
+                // The HSM ends all parts of a long operation together.
+                if (ended.Exists(operations => OperationTexts.ArePartsOfOneOperation(operations, request.Acts)))
                 {
                     continue;
                 }
@@ -124,11 +124,11 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
             codes is []
                 ? (request.Missing > 0 && !request.Approvers.Split(", ").Contains(admin))
                     || (request is { Question: not "", Answer: "" } && (roots is not null || !request.Approvers.Split(", ").Contains(admin)))
-                : codes.Contains(ApprovalActs.Code(request.Acts))
+                : codes.Contains(OperationTexts.Code(request.Acts))
         );
         foreach (var request in waiting.Where(request => codes is [] && PendingRequests.WaitOf(request) is null))
         {
-            Screen.Line($"Request {request.Number} (code {ApprovalActs.Code(request.Acts)}) is approved, and not used yet.");
+            Screen.Line($"Request {request.Number} (code {OperationTexts.Code(request.Acts)}) is approved, and not used yet.");
         }
 
         if (open is [])
@@ -162,8 +162,8 @@ internal sealed class WaitingRequests(ParseResult parsed, string admin, Func<App
     /// <summary>Returns the lines that admins read before they approve a request.</summary>
     public static List<string> Describe(WirePendingRequest request, string cluster) =>
         [
-            $"Request {request.Number} in {cluster}, code {ApprovalActs.Code(request.Acts)}{(request.Approvers is "" ? "" : $", approved by {Printable.Text(request.Approvers)}")}:",
-            .. request.Acts.Split('\n').Select(act => $"  {ApprovalText.OfAct(act)}"),
+            $"Request {request.Number} in {cluster}, code {OperationTexts.Code(request.Acts)}{(request.Approvers is "" ? "" : $", approved by {Printable.Text(request.Approvers)}")}:",
+            .. request.Acts.Split('\n').Select(operation => $"  {ApprovalText.OfOperation(operation)}"),
         ];
 
     private static void Show(WirePendingRequest request, string cluster) => Describe(request, cluster).ForEach(Screen.Line);

@@ -16,7 +16,7 @@ internal static class AppOptions
     public static async Task<AppAdmin> LoginAsync(CommandApprovals approvals, CancellationToken cancel)
     {
         var client = await approvals.LoginAsync(Role.Admin, cancel);
-        return new(client, (change, act) => approvals.RunInLoginAsync(new AdminApprovals(client, QuorumService.User), change, act, cancel));
+        return new(client, (change, operation) => approvals.RunInLoginAsync(new AdminApprovals(client, QuorumService.User), change, operation, cancel));
     }
 
     /// <summary>Returns null for an application without a crypto-user. An admin whom the command line names must still prove that name.</summary>

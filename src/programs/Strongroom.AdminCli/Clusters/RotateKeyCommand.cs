@@ -37,7 +37,7 @@ internal static class RotateKeyCommand
             parsed.Layout(),
             cluster.Cluster,
             admin,
-            (change, act) => approvals.RunInLoginAsync(new AdminApprovals(admin, QuorumService.Cluster), change, act, cancel),
+            (change, operation) => approvals.RunInLoginAsync(new AdminApprovals(admin, QuorumService.Cluster), change, operation, cancel),
             Screen.Progress,
             TimeProvider.System
         )

@@ -32,7 +32,7 @@ internal static class KmsRotateCommand
         var rotation = new KmsRotation(
             parsed.Layout(),
             admin,
-            (change, act) => KmsCommand.ChangeAsync(approvals, admin, change, act, cancel),
+            (change, operation) => KmsCommand.ChangeAsync(approvals, admin, change, operation, cancel),
             Screen.Progress,
             TimeProvider.System
         );

@@ -24,7 +24,7 @@ public sealed record DelegatedCall(string PrincipalId, string? SessionName, Date
 
     public DelegatedKind Kind { get; init; }
 
-    /// <summary>The permission that a check or an act needs, such as cloudhsm:InitializeCluster. Null if it needs none.</summary>
+    /// <summary>The permission that a check or an operation needs, such as cloudhsm:InitializeCluster. Null if it needs none.</summary>
     public string? Permission { get; init; }
 
     /// <summary>Whether an operation changes nothing.</summary>
@@ -49,12 +49,12 @@ public enum DelegatedKind
     RefusedLogin,
 }
 
-/// <summary>How an act of the console has ended.</summary>
+/// <summary>How an operation of the console has ended.</summary>
 /// <param name="Details">Texts that the event adds to the call's input.</param>
-/// <param name="Code">The error's code. Null if the act has succeeded.</param>
-public sealed record ActOutcome(string Operation, JsonObject Details, string? Code = null, string Message = "")
+/// <param name="Code">The error's code. Null if the operation has succeeded.</param>
+public sealed record OperationOutcome(string Operation, JsonObject Details, string? Code = null, string Message = "")
 {
-    /// <summary>The code of an act that was interrupted. It may have had its effect.</summary>
+    /// <summary>The code of an operation that was interrupted. It may have had its effect.</summary>
     public const string Unknown = "OutcomeUnknown";
 }
 

@@ -21,7 +21,7 @@ public static class DelegatedCalls
         return user is null ? null : new Caller(user.Account, user.Arn, user.Id) { SessionBegan = call.Began };
     }
 
-    /// <summary>Runs a call. For a check or an act, it only checks the permission, which must belong to <paramref name="api"/>.</summary>
+    /// <summary>Runs a call. For a check or an operation, it only checks the permission, which must belong to <paramref name="api"/>.</summary>
     public static async Task<DelegatedAnswer> RunAsync(
         DelegatedCall call,
         IAwsApi api,

@@ -9,16 +9,16 @@ namespace Strongroom.Aws.Delegation;
 /// <summary>
 /// The Unix socket between the console and the APIs' server. Each connection carries one call and its answer as JSON. Only the deployment's owner can
 /// connect. That user can read all access keys anyway, so the server believes which person a call names.
-/// For a permitted act, the server first sends an empty line. The console then acts and sends the outcome.
+/// For a permitted operation, the server first sends an empty line. The console then acts and sends the outcome.
 /// </summary>
 public static class DelegationSocket
 {
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromMinutes(10);
 
     /// <summary>Answers a call. Must not throw.</summary>
-    /// <param name="letAct">Lets the console do an act. Returns null if the console does not report the outcome.</param>
+    /// <param name="letAct">Lets the console do an operation. Returns null if the console does not report the outcome.</param>
     /// <param name="cancel">Cancelled when the console no longer waits.</param>
-    public delegate Task<DelegatedAnswer> Answerer(DelegatedCall call, Func<Task<ActOutcome?>> letAct, CancellationToken cancel);
+    public delegate Task<DelegatedAnswer> Answerer(DelegatedCall call, Func<Task<OperationOutcome?>> letAct, CancellationToken cancel);
 
     /// <summary>Serves until it is stopped.</summary>
     public static async Task ServeAsync(string path, Answerer answer, CancellationToken stop)
@@ -32,8 +32,8 @@ public static class DelegationSocket
             Task.Run(() => AnswerAsync(connection, answer, stopping), stopping).WaitAsync(stopping);
     }
 
-    /// <param name="act">Runs if the server permits the act. Must not throw. Null if the call is not an act.</param>
-    public static async Task<DelegatedAnswer> AskAsync(string path, DelegatedCall call, Func<Task<ActOutcome>>? act, CancellationToken cancel)
+    /// <param name="operation">Runs if the server permits the operation. Must not throw. Null if the call is not an operation.</param>
+    public static async Task<DelegatedAnswer> AskAsync(string path, DelegatedCall call, Func<Task<OperationOutcome>>? operation, CancellationToken cancel)
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         deadline.CancelAfter(AnswerWithin);
@@ -42,7 +42,7 @@ public static class DelegationSocket
             using var socket = await UnixSocketClient.ConnectAsync(path, deadline.Token);
             using var stream = new NetworkStream(socket);
             await WriteLineAsync(stream, JsonSerializer.SerializeToUtf8Bytes(call, DelegationJson.Default.DelegatedCall), deadline.Token);
-            if (act is not null)
+            if (operation is not null)
             {
                 using var reader = new StreamReader(stream, leaveOpen: true);
                 var refusal = await reader.ReadLineAsync(deadline.Token);
@@ -51,7 +51,7 @@ public static class DelegationSocket
                     return JsonSerializer.Deserialize(refusal ?? "", DelegationJson.Default.DelegatedAnswer)!;
                 }
 
-                var outcome = JsonSerializer.SerializeToUtf8Bytes(await act(), DelegationJson.Default.ActOutcome);
+                var outcome = JsonSerializer.SerializeToUtf8Bytes(await operation(), DelegationJson.Default.OperationOutcome);
                 await WriteLineAsync(stream, outcome, deadline.Token);
             }
 
@@ -75,7 +75,7 @@ public static class DelegationSocket
             var line = await reader.ReadLineAsync(deadline.Token);
             var call = JsonSerializer.Deserialize(line ?? "", DelegationJson.Default.DelegatedCall)!;
 
-            // This read ends with an act's outcome, or when the console leaves. The answer is computed on another thread, because it may block.
+            // This read ends with an operation's outcome, or when the console leaves. The answer is computed on another thread, because it may block.
             var next = reader.ReadLineAsync(deadline.Token).AsTask();
             var answering = Task.Run(() => answer(call, () => LetActAsync(stream, next, deadline.Token), deadline.Token), CancellationToken.None);
             if (call.Kind != DelegatedKind.Act && await Task.WhenAny(answering, next) == next)
@@ -92,12 +92,12 @@ public static class DelegationSocket
         }
     }
 
-    private static async Task<ActOutcome?> LetActAsync(NetworkStream stream, Task<string?> outcome, CancellationToken cancel)
+    private static async Task<OperationOutcome?> LetActAsync(NetworkStream stream, Task<string?> outcome, CancellationToken cancel)
     {
         try
         {
             await WriteLineAsync(stream, [], cancel);
-            return JsonSerializer.Deserialize(await outcome ?? "", DelegationJson.Default.ActOutcome);
+            return JsonSerializer.Deserialize(await outcome ?? "", DelegationJson.Default.OperationOutcome);
         }
         catch (Exception left) when (left is SocketException or IOException or JsonException or OperationCanceledException)
         {
@@ -113,5 +113,5 @@ public static class DelegationSocket
 [JsonSerializable(typeof(DelegatedCall))]
 [JsonSerializable(typeof(DelegatedAnswer))]
 [JsonSerializable(typeof(byte[]))] // for the Plaintexts in an output
-[JsonSerializable(typeof(ActOutcome))]
+[JsonSerializable(typeof(OperationOutcome))]
 internal sealed partial class DelegationJson : JsonSerializerContext;

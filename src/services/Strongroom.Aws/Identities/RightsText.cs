@@ -12,7 +12,7 @@ public static class RightsText
 {
     /// <summary>Quotes a text that the requester has chosen, so that it can't imitate the words around it.</summary>
     public static string Quote(string text) =>
-        '"' + ApprovalActs.Escape(text.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)) + '"';
+        '"' + OperationTexts.Escape(text.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)) + '"';
 
     /// <summary>The fingerprint has the form that <c>openssl x509 -fingerprint -sha256</c> prints.</summary>
     public static string OfCertificate(X509Certificate2 certificate)

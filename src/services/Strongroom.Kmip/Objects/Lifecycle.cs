@@ -146,12 +146,12 @@ public static class Lifecycle
 
     internal static bool HasCome(this AttributeSet set, KmipTag date, DateTimeOffset now) => set[date]?.Number <= now.ToUnixTimeSeconds();
 
-    internal static void RequireState(this AttributeSet set, DateTimeOffset now, string act, params ObjectState[] allowed)
+    internal static void RequireState(this AttributeSet set, DateTimeOffset now, string operation, params ObjectState[] allowed)
     {
         var state = set.StateAt(now);
         if (!allowed.Contains(state))
         {
-            throw Refusals.Of(Reason.WrongKeyLifecycleState, $"The object is {state}, so it can't {act}.");
+            throw Refusals.Of(Reason.WrongKeyLifecycleState, $"The object is {state}, so it can't {operation}.");
         }
     }
 }

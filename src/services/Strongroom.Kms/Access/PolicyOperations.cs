@@ -87,7 +87,7 @@ internal sealed class PolicyOperations(RecordStore records, KeyAccess access, Ke
         var hashes = $"replace the policy of KMS key {old.Arn}: SHA-256 of the new one {HashOf(wanted.Policy)}, of the old one {HashOf(old.Policy)}";
         return isShort
             ? hashes
-            : ApprovalActs.Shorten($"{hashes}. The new policy: {ApprovalActs.Escape(PolicyText.Format(wanted.Policy))}", ApprovalActs.MaxLength);
+            : OperationTexts.Shorten($"{hashes}. The new policy: {OperationTexts.Escape(PolicyText.Format(wanted.Policy))}", OperationTexts.MaxLength);
     }
 
     private static string HashOf(string policy) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(policy)));

@@ -35,8 +35,8 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
             return Show(call, present);
         }
 
-        var act = KmipActs.CreateClient(wanted, call.Input.Blob("Certificate")!);
-        return Show(call, await rights.RunAsync(act, () => records.ChangeUnderLockAsync(LockName, Create, cancel), cancel));
+        var operation = KmipOperationTexts.CreateClient(wanted, call.Input.Blob("Certificate")!);
+        return Show(call, await rights.RunAsync(operation, () => records.ChangeUnderLockAsync(LockName, Create, cancel), cancel));
 
         KmipClient Create(ChangeSet set)
         {
@@ -79,8 +79,8 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
             return Show(call, present);
         }
 
-        var act = KmipActs.RenewClient(present, call.Input.Blob("Certificate")!);
-        return Show(call, await rights.RunAsync(act, () => records.ChangeUnderLockAsync(LockName, Renew, cancel), cancel));
+        var operation = KmipOperationTexts.RenewClient(present, call.Input.Blob("Certificate")!);
+        return Show(call, await rights.RunAsync(operation, () => records.ChangeUnderLockAsync(LockName, Renew, cancel), cancel));
 
         KmipClient Renew(ChangeSet set)
         {

@@ -129,16 +129,16 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
     public async Task<JsonObject> RestoreAsync(AwsCall call, CancellationToken cancel)
     {
         var allowsGet = call.Input.Flag("AllowGet");
-        string? act = null;
+        string? operation = null;
         if (allowsGet)
         {
             var named = Find(call, index.Object);
             KmipAccess.RequireOperator(call, named.Scope, "UnlockKmipObject");
-            act = KmipActs.AllowGet(named.Arn, call.Input.Flag("Activate"), call.Input.Flag("KeepNames"));
+            operation = KmipOperationTexts.AllowGet(named.Arn, call.Input.Flag("Activate"), call.Input.Flag("KeepNames"));
         }
 
         string[] lost = [];
-        var restored = Show(await rights.RunAsync(act, () => ChangeAsync(call, Restore, cancel), cancel));
+        var restored = Show(await rights.RunAsync(operation, () => ChangeAsync(call, Restore, cancel), cancel));
         restored["LostNames"] = Members.TextArray(lost);
         return restored;
 

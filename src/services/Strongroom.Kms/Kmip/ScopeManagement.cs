@@ -46,7 +46,7 @@ internal sealed class ScopeManagement(
             await encryption.TryKeyAsync(call, scope, key.Id, newId, cancel);
 
             // The old key's policy no longer restricts the clients afterwards.
-            await rights.RequireAsync(KmipActs.MoveScope(scope.Name, key.Arn), cancel);
+            await rights.RequireAsync(KmipOperationTexts.MoveScope(scope.Name, key.Arn), cancel);
             while (await records.ChangeUnderLockAsync(ClientManagement.LockName, set => MoveClients(call, set, scope, key), cancel)) { }
         }
 

@@ -130,9 +130,9 @@ internal sealed class CopyReconciler(
         var fits = change.Fits(stored.Records) && !await rights.LacksApprovalAsync(stored.Records, change, cancel);
         var paths = string.Join(", ", change.Writes.Select(write => write.Path));
         var receipt = Receipt.Write(Receipt.QueuedChanges, change.Id, time.GetUtcNow());
-        var act = fits ? RightsGain.Describe(stored.Records, change.Writes) : null;
+        var operation = fits ? RightsGain.Describe(stored.Records, change.Writes) : null;
         RecordWrite[] writes = fits ? [.. change.Writes, receipt] : [receipt];
-        if (!await rights.WriteLoggedAsync(act, () => _writer.WriteAsync(stored, writes, DeploymentStage.Complete, 0, cancel)))
+        if (!await rights.WriteLoggedAsync(operation, () => _writer.WriteAsync(stored, writes, DeploymentStage.Complete, 0, cancel)))
         {
             return false;
         }

@@ -14,7 +14,7 @@ internal sealed class RightsApproval(KeyFleet fleet, RecordStore store)
 {
     public const string Refused = "AccessDeniedException";
 
-    // HSMs before release 0.10 refuse a longer act, even if the setting is off.
+    // HSMs before release 0.10 refuse a longer operation, even if the setting is off.
     private const int MaxReleasedLength = 4000;
 
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(4);
@@ -24,23 +24,23 @@ internal sealed class RightsApproval(KeyFleet fleet, RecordStore store)
     /// <summary>Returns the cluster's setting; null if no HSM answers.</summary>
     public async Task<bool?> IsRequiredAsync(CancellationToken cancel) => (await AskAsync("", cancel)).IsRequired;
 
-    /// <exception cref="AwsException">Admins have not approved the act yet.</exception>
-    /// <returns>Null if the act needs no approval.</returns>
-    public async Task<UnusedApprovals.Approval?> RequireAsync(string act, CancellationToken cancel)
+    /// <exception cref="AwsException">Admins have not approved the operation yet.</exception>
+    /// <returns>Null if the operation needs no approval.</returns>
+    public async Task<UnusedApprovals.Approval?> RequireAsync(string operation, CancellationToken cancel)
     {
-        act = Requester.Current is { } person ? $"{act}, requested by {ApprovalActs.Escape(person)}" : act;
-        if (_unused.Take(act) is { } kept)
+        operation = Requester.Current is { } person ? $"{operation}, requested by {OperationTexts.Escape(person)}" : operation;
+        if (_unused.Take(operation) is { } kept)
         {
             return kept;
         }
 
-        var length = Encoding.UTF8.GetByteCount(act);
+        var length = Encoding.UTF8.GetByteCount(operation);
         if (length > MaxReleasedLength && !(await IsRequiredAsync(cancel) ?? RightsGain.NeedsApproval(store.State.Deployment.Records)))
         {
             return null;
         }
 
-        if (length > ApprovalActs.MaxLength)
+        if (length > OperationTexts.MaxLength)
         {
             throw new AwsException(
                 Refused,
@@ -48,7 +48,7 @@ internal sealed class RightsApproval(KeyFleet fleet, RecordStore store)
             );
         }
 
-        var (isRequired, refusal) = await AskAsync(act, cancel);
+        var (isRequired, refusal) = await AskAsync(operation, cancel);
         if (refusal is not null)
         {
             throw new AwsException(
@@ -63,10 +63,10 @@ internal sealed class RightsApproval(KeyFleet fleet, RecordStore store)
             throw KmsErrors.Unavailable("admins must approve new credentials and rights, and no HSM answers");
         }
 
-        return isRequired == true ? _unused.Create(act) : null;
+        return isRequired == true ? _unused.Create(operation) : null;
     }
 
-    /// <summary>Keeps the approval of an act that was certainly not committed.</summary>
+    /// <summary>Keeps the approval of an operation that was certainly not committed.</summary>
     public void GiveBack(UnusedApprovals.Approval? approval)
     {
         if (approval is not null)
@@ -76,10 +76,10 @@ internal sealed class RightsApproval(KeyFleet fleet, RecordStore store)
     }
 
     /// <summary>Makes an approved change that has one commit. If the KMS refuses the change, the approval is kept.</summary>
-    /// <param name="act">Null if the change gives no right.</param>
-    public async Task<T> RunAsync<T>(string? act, Func<Task<T>> change, CancellationToken cancel)
+    /// <param name="operation">Null if the change gives no right.</param>
+    public async Task<T> RunAsync<T>(string? operation, Func<Task<T>> change, CancellationToken cancel)
     {
-        var approval = act is null ? null : await RequireAsync(act, cancel);
+        var approval = operation is null ? null : await RequireAsync(operation, cancel);
         try
         {
             return await change();
@@ -95,20 +95,20 @@ internal sealed class RightsApproval(KeyFleet fleet, RecordStore store)
     public static RecordWrite[] Follow(RecordSet records, bool isRequired) =>
         records.WritesTo(Setting.Write(records, RightsGain.SettingName, isRequired ? "on" : null));
 
-    private async Task<(bool? IsRequired, string? Refusal)> AskAsync(string act, CancellationToken cancel)
+    private async Task<(bool? IsRequired, string? Refusal)> AskAsync(string operation, CancellationToken cancel)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         limit.CancelAfter(AnswerWithin);
         try
         {
-            return ((await fleet.Hsms.CallAsync<PermitRightsRequest, PermitRightsReply>(new(act), limit.Token)).Required, null);
+            return ((await fleet.Hsms.CallAsync<PermitRightsRequest, PermitRightsReply>(new(operation), limit.Token)).Required, null);
         }
-        catch (HsmRefusedException full) when (act is not "" && full.Rv == Ckr.DeviceMemory)
+        catch (HsmRefusedException full) when (operation is not "" && full.Rv == Ckr.DeviceMemory)
         {
             // Approving would not help: the audit log, the store or the list of requests is full.
             throw new AwsException(Refused, $"The HSMs can't check the approval of new credentials and rights: {full.Cause}.");
         }
-        catch (HsmRefusedException refusal) when (act is not "" && refusal.Rv is Ckr.FunctionRejected or Ckr.ArgumentsBad)
+        catch (HsmRefusedException refusal) when (operation is not "" && refusal.Rv is Ckr.FunctionRejected or Ckr.ArgumentsBad)
         {
             return (true, refusal.Cause);
         }

@@ -9,14 +9,14 @@ namespace Strongroom.Kms.Machines;
 internal sealed class RightsGate(RecordStore store, RightsApproval rights, OwnEvents? events)
 {
     /// <summary>The approval is kept if the trail refuses the change, or if the commit conflicts with another change.</summary>
-    /// <param name="act">Null if the change gives no right.</param>
-    public async Task<bool> WriteApprovedAsync(string? act, Func<Task<bool>> write, CancellationToken cancel)
+    /// <param name="operation">Null if the change gives no right.</param>
+    public async Task<bool> WriteApprovedAsync(string? operation, Func<Task<bool>> write, CancellationToken cancel)
     {
-        var approval = act is null ? null : await rights.RequireAsync(act, cancel);
+        var approval = operation is null ? null : await rights.RequireAsync(operation, cancel);
         var mayBeStored = false;
         try
         {
-            return await WriteLoggedAsync(act, async () =>
+            return await WriteLoggedAsync(operation, async () =>
             {
                 mayBeStored = true;
                 mayBeStored = await write();
@@ -29,14 +29,14 @@ internal sealed class RightsGate(RecordStore store, RightsApproval rights, OwnEv
         }
     }
 
-    public Task<bool> WriteLoggedAsync(string? act, Func<Task<bool>> write) =>
-        act is null || events is null ? write() : events.GiveRightsAsync(act, write);
+    public Task<bool> WriteLoggedAsync(string? operation, Func<Task<bool>> write) =>
+        operation is null || events is null ? write() : events.GiveRightsAsync(operation, write);
 
     public async Task RequireForImportAsync(RecordSet stored, RecordWrite[] writes, CancellationToken cancel)
     {
-        if (RightsGain.NeedsApproval(stored) && RightsGain.Describe(stored, writes) is { } act)
+        if (RightsGain.NeedsApproval(stored) && RightsGain.Describe(stored, writes) is { } operation)
         {
-            await rights.RequireAsync(act, cancel);
+            await rights.RequireAsync(operation, cancel);
         }
     }
 

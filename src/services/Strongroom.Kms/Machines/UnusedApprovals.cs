@@ -8,23 +8,23 @@ internal sealed class UnusedApprovals(TimeProvider time)
     // Admins can no longer reject these approvals, so they end soon.
     private static readonly TimeSpan KeptFor = TimeSpan.FromMinutes(10);
 
-    private readonly ConcurrentDictionary<string, Approval> _byAct = new();
+    private readonly ConcurrentDictionary<string, Approval> _byOperation = new();
 
     /// <summary>Returns the approval that an HSM has just given.</summary>
-    public Approval Create(string act) => new(act, time.GetTimestamp());
+    public Approval Create(string operation) => new(operation, time.GetTimestamp());
 
-    public void Keep(Approval approval) => _byAct[approval.Act] = approval;
+    public void Keep(Approval approval) => _byOperation[approval.OperationText] = approval;
 
-    /// <returns>Null if no approval of this act is kept.</returns>
-    public Approval? Take(string act)
+    /// <returns>Null if no approval of this operation is kept.</returns>
+    public Approval? Take(string operation)
     {
-        foreach (var expired in _byAct.Where(kept => time.GetElapsedTime(kept.Value.Timestamp) > KeptFor))
+        foreach (var expired in _byOperation.Where(kept => time.GetElapsedTime(kept.Value.Timestamp) > KeptFor))
         {
-            _byAct.TryRemove(expired);
+            _byOperation.TryRemove(expired);
         }
 
-        return _byAct.TryRemove(act, out var approval) ? approval : null;
+        return _byOperation.TryRemove(operation, out var approval) ? approval : null;
     }
 
-    internal sealed record Approval(string Act, long Timestamp);
+    internal sealed record Approval(string OperationText, long Timestamp);
 }

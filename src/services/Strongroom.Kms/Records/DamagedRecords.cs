@@ -15,7 +15,7 @@ public sealed class DamagedRecords(string folder)
 {
     private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
     private const int MaxShortNamesLength = 700;
-    private const int MaxNamesBytes = ApprovalActs.MaxLength - 200;
+    private const int MaxNamesBytes = OperationTexts.MaxLength - 200;
 
     private readonly string _found = Path.Combine(folder, "records", "damaged");
     private readonly string _approval = Path.Combine(folder, "records", "damaged.approval");

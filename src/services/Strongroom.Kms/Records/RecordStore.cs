@@ -131,8 +131,8 @@ internal sealed class RecordStore : IAsyncDisposable
     /// <summary>Whether admins of the cluster have approved a repair; see <see cref="RepairApproval"/>.</summary>
     public bool IsApproved(string statement, ReadOnlySpan<byte> approval) => RepairApproval.IsRight(_keys, statement, approval);
 
-    /// <summary>Returns a proof that an approved act has begun. All servers compute the same one.</summary>
-    public byte[] ProofOfStart(string act) => RepairApproval.Make(_keys, $"continue: {act}");
+    /// <summary>Returns a proof that an approved operation has begun. All servers compute the same one.</summary>
+    public byte[] ProofOfStart(string operation) => RepairApproval.Make(_keys, $"continue: {operation}");
 
     /// <summary>Opens a sealed record from another copy of these records.</summary>
     /// <exception cref="StoreException">The content is not such a record, or was changed.</exception>

@@ -17,7 +17,7 @@ namespace Strongroom.ServiceHost.ConsoleApis;
 
 /// <summary>
 /// Answers the console's calls in the process of the APIs. The KMS logs its calls itself. This class logs all other calls that change something,
-/// and the acts of the console itself.
+/// and the operations of the console itself.
 /// </summary>
 /// <param name="served">Returns the APIs that the endpoint serves now.</param>
 internal sealed class ConsoleCalls(
@@ -36,12 +36,12 @@ internal sealed class ConsoleCalls(
     /// <summary>Serves as soon as the deployment has a console.</summary>
     public Task RunAsync(CancellationToken stop) => LastingServer.RunAsync("the console's calls", ServeAsync, log, stop);
 
-    // The event is written after the act, but the act begins only if the log has room for the event.
+    // The event is written after the operation, but the operation begins only if the log has room for the event.
     private async Task<DelegatedAnswer> RunLoggedAsync(
         DelegatedCall call,
         IAwsApi api,
         (Caller Caller, KnownIdentities Identities) who,
-        Func<Task<ActOutcome?>> letAct
+        Func<Task<OperationOutcome?>> letAct
     )
     {
         var logged = new ConsoleEvent(call, who.Caller);
@@ -146,7 +146,7 @@ internal sealed class ConsoleCalls(
         DelegatedCall call,
         IdentityStore identities,
         Lazy<IAwsApi[]> own,
-        Func<Task<ActOutcome?>> letAct,
+        Func<Task<OperationOutcome?>> letAct,
         CancellationToken cancel
     )
     {

@@ -39,9 +39,9 @@ internal sealed class ConsoleEvent(DelegatedCall call, Caller? caller)
         };
 
     /// <param name="outcome">Null if the console has not reported it.</param>
-    public void Add(ActOutcome? outcome)
+    public void Add(OperationOutcome? outcome)
     {
-        outcome ??= new ActOutcome(call.Operation, [], ActOutcome.Unknown, "The console did not report the outcome.");
+        outcome ??= new OperationOutcome(call.Operation, [], OperationOutcome.Unknown, "The console did not report the outcome.");
         Json["eventName"] = outcome.Operation;
         Json["requestParameters"] = ParametersOf(call.Input.Concat(outcome.Details), MaxText);
         if (outcome.Code is not null)

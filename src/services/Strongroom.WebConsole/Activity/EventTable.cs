@@ -105,7 +105,7 @@ internal static class EventTable
         error switch
         {
             "" => Badge("OK"),
-            Aws.Delegation.ActOutcome.Unknown => Badge("Unknown", "warn"),
+            Aws.Delegation.OperationOutcome.Unknown => Badge("Unknown", "warn"),
             _ => Badge(error.StartsWith("AccessDenied", StringComparison.Ordinal) ? "Denied" : "Refused", "bad"),
         };
 }

@@ -25,11 +25,11 @@ internal static class ClusterKeyChanges
     {
         var (cluster, login) = await ClusterLogin.RequireAsync(visit);
         var client = login.Client;
-        var act = visit["do"];
+        var operation = visit["do"];
         var user = visit["user"].ToLowerInvariant();
         var next = cluster.Address("keys");
         await using var session = await client.OpenSessionAsync(readWrite: true, visit.Cancel);
-        if (act == "create")
+        if (operation == "create")
         {
             visit.EventDetails["Label"] = visit["label"];
             await CreateAsync(visit, session);
@@ -38,7 +38,7 @@ internal static class ClusterKeyChanges
 
         var key = ClusterKeysTab.HandleOf(visit["item"]) ?? throw new RefusedException($"'{visit["item"]}' is not a key reference.");
         visit.EventDetails["KeyReference"] = ClusterKeysTab.ReferenceOf(key);
-        if (act == "delete")
+        if (operation == "delete")
         {
             visit.RequireConfirmation("delete");
             await session.DestroyObjectAsync(key, visit.Cancel);
@@ -46,13 +46,13 @@ internal static class ClusterKeyChanges
         }
 
         var change = new ClusterChange(
-            $"{(act == "share" ? "share" : "stop sharing")} the key {ClusterKeysTab.ReferenceOf(key)} with {user}",
+            $"{(operation == "share" ? "share" : "stop sharing")} the key {ClusterKeysTab.ReferenceOf(key)} with {user}",
             (await client.GetKeyInfoAsync(key, visit.Cancel)).ManageQuorum,
             () => client.GenerateQuorumTokenAsync(QuorumService.KeyManagement, key),
-            () => act == "share" ? client.ShareKeyAsync(key, user) : client.UnshareKeyAsync(key, user)
+            () => operation == "share" ? client.ShareKeyAsync(key, user) : client.UnshareKeyAsync(key, user)
         )
         {
-            Check = () => act == "share" ? RequestChecks.RequireUserAsync(visit, client, user, Role.CryptoUser) : Task.CompletedTask,
+            Check = () => operation == "share" ? RequestChecks.RequireUserAsync(visit, client, user, Role.CryptoUser) : Task.CompletedTask,
         };
         return await ApprovalsTab.RunOrRequestAsync(visit, cluster, login, change, next);
     }

@@ -59,9 +59,9 @@ internal static class ClusterRequests
         Card(
             $"Request {request.Number}",
             Join(
-                Table(["It permits"], request.Acts.Split('\n').Select(act => new Html?[] { ApprovalText.OfAct(act) }), ""),
+                Table(["It permits"], request.Acts.Split('\n').Select(operation => new Html?[] { ApprovalText.OfOperation(operation) }), ""),
                 Facts(
-                    ("Code", ApprovalActs.Code(request.Acts)),
+                    ("Code", OperationTexts.Code(request.Acts)),
                     ("Approvals", Below($"{(long)request.Missing} missing", request.Approvers)),
                     ("Expires", Time(DateTimeOffset.FromUnixTimeSeconds((long)request.Expires)))
                 ),

@@ -54,5 +54,5 @@ internal sealed record ShownCluster(JsonNode Details)
     public string Address(string tab = "") => AddressOf(Id, tab);
 
     /// <summary>Returns the address of a form.</summary>
-    public string Change(string path, string act, string? item = null) => To("cluster/" + path, ("id", Id), ("do", act), ("item", item));
+    public string Change(string path, string operation, string? item = null) => To("cluster/" + path, ("id", Id), ("do", operation), ("item", item));
 }

@@ -5,15 +5,15 @@ internal static class KeyStoreChanges
 {
     public static async Task<Reply> RunAsync(Visit visit)
     {
-        var act = visit["do"];
-        var (verb, message) = act switch
+        var operation = visit["do"];
+        var (verb, message) = operation switch
         {
             "create-cluster" or "create-external" => ("Create", "The key store was created. Connect it to use it."),
             "update" => ("Update", "The key store was changed."),
             "connect" => ("Connect", ""),
             "disconnect" => ("Disconnect", "The key store is disconnected."),
             "delete" => ("Delete", "The key store was deleted."),
-            _ => throw new RefusedException($"The console can't do '{act}'."),
+            _ => throw new RefusedException($"The console can't do '{operation}'."),
         };
         await visit.KmsAsync(
             verb + "CustomKeyStore",
@@ -24,8 +24,8 @@ internal static class KeyStoreChanges
                 ["CloudHsmClusterId"] = visit["cluster"].OrNull(),
                 ["TrustAnchorCertificate"] = visit["anchor"].OrNull(),
                 ["KeyStorePassword"] = visit.Exact("password").OrNull(),
-                ["CustomKeyStoreType"] = act == "create-external" ? "EXTERNAL_KEY_STORE" : null,
-                ["XksProxyConnectivity"] = act == "create-external" ? "PUBLIC_ENDPOINT" : null,
+                ["CustomKeyStoreType"] = operation == "create-external" ? "EXTERNAL_KEY_STORE" : null,
+                ["XksProxyConnectivity"] = operation == "create-external" ? "PUBLIC_ENDPOINT" : null,
                 ["XksProxyUriEndpoint"] = visit["endpoint"].OrNull(),
                 ["XksProxyUriPath"] = visit["path"].OrNull(),
                 ["XksProxyAuthenticationCredential"] = visit.IsSet("key")

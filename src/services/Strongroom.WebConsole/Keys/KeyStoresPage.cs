@@ -72,7 +72,7 @@ internal static class KeyStoresPage
         };
     }
 
-    private static string Change(string act, string? id = null) => To("stores/change", ("do", act), ("id", id));
+    private static string Change(string operation, string? id = null) => To("stores/change", ("do", operation), ("id", id));
 
     private static Html ProxyFields(JsonNode? proxy) =>
         Join(

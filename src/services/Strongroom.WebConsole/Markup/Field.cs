@@ -61,7 +61,7 @@ internal static class Field
     /// <summary>A time in the reader's zone. The script sends it in UTC.</summary>
     public static Html Moment(string label, string name, string utc) => Labelled(label, "", $"""<input type="datetime-local">{Hidden(name, utc)}""");
 
-    /// <summary>For acts that can't be undone. <see cref="Visit.RequireConfirmation"/> checks the text.</summary>
+    /// <summary>For operations that can't be undone. <see cref="Visit.RequireConfirmation"/> checks the text.</summary>
     public static Html Confirmation(string name) => Text($"Type {name} to confirm", "confirmation");
 
     private static Html Labelled(string label, string hint, Html input) =>

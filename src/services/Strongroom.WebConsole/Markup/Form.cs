@@ -14,7 +14,7 @@ internal static class Form
     public static Html Submit(string text, string style = "primary", string? action = null) =>
         $"""<button data-needs="{action}" class="{style}"{When(action is not null, $" formaction=\"{action}\"")}>{text}</button>""";
 
-    /// <summary>A button that acts at once. For acts that are easy to undo.</summary>
+    /// <summary>A button that acts at once. For operations that are easy to undo.</summary>
     public static Html Button(string text, string action) =>
         $"""<form method="post" action="{action}" class="single"><button data-needs="">{text}</button></form>""";
 
@@ -26,7 +26,7 @@ internal static class Form
     /// <summary>A button that opens a form in a dialog.</summary>
     public static Html Dialog(string text, string title, string action, params Html?[] fields) => Dialog(text, "", title, action, fields);
 
-    /// <summary>Like <see cref="Dialog(string, string, string, Html[])"/>, for acts that destroy something or take access away.</summary>
+    /// <summary>Like <see cref="Dialog(string, string, string, Html[])"/>, for operations that destroy something or take access away.</summary>
     public static Html Danger(string text, string title, string action, params Html?[] fields) => Dialog(text, "danger", title, action, fields);
 
     /// <summary>The filters of a list. They become part of the address, so that people can share it.</summary>

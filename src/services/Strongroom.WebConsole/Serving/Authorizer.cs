@@ -6,7 +6,10 @@ using static Strongroom.WebConsole.Serving.RouteAccess;
 
 namespace Strongroom.WebConsole.Serving;
 
-/// <summary>The console's one authorisation point. It runs a route as the route's <see cref="RouteAccess"/> allows, and logs the console's own acts.</summary>
+/// <summary>
+/// The console's one authorisation point. It runs a route as the route's <see cref="RouteAccess"/> allows, and logs the
+/// console's own operations.
+/// </summary>
 internal static class Authorizer
 {
     /// <summary>Runs a route for a person whose session is valid.</summary>
@@ -19,7 +22,7 @@ internal static class Authorizer
         var input = new JsonObject { ["ClusterId"] = access.Kind == Guard.Cluster ? visit.Id : null };
         if (access.Logged is { } logged)
         {
-            return await ActAsync(visit, route, logged, permission, input);
+            return await RunOperationAsync(visit, route, logged, permission, input);
         }
 
         if (permission is not null)
@@ -44,14 +47,14 @@ internal static class Authorizer
         }
     }
 
-    private static async Task<Reply> ActAsync(Visit visit, ConsoleRoute route, string logged, string? permission, JsonObject input)
+    private static async Task<Reply> RunOperationAsync(Visit visit, ConsoleRoute route, string logged, string? permission, JsonObject input)
     {
         Reply? reply = null;
         RefusedException? refusal = null;
         visit.EventName = logged.Split(':')[1];
         try
         {
-            await visit.Calls.ActAsync(logged, permission, input, visit.Region, RunRouteAsync);
+            await visit.Calls.RunOperationAsync(logged, permission, input, visit.Region, RunRouteAsync);
         }
         catch (RefusedException) when (reply is not null)
         {
@@ -64,23 +67,23 @@ internal static class Authorizer
 
         return reply ?? throw refusal ?? new RefusedException("The server of the APIs runs another release. Restart the deployment.");
 
-        async Task<ActOutcome> RunRouteAsync()
+        async Task<OperationOutcome> RunRouteAsync()
         {
             try
             {
                 reply = await route.Run(visit);
                 return reply is Done { Tone: "bad" } failed ? Outcome("Refused", failed.Message) : Outcome(null, "");
             }
-#pragma warning disable CA1031 // Every failure is logged as the act's outcome, and then thrown again.
+#pragma warning disable CA1031 // Every failure is logged as the operation's outcome, and then thrown again.
             catch (Exception failure)
 #pragma warning restore CA1031
             {
                 refusal = Failures.Explain(visit, failure);
                 var isInterrupted = failure is HsmUnreachableException or OperationCanceledException;
-                return Outcome(isInterrupted ? ActOutcome.Unknown : refusal.Code.OrNull() ?? "InvalidInput", refusal.Message);
+                return Outcome(isInterrupted ? OperationOutcome.Unknown : refusal.Code.OrNull() ?? "InvalidInput", refusal.Message);
             }
         }
 
-        ActOutcome Outcome(string? code, string message) => new(visit.EventName, visit.EventDetails, code, message);
+        OperationOutcome Outcome(string? code, string message) => new(visit.EventName, visit.EventDetails, code, message);
     }
 }

@@ -8,5 +8,5 @@ namespace Strongroom.WebConsole.Serving;
 internal sealed record ConsoleRoute(string Method, string Path, Func<Visit, Task<Reply>> Run, RouteAccess Access)
 {
     /// <summary>The value of the address's parameter do. Empty if the path has only one action.</summary>
-    public string Act { get; init; } = "";
+    public string Operation { get; init; } = "";
 }

@@ -26,10 +26,10 @@ internal sealed class PersonCalls(Site site, BrowserSession session, string addr
             ? new RefusedException(answer.Message, answer.Code)
             : null;
 
-    /// <summary>Runs an act if the person has its permission, and logs its outcome or the refusal. This continues if the browser leaves.</summary>
-    /// <exception cref="RefusedException">The act was refused, or the server did not confirm its event.</exception>
-    public Task ActAsync(string logged, string? permission, JsonObject input, string region, Func<Task<ActOutcome>> act) =>
-        AskAsync(CallOf(logged, input, region) with { Kind = DelegatedKind.Act, Permission = permission }, act, CancellationToken.None);
+    /// <summary>Runs an operation if the person has its permission, and logs its outcome or the refusal. This continues if the browser leaves.</summary>
+    /// <exception cref="RefusedException">The operation was refused, or the server did not confirm its event.</exception>
+    public Task RunOperationAsync(string logged, string? permission, JsonObject input, string region, Func<Task<OperationOutcome>> action) =>
+        AskAsync(CallOf(logged, input, region) with { Kind = DelegatedKind.Act, Permission = permission }, action, CancellationToken.None);
 
     /// <summary>Logs that the person's company login was refused. A failure to log it is ignored, because the login is refused anyway.</summary>
     public Task LogRefusedLoginAsync(string cause)
@@ -47,9 +47,9 @@ internal sealed class PersonCalls(Site site, BrowserSession session, string addr
             UserAgent = userAgent,
         };
 
-    private async Task<JsonObject> AskAsync(DelegatedCall call, Func<Task<ActOutcome>>? act, CancellationToken cancel)
+    private async Task<JsonObject> AskAsync(DelegatedCall call, Func<Task<OperationOutcome>>? action, CancellationToken cancel)
     {
-        var answer = await DelegationSocket.AskAsync(site.Files.Socket, call, act, cancel);
+        var answer = await DelegationSocket.AskAsync(site.Files.Socket, call, action, cancel);
         return answer.Output ?? throw new RefusedException(answer.Message, answer.Code, answer.Request);
     }
 }

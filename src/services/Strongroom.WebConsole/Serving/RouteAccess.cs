@@ -52,7 +52,10 @@ internal sealed class RouteAccess
     /// <summary>Why the route has no permission or no quorum service.</summary>
     public string Reason { get; }
 
-    /// <summary>The source and the name of the event for an act of the console, such as signin:ClusterLogin. Null if the route has no event of its own.</summary>
+    /// <summary>
+    /// The source and the name of the event for an operation of the console, such as signin:ClusterLogin. Null if the
+    /// route has no event of its own.
+    /// </summary>
     public string? Logged { get; }
 
     /// <summary>Whether the region decides what the route acts on.</summary>

@@ -117,14 +117,14 @@ internal static class Routes
         Post("activity/verify", ActivityPage.VerifyAsync, Api("strongroom:VerifyTrail")),
     ];
 
-    private static Dictionary<(string Method, string Path, string Act), ConsoleRoute> ByAddress { get; } =
-        All.ToDictionary(route => (route.Method, route.Path, route.Act));
+    private static Dictionary<(string Method, string Path, string Operation), ConsoleRoute> ByAddress { get; } =
+        All.ToDictionary(route => (route.Method, route.Path, route.Operation));
 
-    public static ConsoleRoute? Find(string method, string path, string act) => ByAddress.GetValueOrDefault((method, path, act));
+    public static ConsoleRoute? Find(string method, string path, string operationText) => ByAddress.GetValueOrDefault((method, path, operationText));
 
     private static ConsoleRoute Get(string path, Handler run, RouteAccess access) => new("GET", path, run, access);
 
-    private static ConsoleRoute Post(string path, Handler run, RouteAccess access, string act = "") => new("POST", path, run, access) { Act = act };
+    private static ConsoleRoute Post(string path, Handler run, RouteAccess access, string operationText = "") => new("POST", path, run, access) { Operation = operationText };
 
     // Actions that have the name of the one operation that they call.
     private static IEnumerable<ConsoleRoute> Calls(string path, Handler run, string api, string operations) =>

@@ -5,7 +5,7 @@ namespace Strongroom.EndToEnd.Tests.Clusters;
 public sealed class CustodyTests
 {
     [Fact]
-    public void Persons_can_do_what_the_threat_model_says_and_each_act_is_logged() => Run("persons.sh");
+    public void Persons_can_do_what_the_threat_model_says_and_each_operation_is_logged() => Run("persons.sh");
 
     [Fact]
     public void No_command_lets_one_person_give_a_right_or_remove_a_protection() => Run("every-command.sh");

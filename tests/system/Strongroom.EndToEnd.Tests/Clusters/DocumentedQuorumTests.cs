@@ -153,7 +153,7 @@ public sealed partial class DocumentedQuorumTests : IDisposable
         }
     }
 
-    // Passwords approve an operation in a login, and a token file approves an act at the control socket.
+    // Passwords approve an operation in a login, and a token file approves one at the control socket.
     private void ApproveInTheOtherWays(string[] login)
     {
         string[] delete = ["user", "delete", "--name", "app2", "--as", "admin", .. login, "--as", "bob", "--as-password-file"];

@@ -77,13 +77,13 @@ public sealed class Members() : QuickstartDeployment("--hsms", "3")
         );
 
     /// <summary>Runs an action while an HSM is suspended.</summary>
-    public void WhileStopped(string hsm, Action act)
+    public void WhileStopped(string hsm, Action operation)
     {
         var stopped = List().Single(member => member.Hsm == hsm);
         Stop(stopped);
         try
         {
-            act();
+            operation();
         }
         finally
         {

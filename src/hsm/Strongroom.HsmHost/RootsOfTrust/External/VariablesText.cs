@@ -38,7 +38,7 @@ internal static class VariablesText
 
         // A URL with @ can contain a password. A space could imitate the next variable.
         var isShown = Shown.Contains(name) && !value.Contains('@', StringComparison.Ordinal);
-        return isShown ? ApprovalActs.Escape(line).Replace(" ", "\\u0020", StringComparison.Ordinal) : $"{name}=(hidden)";
+        return isShown ? OperationTexts.Escape(line).Replace(" ", "\\u0020", StringComparison.Ordinal) : $"{name}=(hidden)";
     }
 
     private static byte[] Read(string file)

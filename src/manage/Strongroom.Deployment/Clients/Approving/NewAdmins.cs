@@ -20,12 +20,12 @@ public static class NewAdmins
     {
         var reply = await files.UseKeyAsync(password, askPassphrase, key =>
             client.CallAsync<PrepareAdminRequest, PrepareAdminReply>(
-                new(files.Name, password, key.PublicKey, key.Sign(ApprovalActs.DigestOfNewAdmin(cluster, files.Name))),
+                new(files.Name, password, key.PublicKey, key.Sign(OperationTexts.DigestOfNewAdmin(cluster, files.Name))),
                 cancel
             )
         );
         files.Write(reply.Encrypted.Span);
-        return ApprovalActs.FingerprintOfNewAdmin(reply.Encrypted.Span);
+        return OperationTexts.FingerprintOfNewAdmin(reply.Encrypted.Span);
     }
 
     /// <summary>Refuses a deletion that would fail, before admins are asked to approve it. The HSM checks this again.</summary>

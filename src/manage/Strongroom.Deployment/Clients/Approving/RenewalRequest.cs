@@ -19,13 +19,13 @@ public sealed record RenewalRequest(string[] Hsms, bool WithCluster)
     private const int MaxQuestionLength = 4096;
     private const int MaxAnswerLength = 8192;
 
-    internal string Act => ApprovalActs.RenewCertificates(Hsms, WithCluster);
+    internal string OperationText => OperationTexts.RenewCertificates(Hsms, WithCluster);
 
     /// <returns>Null for another kind of request.</returns>
     public static RenewalRequest? Find(WirePendingRequest request)
     {
         string[] hsms = [.. request.Acts.Split([' ', ','], StringSplitOptions.RemoveEmptyEntries).Where(word => ResourceName.IsOf(word, "hsm-"))];
-        return new RenewalRequest[] { new(hsms, WithCluster: true), new(hsms, WithCluster: false) }.FirstOrDefault(one => one.Act == request.Acts);
+        return new RenewalRequest[] { new(hsms, WithCluster: true), new(hsms, WithCluster: false) }.FirstOrDefault(one => one.OperationText == request.Acts);
     }
 
     /// <summary>Issues the new certificates. The CAs sign only names and keys that they have signed before.</summary>

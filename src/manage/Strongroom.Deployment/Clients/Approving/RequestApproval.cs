@@ -10,13 +10,13 @@ namespace Strongroom.Deployment.Clients.Approving;
 /// <summary>An admin's side of a request.</summary>
 public static class RequestApproval
 {
-    /// <summary>Whether the request has a certificate signing request for exactly the HSM that its acts admit. The roots must certify no other.</summary>
+    /// <summary>Whether the request has a certificate signing request for exactly the HSM that its operations admit. The roots must certify no other.</summary>
     public static bool HasOwnQuestion(WirePendingRequest request, string cluster)
     {
         try
         {
             var key = HsmAdmission.IdentityKeyOf(request.Question);
-            return request.Acts.Split('\n').Any(act => act.Split(' ') is ["admit", var hsm, ..] && act == ApprovalActs.AdmitHsm(hsm, key, cluster));
+            return request.Acts.Split('\n').Any(operation => operation.Split(' ') is ["admit", var hsm, ..] && operation == OperationTexts.AdmitHsm(hsm, key, cluster));
         }
         catch (Exception broken) when (broken is System.Security.Cryptography.CryptographicException or ArgumentException)
         {
@@ -35,11 +35,11 @@ public static class RequestApproval
 
     public static Task RejectAsync(HsmClient client, string cluster, WirePendingRequest request, string admin, ApprovalKey key, CancellationToken cancel) =>
         client.CallAsync<RejectRequestRequest, RejectRequestReply>(
-            new(request.Id, admin, key.Sign(ApprovalActs.DigestOfRejection(cluster, request.Id))),
+            new(request.Id, admin, key.Sign(OperationTexts.DigestOfRejection(cluster, request.Id))),
             cancel
         );
 
-    /// <summary>Signs exactly the acts that the admin has seen, whatever the HSM has stored.</summary>
+    /// <summary>Signs exactly the operations that the admin has seen, whatever the HSM has stored.</summary>
     /// <param name="answer">The certificates that the request asks for. Empty if this admin has no CA.</param>
     public static async Task<WirePendingRequest> ApproveAsync(
         HsmClient client,
@@ -51,7 +51,7 @@ public static class RequestApproval
         CancellationToken cancel
     )
     {
-        var signature = key.Sign(ApprovalActs.Digest(cluster, request.Id, (long)request.Expires, request.Acts));
+        var signature = key.Sign(OperationTexts.Digest(cluster, request.Id, (long)request.Expires, request.Acts));
         return (await client.CallAsync<ApproveRequestRequest, ApproveRequestReply>(new(request.Id, admin, signature, answer), cancel)).Request;
     }
 

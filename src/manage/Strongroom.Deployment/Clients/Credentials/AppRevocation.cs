@@ -167,7 +167,7 @@ public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgr
     // Nobody learns the new password. A thief may have registered a key, which would outlast the password.
     private static Task ChangePasswordAsync(AppAdmin admin, WireUser user, CancellationToken cancel)
     {
-        var target = ApprovalActs.PasswordTarget(user.Name, user.Approves, user.MultiFactor);
+        var target = OperationTexts.PasswordTarget(user.Name, user.Approves, user.MultiFactor);
         var password = Encoding.UTF8.GetBytes(RandomPassword.Draw());
         return admin.Approve(new ApprovedChange(ApprovedOperation.ChangePassword, target, Role.CryptoUser), () =>
             admin.Client.ChangePasswordAsync(user.Name, Role.CryptoUser, password, user.Approves, user.MultiFactor, cancel)

@@ -11,13 +11,13 @@ public static class ApprovalText
     public static string Of(ApprovalRequest request) =>
         request.Operation is { } operation ? Of(operation, request.TargetRole, request.Target) : OfService(request);
 
-    /// <summary>Describes one of <see cref="ApprovalActs"/>. Most of them are sentences already.</summary>
-    public static string OfAct(string act) =>
-        act.Split(' ', 5) is ["as", var admin, var name, "0" or "1" or "2" or "6", var target] words
+    /// <summary>Describes one of <see cref="OperationTexts"/>. Most of them are sentences already.</summary>
+    public static string OfOperation(string operationText) =>
+        operationText.Split(' ', 5) is ["as", var admin, var name, "0" or "1" or "2" or "6", var target] words
         && Enum.TryParse<ApprovedOperation>(name, out var operation)
         && Enum.IsDefined(operation)
             ? $"{Printable.Text(admin)} may {Of(operation, words[3] is "0" ? null : Enum.Parse<Role>(words[3]), target)}"
-            : Printable.Text(act);
+            : Printable.Text(operationText);
 
     private static string Of(ApprovedOperation operation, Role? targetRole, string given)
     {

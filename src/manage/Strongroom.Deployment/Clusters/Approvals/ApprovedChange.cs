@@ -10,12 +10,12 @@ public sealed record ApprovedChange(ApprovedOperation Operation, string Target, 
     /// <summary>The public key that the change enrols. Empty if it enrols none.</summary>
     public ReadOnlyMemory<byte> Key { get; init; }
 
-    /// <summary>Returns the act of a request that lets this admin make the change.</summary>
-    public string ActOf(string admin) =>
-        ApprovalActs.Operation(
+    /// <summary>Returns the operation of a request that lets this admin make the change.</summary>
+    public string OperationTextOf(string admin) =>
+        OperationTexts.Operation(
             admin.ToLowerInvariant(),
             Operation.ToString(),
             (int)(Role ?? 0),
-            ApprovalActs.Target(Role is null ? Target : Target.ToLowerInvariant(), Key.Span)
+            OperationTexts.Target(Role is null ? Target : Target.ToLowerInvariant(), Key.Span)
         );
 }

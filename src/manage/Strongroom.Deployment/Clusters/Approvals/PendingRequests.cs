@@ -5,7 +5,10 @@ using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Clusters.Approvals;
 
-/// <summary>Opens requests for the admins' approvals at this machine's HSMs. The same acts find the same request again, so commands can be repeated.</summary>
+/// <summary>
+/// Opens requests for the admins' approvals at this machine's HSMs. The same operations find the same request again, so
+/// commands can be repeated.
+/// </summary>
 public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
 {
     /// <summary>What admins do about a request.</summary>
@@ -20,11 +23,11 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
     /// <summary>Makes an HSM use the approvals of a request in place of passwords.</summary>
     public static WireAdminWord[] Credentials => [new("", default, null)];
 
-    /// <summary>Says what a request waits for. Returns null if its acts are permitted.</summary>
+    /// <summary>Says what a request waits for. Returns null if its operations are permitted.</summary>
     public static string? WaitOf(WirePendingRequest request)
     {
         var needsRoots = request is { Question: not "", Answer: "" };
-        var waits = $"request {request.Number} (code {ApprovalActs.Code(request.Acts)}) waits for";
+        var waits = $"request {request.Number} (code {OperationTexts.Code(request.Acts)}) waits for";
         if (request.Missing == 0)
         {
             return needsRoots ? $"{waits} the admin who has the identity CAs" : null;
@@ -34,16 +37,16 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
         return needsRoots ? $"{waits} {admins} and for the identity CAs" : $"{waits} {admins}";
     }
 
-    public Task<WirePendingRequest?> FindAsync(string acts, CancellationToken cancel) => AskAsync(new(acts, "", (ulong)QuorumService.Cluster, false), cancel);
+    public Task<WirePendingRequest?> FindAsync(string operations, CancellationToken cancel) => AskAsync(new(operations, "", (ulong)QuorumService.Cluster, false), cancel);
 
     /// <param name="question">A certificate signing request for the admin who has the roots; or empty.</param>
-    public async Task<WirePendingRequest> OpenAsync(string acts, string question, QuorumService service, CancellationToken cancel) =>
-        (await AskAsync(new(acts, question, (ulong)service, true), cancel))!.Value;
+    public async Task<WirePendingRequest> OpenAsync(string operations, string question, QuorumService service, CancellationToken cancel) =>
+        (await AskAsync(new(operations, question, (ulong)service, true), cancel))!.Value;
 
     /// <summary>Opens a request, and returns when admins have approved it.</summary>
     /// <param name="waits">False to refuse instead of waiting.</param>
     public async Task<WirePendingRequest> AwaitAsync(
-        string acts,
+        string operations,
         bool waits,
         IProgress<ProgressReport> progress,
         TimeProvider time,
@@ -51,7 +54,7 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
         string question = ""
     )
     {
-        var request = await OpenAsync(acts, question, QuorumService.Cluster, cancel);
+        var request = await OpenAsync(operations, question, QuorumService.Cluster, cancel);
         return !waits && WaitOf(request) is { } text ? throw Waiting(text, request) : await AwaitAsync(request, progress, time, cancel);
     }
 
@@ -84,11 +87,11 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
     public static RefusalException Waiting(string text, WirePendingRequest? request = null) =>
         new($"The {text}.", $"{HowToApprove}\nThen repeat this command.") { Data = { [RequestKey] = request } };
 
-    /// <summary>Whether an HSM has refused an act because its request lacks approvals.</summary>
+    /// <summary>Whether an HSM has refused an operation because its request lacks approvals.</summary>
     public static bool IsWaiting(HsmRefusedException refused) =>
         refused.Reason is RefusalReason.ApprovalPending or RefusalReason.ApprovalNeeded && HsmCauses.RequestCodeOf(refused.Cause) is not "";
 
-    /// <summary>Returns the code of the request for which a refused act waits. Returns null if the act has failed for another reason.</summary>
+    /// <summary>Returns the code of the request for which a refused operation waits. Returns null if the operation has failed for another reason.</summary>
     public static string? FindAwaitedCode(Exception failure)
     {
         var cause = failure.GetBaseException();
@@ -97,7 +100,7 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
             return HsmCauses.RequestCodeOf(refused.Cause);
         }
 
-        return cause.Data[RequestKey] is WirePendingRequest request ? ApprovalActs.Code(request.Acts) : HsmCauses.FindRightsCode(failure.Message);
+        return cause.Data[RequestKey] is WirePendingRequest request ? OperationTexts.Code(request.Acts) : HsmCauses.FindRightsCode(failure.Message);
     }
 
     /// <summary>Returns the request whose code <see cref="FindAwaitedCode"/> has found.</summary>
@@ -111,7 +114,7 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
         var code = FindAwaitedCode(failure);
         await using var client = await _clusters.ConnectAsync(cluster, cancel);
         var open = (await client.CallAsync<ListRequestsRequest, ListRequestsReply>(new(), cancel)).Requests;
-        var found = Array.FindAll(open, request => ApprovalActs.Code(request.Acts) == code);
+        var found = Array.FindAll(open, request => OperationTexts.Code(request.Acts) == code);
         if (found.Length != 1)
         {
             throw new RefusalException($"{cluster.Cluster} has {found.Length} open requests with the code {code}.", OpenAgain);
@@ -132,7 +135,7 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
         catch (HsmRefusedException refused) when (refused.Rv == Ckr.FunctionNotSupported)
         {
             throw new RefusalException(
-                $"Passwords can't approve request {request.Number} (code {ApprovalActs.Code(request.Acts)}), because the HSM runs an older release.",
+                $"Passwords can't approve request {request.Number} (code {OperationTexts.Code(request.Acts)}), because the HSM runs an older release.",
                 $"{HowToApprove}\nThen repeat this command.",
                 refused
             );
@@ -172,7 +175,7 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
         }
     }
 
-    // An HSM finds a request by its acts and its service, but does not report the service.
+    // An HSM finds a request by its operations and its service, but does not report the service.
     private async Task<WirePendingRequest?> RereadAsync(WirePendingRequest request, CancellationToken cancel)
     {
         foreach (var service in (QuorumService[])[QuorumService.Cluster, QuorumService.User, QuorumService.Quorum])

@@ -10,8 +10,8 @@ public sealed record RequestFile(string Cluster, string Id, long Expires, string
 {
     private const string Member = "request";
 
-    /// <summary>The bytes to sign. They are computed from the acts that the admin sees.</summary>
-    public byte[] Digest() => ApprovalActs.Digest(Cluster, Id, Expires, Acts);
+    /// <summary>The bytes to sign. They are computed from the operations that the admin sees.</summary>
+    public byte[] Digest() => OperationTexts.Digest(Cluster, Id, Expires, Acts);
 
     public static RequestFile Of(string cluster, WirePendingRequest request) => new(cluster, request.Id, (long)request.Expires, request.Acts);
 
@@ -27,14 +27,14 @@ public sealed record RequestFile(string Cluster, string Id, long Expires, string
         var request = file[Member] as JsonObject ?? [];
         var cluster = Read<string>(request, "cluster");
         var id = Read<string>(request, "id");
-        var acts = Read<string>(request, "acts");
+        var operations = Read<string>(request, "acts");
         var expires = Read<long>(request, "expires");
-        if (cluster is null || id is null || acts is null || expires <= 0 || $"{cluster}{id}".Any(char.IsWhiteSpace))
+        if (cluster is null || id is null || operations is null || expires <= 0 || $"{cluster}{id}".Any(char.IsWhiteSpace))
         {
             throw new InvalidDataException($"{path}: its \"{Member}\" is not complete. Download the file again.");
         }
 
-        return new(cluster, id, expires, acts);
+        return new(cluster, id, expires, operations);
     }
 
     /// <summary>Returns the signatures that admins have added to this request's file.</summary>

@@ -55,7 +55,7 @@ public sealed class HostAdmission(Layout layout, IProgress<ProgressReport> progr
         }
 
         var approved = await new PendingRequests(layout, cluster).AwaitAsync(
-            HsmAdmission.ActsOf(application),
+            HsmAdmission.OperationsOf(application),
             Waits,
             progress,
             time,

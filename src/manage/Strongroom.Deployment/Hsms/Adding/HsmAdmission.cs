@@ -17,21 +17,21 @@ public sealed class HsmAdmission(Layout layout, DeployedCluster cluster)
 {
     private readonly ClusterControl _clusters = new(layout);
 
-    /// <summary>Returns what admins approve, one act in each line.</summary>
-    /// <param name="machine">The act that adds the HSM's machine. Null if that runs no member of etcd.</param>
-    public static string ActsOf(SentApplication application, string? machine = null)
+    /// <summary>Returns what admins approve, one operation in each line.</summary>
+    /// <param name="machine">The operation that adds the HSM's machine. Null if that runs no member of etcd.</param>
+    public static string OperationsOf(SentApplication application, string? machine = null)
     {
-        List<string> acts =
+        List<string> operations =
         [
             machine ?? $"add the HSM {application.Hsm} at {application.Address}, with the root of trust {application.RootOfTrust ?? "unknown"}",
-            ApprovalActs.AdmitHsm(application.Hsm, IdentityKeyOf(application.IdentityRequest), application.Cluster),
+            OperationTexts.AdmitHsm(application.Hsm, IdentityKeyOf(application.IdentityRequest), application.Cluster),
         ];
         if (application.KmsServer is { } server)
         {
-            acts.Add(ApprovalActs.EnrolKmsServer(server, application.KmsKey));
+            operations.Add(OperationTexts.EnrolKmsServer(server, application.KmsKey));
         }
 
-        return string.Join('\n', acts);
+        return string.Join('\n', operations);
     }
 
     /// <exception cref="CryptographicException">The text is not a certificate signing request.</exception>

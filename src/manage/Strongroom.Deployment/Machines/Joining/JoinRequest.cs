@@ -13,11 +13,11 @@ internal sealed record JoinRequest(string Token, Machine Machine, SentApplicatio
 
     /// <summary>What admins approve. It covers everything that the cluster will trust.</summary>
     public string Acts =>
-        HsmAdmission.ActsOf(Application, MachineActs.Add(Machine.Name, Machine.Address, Machine.Zone, RootOfTrust, MachinePort.PinOf(Machine.Certificate)));
+        HsmAdmission.OperationsOf(Application, MachineOperationTexts.Add(Machine.Name, Machine.Address, Machine.Zone, RootOfTrust, MachinePort.PinOf(Machine.Certificate)));
 
     internal SentApplication Application => Hsm with { Address = Machine.Address, RootOfTrust = RootOfTrust, KmsServer = Machine.KmsServer, KmsKey = KmsKey };
 
-    /// <summary>Returns the address of the machine that these acts add; null if they add none.</summary>
-    public static IPAddress? FindAddress(string acts) =>
-        acts.Split(' ') is ["add", "the", "machine", _, "at", var text, ..] && IPAddress.TryParse(text, out var address) ? address : null;
+    /// <summary>Returns the address of the machine that these operations add; null if they add none.</summary>
+    public static IPAddress? FindAddress(string operations) =>
+        operations.Split(' ') is ["add", "the", "machine", _, "at", var text, ..] && IPAddress.TryParse(text, out var address) ? address : null;
 }

@@ -259,8 +259,8 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
     {
         if (ClusterRecords.HasQuorum(new ClusterRecords(layout, List.Cluster.Cluster).Change(records => records)))
         {
-            var act = MachineActs.Move(List.Member.Name, Former, address.ToString(), MachinePort.PinOf(_next.Certificate));
-            await new PendingRequests(layout, List.Cluster).AwaitAsync(act, Waits, progress, Time, cancel);
+            var operation = MachineOperationTexts.Move(List.Member.Name, Former, address.ToString(), MachinePort.PinOf(_next.Certificate));
+            await new PendingRequests(layout, List.Cluster).AwaitAsync(operation, Waits, progress, Time, cancel);
         }
     }
 

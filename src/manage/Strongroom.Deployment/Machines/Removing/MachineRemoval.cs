@@ -119,14 +119,14 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
     }
 
     /// <summary>What admins approve.</summary>
-    internal static string ActsOf(Machine machine, DeployedCluster cluster, bool isStolen) =>
+    internal static string OperationsOf(Machine machine, DeployedCluster cluster, bool isStolen) =>
         string.Join(
             '\n',
             [
-                MachineActs.Remove(machine.Name, machine.Address, MachinePort.PinOf(machine.Certificate)),
-                .. machine.Hsms.Select(hsm => ApprovalActs.WithdrawHsm(hsm, cluster.Cluster)),
-                .. machine.KmsServer is { } server ? [ApprovalActs.WithdrawKmsServer(server)] : Array.Empty<string>(),
-                .. isStolen ? [MachineActs.TreatAsStolen(machine.Name)] : Array.Empty<string>(),
+                MachineOperationTexts.Remove(machine.Name, machine.Address, MachinePort.PinOf(machine.Certificate)),
+                .. machine.Hsms.Select(hsm => OperationTexts.WithdrawHsm(hsm, cluster.Cluster)),
+                .. machine.KmsServer is { } server ? [OperationTexts.WithdrawKmsServer(server)] : Array.Empty<string>(),
+                .. isStolen ? [MachineOperationTexts.TreatAsStolen(machine.Name)] : Array.Empty<string>(),
             ]
         );
 
@@ -206,7 +206,7 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
         // Until the machine is marked, only the request records the theft.
         foreach (var machine in StillIn.Where(machine => !CountsAsStolen(machine) && HasHsm(machine, hsms)))
         {
-            if (await requests.FindAsync(ActsOf(machine, _list.Cluster, isStolen: true), cancel) is { } open)
+            if (await requests.FindAsync(OperationsOf(machine, _list.Cluster, isStolen: true), cancel) is { } open)
             {
                 throw new RefusalException(
                     $"Request {open.Number} already asks to remove {machine.Name} as stolen.",
@@ -238,10 +238,10 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
         }
 
         // If a plain removal has withdrawn the HSMs, its request still applies, because this run can't end the tickets.
-        var acts = Array.ConvertAll(StillIn, machine =>
-            ActsOf(machine, _list.Cluster, machine.IsStolen || (IsStolen && (!machine.IsBeingRemoved || HasHsm(machine, hsms))))
+        var operations = Array.ConvertAll(StillIn, machine =>
+            OperationsOf(machine, _list.Cluster, machine.IsStolen || (IsStolen && (!machine.IsBeingRemoved || HasHsm(machine, hsms))))
         );
-        foreach (var later in acts[1..])
+        foreach (var later in operations[1..])
         {
             if (PendingRequests.WaitOf(await requests.OpenAsync(later, "", QuorumService.Cluster, cancel)) is { } text)
             {
@@ -249,9 +249,9 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
             }
         }
 
-        foreach (var act in acts)
+        foreach (var operation in operations)
         {
-            await requests.AwaitAsync(act, Waits, progress, time, cancel);
+            await requests.AwaitAsync(operation, Waits, progress, time, cancel);
         }
     }
 

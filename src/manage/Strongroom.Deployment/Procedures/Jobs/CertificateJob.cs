@@ -55,7 +55,7 @@ public sealed class CertificateJob(JobRun run, bool withCluster)
     {
         var requests = new PendingRequests(run.Layout, run.Cluster);
         var question = await ReadQuestionAsync(cancel);
-        var approved = await requests.AwaitAsync(_request.Act, waits: false, run.Progress, TimeProvider.System, cancel, question);
+        var approved = await requests.AwaitAsync(_request.OperationText, waits: false, run.Progress, TimeProvider.System, cancel, question);
         return _request.ToArguments(approved.Answer);
     }
 

@@ -17,9 +17,9 @@ public sealed class ControlAnswers
     public void Add<TInput, TOutput>(ControlRequest<TInput, TOutput> request, Func<TInput, TOutput> answer) =>
         Add(request, (input, _) => Task.FromResult(answer(input)));
 
-    public void AddAction(ControlRequest<string, bool> request, Action act) => Add(request, _ =>
+    public void AddAction(ControlRequest<string, bool> request, Action operation) => Add(request, _ =>
         {
-            act();
+            operation();
             return true;
         });
 

@@ -63,7 +63,7 @@ internal sealed class ClusterAdmins(
         catch (HsmRefusedException refused) when (PendingRequests.IsWaiting(refused))
         {
             var open = (await client.CallAsync<ListRequestsRequest, ListRequestsReply>(new(), cancel)).Requests;
-            var request = open.Single(one => ApprovalActs.Code(one.Acts) == HsmCauses.RequestCodeOf(refused.Cause));
+            var request = open.Single(one => OperationTexts.Code(one.Acts) == HsmCauses.RequestCodeOf(refused.Cause));
             foreach (var admin in answers.Admins!.TakeWhile(_ => request.Missing > 0))
             {
                 request = await RequestApproval.ApproveAsync(client, cluster.Cluster, request, admin, Key(admin), answer: "", cancel);

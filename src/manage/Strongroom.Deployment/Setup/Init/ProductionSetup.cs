@@ -171,7 +171,7 @@ public sealed class ProductionSetup(
         }
     }
 
-    public override async Task ApproveAsync(Func<Task> act, CancellationToken cancel) => await Admins.ChangeAsync(await AsAdminAsync(cancel), act, cancel);
+    public override async Task ApproveAsync(Func<Task> operation, CancellationToken cancel) => await Admins.ChangeAsync(await AsAdminAsync(cancel), operation, cancel);
 
     public override async Task<WireAdminWord[]> PermitJoiningAsync(CancellationToken cancel) =>
         await Admins.CredentialsAsync(await AsAdminAsync(cancel), cancel);

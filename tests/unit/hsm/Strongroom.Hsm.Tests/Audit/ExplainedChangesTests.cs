@@ -210,7 +210,7 @@ public sealed class ExplainedChangesTests
             ["CreateAdmin"] = () =>
             {
                 (string name, TestSigner key) = (Other(), new(TestSigner.Ed));
-                Outcome<byte[]> file = hsm.NewAdmins.Prepare(name, password, key.PublicKey, key.Sign(ApprovalActs.DigestOfNewAdmin(ClusterName, name)));
+                Outcome<byte[]> file = hsm.NewAdmins.Prepare(name, password, key.PublicKey, key.Sign(OperationTexts.DigestOfNewAdmin(ClusterName, name)));
                 return hsm.NewAdmins.CreateAsync(admin.Caller, name, file.IsOk ? file.Value : [], Cancel);
             },
             ["DeleteUser"] = () => hsm.Users.DeleteAsync(admin.Caller, Other(), Pick(Role.CryptoUser, Role.Auditor, Role.Admin), Cancel),

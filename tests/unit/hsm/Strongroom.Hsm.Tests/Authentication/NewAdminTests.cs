@@ -23,7 +23,7 @@ public sealed class NewAdminTests
         Assert.Equal(-1, own.AsSpan().IndexOf(Bytes(Password)));
 
         Assert.Equal(Rv.FunctionRejected, (await CreateAsync(world, own)).Rv);
-        Assert.EndsWith(ApprovalActs.FingerprintOfNewAdmin(own), (await world.ApproveNewestAsync()).Acts, StringComparison.Ordinal);
+        Assert.EndsWith(OperationTexts.FingerprintOfNewAdmin(own), (await world.ApproveNewestAsync()).Operations, StringComparison.Ordinal);
         Assert.Equal(Rv.FunctionRejected, (await CreateAsync(world, Prepare(world.Hsm, "newcomer", key, "the-requesters").Value)).Rv);
         Assert.Equal(Rv.FunctionRejected, (await CreateAsync(world, Prepare(world.Hsm, "newcomer", new(TestSigner.Ed)).Value)).Rv);
         Assert.Equal(Outcome.Ok, await CreateAsync(world, own));
@@ -31,7 +31,7 @@ public sealed class NewAdminTests
 
         Assert.Equal(Outcome.Ok, await world.Hsm.TryLoginAsync($"newcomer:{Password}", LoginType.SecurityOfficer));
         RequestInfo other = world.Module.Approvals.Waiting.First();
-        byte[] signature = key.Sign(ApprovalActs.Digest(ClusterName, other.Id, other.Expires, other.Acts));
+        byte[] signature = key.Sign(OperationTexts.Digest(ClusterName, other.Id, other.Expires, other.Operations));
         Assert.Equal(["newcomer"], (await world.Module.Approvals.ApproveAsync(other.Id, "newcomer", signature, "", Cancel)).Value.Approvers);
     }
 
@@ -83,13 +83,13 @@ public sealed class NewAdminTests
     public async Task Newcomer_must_have_the_private_key()
     {
         await using TestHsm hsm = await StartAsync();
-        byte[] signature = new TestSigner(TestSigner.Ed).Sign(ApprovalActs.DigestOfNewAdmin(ClusterName, "carol"));
+        byte[] signature = new TestSigner(TestSigner.Ed).Sign(OperationTexts.DigestOfNewAdmin(ClusterName, "carol"));
 
         Assert.Equal(Refusals.ChallengeWrong, hsm.Module.NewAdmins.Prepare("carol", Bytes(Password), new TestSigner(TestSigner.Ed).PublicKey, signature).Cause);
     }
 
     private static Outcome<byte[]> Prepare(TestHsm hsm, string name, TestSigner key, string password = Password) =>
-        hsm.Module.NewAdmins.Prepare(name, Bytes(password), key.PublicKey, key.Sign(ApprovalActs.DigestOfNewAdmin(ClusterName, name.ToLowerInvariant())));
+        hsm.Module.NewAdmins.Prepare(name, Bytes(password), key.PublicKey, key.Sign(OperationTexts.DigestOfNewAdmin(ClusterName, name.ToLowerInvariant())));
 
     private static ValueTask<Outcome> CreateAsync(QuorumWorld world, byte[] file) =>
         world.Module.NewAdmins.CreateAsync(world.Admin.Caller, "newcomer", file, Cancel);

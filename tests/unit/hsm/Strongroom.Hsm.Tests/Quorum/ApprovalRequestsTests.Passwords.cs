@@ -21,7 +21,7 @@ public sealed partial class ApprovalRequestsTests
         Assert.Empty(Requests.Waiting);
 
         Assert.Contains(
-            $"2 different admin(s) is needed: request 1 (code {ApprovalActs.Code(Enrolment)})",
+            $"2 different admin(s) is needed: request 1 (code {OperationTexts.Code(Enrolment)})",
             (await ChangeAsync(one))?.Text,
             StringComparison.Ordinal
         );
@@ -119,7 +119,7 @@ public sealed partial class ApprovalRequestsTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task Passwords_end_the_request_for_the_same_act(bool isApproved)
+    public async Task Passwords_end_the_request_for_the_same_operation(bool isApproved)
     {
         await ApproveAsync(await OpenAsync(Enrolment), isApproved ? ["admin", "admin2"] : []);
         RequestInfo other = await OpenAsync(Creation);

@@ -17,8 +17,8 @@ public sealed partial class ApprovalRequestsTests : IAsyncLifetime
 
     private static readonly AdminCredential[] Nameless = [new("", default, default)];
     private static readonly InstanceKey ServerKey = new TestInstance().Key;
-    private static readonly string Enrolment = ApprovalActs.EnrolKmsServer(Server, ServerKey.ToArray());
-    private static readonly string Withdrawal = ApprovalActs.WithdrawKmsServer(Server);
+    private static readonly string Enrolment = OperationTexts.EnrolKmsServer(Server, ServerKey.ToArray());
+    private static readonly string Withdrawal = OperationTexts.WithdrawKmsServer(Server);
     private static readonly string Creation = OnUser(ApprovedOperation.CreateUser, Role.CryptoUser, "shop");
 
     private QuorumWorld _world = null!;
@@ -37,7 +37,7 @@ public sealed partial class ApprovalRequestsTests : IAsyncLifetime
     public async Task Nameless_credentials_open_a_request_that_needs_two_different_admins()
     {
         Assert.Contains(
-            $"request 1 (code {ApprovalActs.Code(Enrolment)}) waits for 2 more",
+            $"request 1 (code {OperationTexts.Code(Enrolment)}) waits for 2 more",
             (await ChangeServerAsync(ServerKey))?.Text,
             StringComparison.Ordinal
         );
@@ -89,7 +89,7 @@ public sealed partial class ApprovalRequestsTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Request_cannot_be_rejected_after_its_first_act()
+    public async Task Request_cannot_be_rejected_after_its_first_operation()
     {
         RequestInfo request = await OpenAsync($"{Enrolment}\n{Withdrawal}");
         await ApproveAsync(request, "admin", "admin2");
@@ -118,7 +118,7 @@ public sealed partial class ApprovalRequestsTests : IAsyncLifetime
             ("admin2", Sign("admin3", request), Refusals.ApprovalWrong),
             ("admin2", Sign("erin", request), Refusals.ApprovalWrong),
             ("admin2", [], Refusals.ApprovalWrong),
-            ("admin2", Sign("admin2", request with { Acts = Withdrawal }), Refusals.ApprovalWrong),
+            ("admin2", Sign("admin2", request with { Operations = Withdrawal }), Refusals.ApprovalWrong),
             ("admin2", Sign("admin2", request with { Id = new string('0', 32) }), Refusals.ApprovalWrong),
             ("admin2", Sign("admin2", request with { Expires = request.Expires + 1 }), Refusals.ApprovalWrong),
             ("admin2", Sign("admin2", request, "cluster-otherothero"), Refusals.ApprovalWrong),
@@ -135,7 +135,7 @@ public sealed partial class ApprovalRequestsTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Approved_request_permits_only_its_own_acts()
+    public async Task Approved_request_permits_only_its_own_operations()
     {
         await ApproveAsync(await OpenAsync($"{Enrolment}\n{Creation}"), "admin", "admin2");
 
@@ -150,7 +150,7 @@ public sealed partial class ApprovalRequestsTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Act_needs_the_quorum_of_its_own_service_whichever_the_request_names()
+    public async Task Operation_needs_the_quorum_of_its_own_service_whichever_the_request_names()
     {
         await _world.ApproveAsync(_world.Admin, QuorumService.Quorum, ObjectHandle.None, "admin", "admin2");
         Assert.Equal(Outcome.Ok, await _world.Module.Quorum.SetValueAsync(_world.Admin.Caller, QuorumService.User, 1, TestHsm.Cancel));
@@ -159,7 +159,7 @@ public sealed partial class ApprovalRequestsTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Each_act_is_usable_once_even_after_a_restart()
+    public async Task Each_operation_is_usable_once_even_after_a_restart()
     {
         RequestInfo first = await OpenAsync($"{Enrolment}\n{Withdrawal}");
         await ApproveAsync(first, "admin", "admin2");
@@ -170,7 +170,7 @@ public sealed partial class ApprovalRequestsTests : IAsyncLifetime
 
         await ApproveAsync(first, "admin3");
         Assert.NotNull(await ChangeServerAsync(ServerKey));
-        RequestInfo second = await OpenAsync(first.Acts);
+        RequestInfo second = await OpenAsync(first.Operations);
         Assert.Equal(Refusals.ApprovalWrong, (await Requests.ApproveAsync(second.Id, "admin", Sign("admin", first), "", TestHsm.Cancel)).Cause);
     }
 
@@ -192,7 +192,7 @@ public sealed partial class ApprovalRequestsTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Failed_act_does_not_use_the_request_up()
+    public async Task Failed_operation_does_not_use_the_request_up()
     {
         await ApproveAsync(await OpenAsync(Creation), "admin", "admin2");
         _world.Hsm.DiskIsFull = true;
@@ -246,7 +246,7 @@ public sealed partial class ApprovalRequestsTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Act_is_refused_when_another_hsm_uses_it_meanwhile()
+    public async Task Operation_is_refused_when_another_hsm_uses_it_meanwhile()
     {
         RequestInfo request = await OpenAsync(Creation);
         await ApproveAsync(request, "admin", "admin2");
@@ -256,7 +256,7 @@ public sealed partial class ApprovalRequestsTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Concurrent_requests_for_the_same_acts_are_one_request()
+    public async Task Concurrent_requests_for_the_same_operations_are_one_request()
     {
         RequestInfo[] opened = await Task.WhenAll(Enumerable.Range(0, 16).Select(at => OpenAsync($"act {at % 4}")));
         Assert.Equal(4, opened.DistinctBy(request => request.Id).Count());
@@ -277,9 +277,9 @@ public sealed partial class ApprovalRequestsTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Open_refuses_empty_repeated_or_too_many_acts_and_other_services()
+    public async Task Open_refuses_empty_repeated_or_too_many_operations_and_other_services()
     {
-        (string Acts, QuorumService Service)[] attempts =
+        (string Operations, QuorumService Service)[] attempts =
         [
             ("", QuorumService.Cluster),
             ("a\n", QuorumService.Cluster),
@@ -289,9 +289,9 @@ public sealed partial class ApprovalRequestsTests : IAsyncLifetime
             ("a", QuorumService.OfAdmins),
             ("a", QuorumService.KeyUsage),
         ];
-        foreach ((string acts, QuorumService service) in attempts)
+        foreach ((string operations, QuorumService service) in attempts)
         {
-            Assert.Equal(Rv.ArgumentsBad, (await Requests.OpenAsync(acts, "", service, TestHsm.Cancel)).Rv);
+            Assert.Equal(Rv.ArgumentsBad, (await Requests.OpenAsync(operations, "", service, TestHsm.Cancel)).Rv);
         }
     }
 
@@ -327,7 +327,7 @@ public sealed partial class ApprovalRequestsTests : IAsyncLifetime
         const string Other = "hsm-otherothero";
         var member = KmsKeys.KmsHsm.Member(Other);
         Assert.Equal(Outcome.Ok, await _world.Module.Membership.AdmitAsync(member, [Right("admin"), Right("admin2")], TestHsm.Cancel));
-        string removal = ApprovalActs.WithdrawHsm(Other, TestHsm.ClusterName);
+        string removal = OperationTexts.WithdrawHsm(Other, TestHsm.ClusterName);
         await ApproveAsync(await OpenAsync(removal), "admin", "admin2");
         Assert.Null(await RejectAsync(await OpenAsync(removal), "admin3"));
 
@@ -339,14 +339,14 @@ public sealed partial class ApprovalRequestsTests : IAsyncLifetime
 
     private static AdminCredential Right(string admin) => new(admin, TestHsm.Bytes(TestHsm.AdminPassword), default);
 
-    private static string OnUser(ApprovedOperation operation, Role role, string name) => ApprovalActs.Operation("admin", operation.ToString(), (int)role, name);
+    private static string OnUser(ApprovedOperation operation, Role role, string name) => OperationTexts.Operation("admin", operation.ToString(), (int)role, name);
 
     private byte[] Sign(string user, RequestInfo request, string cluster = TestHsm.ClusterName) =>
-        _world.Signer(user).Sign(ApprovalActs.Digest(cluster, request.Id, request.Expires, request.Acts));
+        _world.Signer(user).Sign(OperationTexts.Digest(cluster, request.Id, request.Expires, request.Operations));
 
-    private async Task<RequestInfo> OpenAsync(string acts)
+    private async Task<RequestInfo> OpenAsync(string operations)
     {
-        Outcome<RequestInfo> opened = await Requests.OpenAsync(acts, "", QuorumService.Cluster, TestHsm.Cancel);
+        Outcome<RequestInfo> opened = await Requests.OpenAsync(operations, "", QuorumService.Cluster, TestHsm.Cancel);
         Assert.Null(opened.Cause);
         return opened.Value;
     }
@@ -364,7 +364,7 @@ public sealed partial class ApprovalRequestsTests : IAsyncLifetime
             await Requests.RejectAsync(
                 request.Id,
                 user,
-                _world.Signer(user).Sign(ApprovalActs.DigestOfRejection(TestHsm.ClusterName, request.Id)),
+                _world.Signer(user).Sign(OperationTexts.DigestOfRejection(TestHsm.ClusterName, request.Id)),
                 TestHsm.Cancel
             )
         ).Cause;

@@ -117,7 +117,7 @@ internal sealed class QuorumWorld : IAsyncDisposable
     public async Task<RequestInfo> ApproveNewestAsync()
     {
         RequestInfo request = Module.Approvals.Waiting.Last();
-        byte[] digest = ApprovalActs.Digest(TestHsm.ClusterName, request.Id, request.Expires, request.Acts);
+        byte[] digest = OperationTexts.Digest(TestHsm.ClusterName, request.Id, request.Expires, request.Operations);
         foreach (string admin in (string[])["admin2", "admin3"])
         {
             Assert.Null((await Module.Approvals.ApproveAsync(request.Id, admin, Signer(admin).Sign(digest), "", TestHsm.Cancel)).Cause);
@@ -147,7 +147,7 @@ internal sealed class QuorumWorld : IAsyncDisposable
 
     public static void AssertNeedsApprovals(Outcome done) => AssertNeedsApprovals(done.Cause);
 
-    /// <summary>Whether <see cref="NextName"/> stays the same, so that an act can be repeated after its approval.</summary>
+    /// <summary>Whether <see cref="NextName"/> stays the same, so that an operation can be repeated after its approval.</summary>
     public bool RepeatsName { get; set; }
 
     public string NextName() => $"user{(RepeatsName ? _names : ++_names)}";

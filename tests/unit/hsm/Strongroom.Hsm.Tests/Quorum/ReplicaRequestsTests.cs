@@ -61,14 +61,14 @@ public sealed class ReplicaRequestsTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Only_an_admin_opens_a_request_and_a_label_adds_no_act()
+    public async Task Only_an_admin_opens_a_request_and_a_label_adds_no_operation()
     {
         Assert.Equal(Outcome.Ok, await _world.Hsm.SetAsync(_world.Alice, _world.FreeKey, AttributeType.Label.Is("two\nlines")));
         Assert.False((await SendAsync("key", _world.Alice)).IsOk);
         Assert.Empty(Waiting);
 
         await SendAsync("key", _world.Admin);
-        Assert.Contains("\"two?lines\" of alice", Assert.Single(Waiting).Acts, StringComparison.Ordinal);
+        Assert.Contains("\"two?lines\" of alice", Assert.Single(Waiting).Operations, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -120,7 +120,7 @@ public sealed class ReplicaRequestsTests : IAsyncLifetime
     private async Task ApproveAsync(params string[] admins)
     {
         RequestInfo request = Assert.Single(Waiting);
-        byte[] digest = ApprovalActs.Digest(TestHsm.ClusterName, request.Id, request.Expires, request.Acts);
+        byte[] digest = OperationTexts.Digest(TestHsm.ClusterName, request.Id, request.Expires, request.Operations);
         foreach (string admin in admins)
         {
             Assert.Null((await _world.Module.Approvals.ApproveAsync(request.Id, admin, _world.Signer(admin).Sign(digest), "", TestHsm.Cancel)).Cause);

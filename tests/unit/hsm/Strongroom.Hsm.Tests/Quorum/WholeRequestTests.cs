@@ -36,9 +36,9 @@ public sealed partial class WholeRequestTests
         var approved = new Call(world, changed: null);
         Assert.Equal(Rv.FunctionRejected, (await row.Run(approved))?.Rv);
         RequestInfo request = Assert.Single(world.Module.Approvals.Waiting);
-        if (row.Act is not null)
+        if (row.OperationText is not null)
         {
-            Assert.Equal($"as admin {function} {row.Act}", request.Acts);
+            Assert.Equal($"as admin {function} {row.OperationText}", request.Operations);
         }
 
         await ApproveAsync(world, request);
@@ -90,7 +90,7 @@ public sealed partial class WholeRequestTests
     {
         Row row = Rows[function];
         await using QuorumWorld world = await StartAsync();
-        await world.Module.Approvals.OpenAsync($"as admin {function} {row.Act!.Split(" with the key ")[0]}", "", QuorumService.Cluster, Cancel);
+        await world.Module.Approvals.OpenAsync($"as admin {function} {row.OperationText!.Split(" with the key ")[0]}", "", QuorumService.Cluster, Cancel);
         await ApproveAsync(world, Assert.Single(world.Module.Approvals.Waiting));
 
         Assert.Equal(Rv.FunctionRejected, (await row.Run(new(world, changed: null)))?.Rv);
@@ -106,7 +106,7 @@ public sealed partial class WholeRequestTests
     public async Task Shortened_text_opens_no_request()
     {
         await using QuorumWorld world = await StartAsync();
-        string statement = ApprovalActs.Shorten(new string('a', 5000), 4096);
+        string statement = OperationTexts.Shorten(new string('a', 5000), 4096);
 
         Cause? refusal = (await world.Module.KmsServers.ApproveRepairAsync(statement, ByRequest, Cancel)).Cause;
 
@@ -116,26 +116,26 @@ public sealed partial class WholeRequestTests
 
     [Theory]
     [InlineData("a", 4097)]
-    [InlineData("a", ApprovalActs.MaxLength)]
+    [InlineData("a", OperationTexts.MaxLength)]
     [InlineData("a\u00e4\U0001F511", 3000)]
-    public async Task Long_act_is_shown_whole_and_needs_the_approval_of_each_part(string piece, int count)
+    public async Task Long_operation_is_shown_whole_and_needs_the_approval_of_each_part(string piece, int count)
     {
         await using QuorumWorld world = await StartAsync();
-        string act = string.Concat(Enumerable.Repeat(piece, count));
-        Assert.False(await TakesAsync(act));
+        string operationText = string.Concat(Enumerable.Repeat(piece, count));
+        Assert.False(await TakesAsync(operationText));
         RequestInfo[] parts = [.. world.Module.Approvals.Waiting];
-        Assert.Equal(act, string.Concat(parts.Select(part => part.Acts.Split(": ", 2)[1])));
+        Assert.Equal(operationText, string.Concat(parts.Select(part => part.Operations.Split(": ", 2)[1])));
 
         foreach (RequestInfo part in parts)
         {
-            Assert.InRange(TestHsm.Bytes(part.Acts).Length, 1, 4096);
-            Assert.False(await TakesAsync(act));
+            Assert.InRange(TestHsm.Bytes(part.Operations).Length, 1, 4096);
+            Assert.False(await TakesAsync(operationText));
             await ApproveAsync(world, part);
         }
 
-        Assert.False(await TakesAsync(act + "b"));
-        Assert.True(await TakesAsync(act));
-        Assert.False(await TakesAsync(act));
+        Assert.False(await TakesAsync(operationText + "b"));
+        Assert.True(await TakesAsync(operationText));
+        Assert.False(await TakesAsync(operationText));
 
         async Task<bool> TakesAsync(string text) => (await world.Module.Approvals.TakeAsync(text, QuorumService.Cluster, Cancel)).IsOk;
     }
@@ -147,15 +147,15 @@ public sealed partial class WholeRequestTests
         ApprovalRequests requests = world.Module.Approvals;
         string refusal = (await TakeAsync('a')).Cause!.Text;
         RequestInfo[] parts = [.. requests.Waiting];
-        Assert.All(parts, part => Assert.Contains(ApprovalActs.Code(part.Acts), refusal, StringComparison.Ordinal));
+        Assert.All(parts, part => Assert.Contains(OperationTexts.Code(part.Operations), refusal, StringComparison.Ordinal));
 
         await TakeAsync('b');
         Assert.Equal(Rv.DeviceMemory, (await TakeAsync('c')).Rv);
         Assert.Equal(2 * parts.Length, requests.Waiting.Count());
 
-        byte[] signature = world.Signer("admin2").Sign(ApprovalActs.DigestOfRejection(TestHsm.ClusterName, parts[1].Id));
+        byte[] signature = world.Signer("admin2").Sign(OperationTexts.DigestOfRejection(TestHsm.ClusterName, parts[1].Id));
         Assert.Null((await requests.RejectAsync(parts[1].Id, "admin2", signature, Cancel)).Cause);
-        Assert.Equal(new string('b', parts.Length), string.Concat(requests.Waiting.Select(request => request.Acts[^1])));
+        Assert.Equal(new string('b', parts.Length), string.Concat(requests.Waiting.Select(request => request.Operations[^1])));
 
         ValueTask<Outcome> TakeAsync(char letter) => requests.TakeAsync(new string(letter, 40_000), QuorumService.Cluster, Cancel);
     }
@@ -164,7 +164,7 @@ public sealed partial class WholeRequestTests
     {
         foreach (string admin in (string[])["admin2", "admin3"])
         {
-            byte[] signature = world.Signer(admin).Sign(ApprovalActs.Digest(TestHsm.ClusterName, request.Id, request.Expires, request.Acts));
+            byte[] signature = world.Signer(admin).Sign(OperationTexts.Digest(TestHsm.ClusterName, request.Id, request.Expires, request.Operations));
             Assert.Null((await world.Module.Approvals.ApproveAsync(request.Id, admin, signature, "", Cancel)).Cause);
         }
     }
@@ -218,8 +218,8 @@ public sealed partial class WholeRequestTests
     [GeneratedRegex(@"(?<!Forks)\.ProveAsync\(|\.AdmitOrRequestAsync\(|(equests|pprovals)\.(TakeAsync|Permit|PermitOrOpenAsync)\(")]
     private static partial Regex AsksForApproval();
 
-    /// <param name="Act">The role and target with which the client opens the request. Null if the HSM opens it.</param>
-    private sealed record Row(string? Act, Func<Call, Task<Cause?>> Run);
+    /// <param name="OperationText">The role and target with which the client opens the request. Null if the HSM opens it.</param>
+    private sealed record Row(string? OperationText, Func<Call, Task<Cause?>> Run);
 
     private sealed class Call(QuorumWorld world, string? changed)
     {

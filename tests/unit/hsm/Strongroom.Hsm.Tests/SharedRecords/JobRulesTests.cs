@@ -38,8 +38,8 @@ public sealed class JobRulesTests : IAsyncLifetime
     )
     {
         Assert.NotNull(await WriteAsync(Job(name, arguments)));
-        Assert.Contains(shown, Assert.Single(Requests.Waiting).Acts, StringComparison.Ordinal);
-        Assert.DoesNotContain("hidden", Assert.Single(Requests.Waiting).Acts, StringComparison.Ordinal);
+        Assert.Contains(shown, Assert.Single(Requests.Waiting).Operations, StringComparison.Ordinal);
+        Assert.DoesNotContain("hidden", Assert.Single(Requests.Waiting).Operations, StringComparison.Ordinal);
         await ApproveAsync("admin");
 
         Assert.NotNull(await WriteAsync(Job(name, arguments.Replace(part, otherPart, StringComparison.Ordinal))));
@@ -145,7 +145,7 @@ public sealed class JobRulesTests : IAsyncLifetime
     private async Task ApproveAsync(params string[] admins)
     {
         RequestInfo request = Assert.Single(Requests.Waiting);
-        byte[] digest = ApprovalActs.Digest(TestHsm.ClusterName, request.Id, request.Expires, request.Acts);
+        byte[] digest = OperationTexts.Digest(TestHsm.ClusterName, request.Id, request.Expires, request.Operations);
         foreach (string admin in admins)
         {
             Assert.Null((await Requests.ApproveAsync(request.Id, admin, _world.Signer(admin).Sign(digest), "", TestHsm.Cancel)).Cause);

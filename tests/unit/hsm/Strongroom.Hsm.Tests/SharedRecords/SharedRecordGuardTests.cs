@@ -16,8 +16,8 @@ public sealed class SharedRecordGuardTests : IAsyncLifetime
 {
     private const string Repository = "{'key':'secret','store':{'store':'/a'}}";
 
-    // The setting, its value before and after, and a part of the act. Without an act, the change needs no approvals.
-    private static readonly (string Name, string? Before, string? After, string? Act)[] Changes =
+    // The setting, its value before and after, and a part of the operation. Without an operation, the change needs no approvals.
+    private static readonly (string Name, string? Before, string? After, string? OperationText)[] Changes =
     [
         ("api/cluster", null, "{'retention_days':89}", "backups for only 89 days"),
         ("api/cluster", null, "{'retention_days':90,'tags':[]}", null),
@@ -76,7 +76,7 @@ public sealed class SharedRecordGuardTests : IAsyncLifetime
     public async Task Only_changes_that_keep_less_need_approvals()
     {
         await _world.TurnOnAsync();
-        foreach ((string name, string? before, string? after, string? act) in Changes)
+        foreach ((string name, string? before, string? after, string? operation) in Changes)
         {
             if (await SetAsync(name, before) is not null)
             {
@@ -84,11 +84,11 @@ public sealed class SharedRecordGuardTests : IAsyncLifetime
                 Assert.Null(await SetAsync(name, before));
             }
 
-            Assert.True((await SetAsync(name, after) is null) == (act is null), $"{name}: {before} to {after}");
-            if (act is not null)
+            Assert.True((await SetAsync(name, after) is null) == (operation is null), $"{name}: {before} to {after}");
+            if (operation is not null)
             {
-                string shown = Assert.Single(Requests.Waiting).Acts;
-                Assert.Contains(act, shown, StringComparison.Ordinal);
+                string shown = Assert.Single(Requests.Waiting).Operations;
+                Assert.Contains(operation, shown, StringComparison.Ordinal);
                 Assert.DoesNotContain("secret", shown, StringComparison.Ordinal);
                 await ApproveAsync("admin");
                 Assert.NotNull(await SetAsync(name, after));
@@ -163,7 +163,7 @@ public sealed class SharedRecordGuardTests : IAsyncLifetime
         await _world.TurnOnAsync();
         byte[] pin = SHA256.HashData("b"u8);
         Assert.Null(await ListAsync("a"));
-        await Requests.OpenAsync($"{MachineActs.Add("b", "192.0.2.1", "a", "shares", pin)}\nadmit its HSM", "", QuorumService.Cluster, TestHsm.Cancel);
+        await Requests.OpenAsync($"{MachineOperationTexts.Add("b", "192.0.2.1", "a", "shares", pin)}\nadmit its HSM", "", QuorumService.Cluster, TestHsm.Cancel);
         await ApproveAsync("admin");
         Assert.NotNull(await ListAsync("b", ("stage", "Joining")));
 
@@ -178,7 +178,7 @@ public sealed class SharedRecordGuardTests : IAsyncLifetime
         Assert.NotNull(await ListAsync("b", ("hsms", new JsonArray(TestHsm.HsmName))));
         Assert.Null(await ListAsync("b", ("hsms", new JsonArray("hsm-other", "hsm-added"))));
 
-        await Requests.OpenAsync(MachineActs.Remove("b", "192.0.2.1", pin), "", QuorumService.Cluster, TestHsm.Cancel);
+        await Requests.OpenAsync(MachineOperationTexts.Remove("b", "192.0.2.1", pin), "", QuorumService.Cluster, TestHsm.Cancel);
         await ApproveAsync("admin", "admin2");
         Assert.Null(await ListAsync("b", ("is_being_removed", true)));
         Assert.Null(await ListAsync("b", ("is_being_removed", true), ("stage", "Leaving")));
@@ -191,13 +191,13 @@ public sealed class SharedRecordGuardTests : IAsyncLifetime
     [InlineData(true, true)]
     [InlineData(true, false)]
     [InlineData(false, true)]
-    public async Task Stolen_mark_needs_both_acts_and_stays(bool approvesRemoval, bool approvesTheft)
+    public async Task Stolen_mark_needs_both_operations_and_stays(bool approvesRemoval, bool approvesTheft)
     {
         await _world.TurnOnAsync();
         Assert.NotNull(await ListAsync("a", ("is_stolen", true)));
         Assert.Null(await ListAsync("a"));
-        string removal = MachineActs.Remove(approvesRemoval ? "a" : "b", "192.0.2.1", SHA256.HashData("a"u8));
-        string theft = MachineActs.TreatAsStolen(approvesTheft ? "a" : "b");
+        string removal = MachineOperationTexts.Remove(approvesRemoval ? "a" : "b", "192.0.2.1", SHA256.HashData("a"u8));
+        string theft = MachineOperationTexts.TreatAsStolen(approvesTheft ? "a" : "b");
         await Requests.OpenAsync($"{removal}\n{theft}", "", QuorumService.Cluster, TestHsm.Cancel);
         await ApproveAsync("admin", "admin2");
 
@@ -220,7 +220,7 @@ public sealed class SharedRecordGuardTests : IAsyncLifetime
         Assert.Null(await ListAsync("a"));
         Assert.Null(await ListLeavingAsync());
         await _world.TurnOnAsync();
-        await Requests.OpenAsync(MachineActs.Remove("b", "192.0.2.1", SHA256.HashData("b"u8)), "", QuorumService.Cluster, TestHsm.Cancel);
+        await Requests.OpenAsync(MachineOperationTexts.Remove("b", "192.0.2.1", SHA256.HashData("b"u8)), "", QuorumService.Cluster, TestHsm.Cancel);
         await ApproveAsync("admin", "admin2");
 
         Assert.NotNull(await ListLeavingAsync(("store", "another etcd")));
@@ -246,7 +246,7 @@ public sealed class SharedRecordGuardTests : IAsyncLifetime
         Assert.Null(await ListAsync("b"));
         await _world.TurnOnAsync();
         Assert.NotNull(await MoveAsync("192.0.2.9", "next"));
-        Assert.Equal(MachineActs.Move("a", "192.0.2.1", "192.0.2.9", SHA256.HashData("next"u8)), Assert.Single(Requests.Waiting).Acts);
+        Assert.Equal(MachineOperationTexts.Move("a", "192.0.2.1", "192.0.2.9", SHA256.HashData("next"u8)), Assert.Single(Requests.Waiting).Operations);
         await ApproveAsync("admin", "admin2");
 
         Assert.NotNull(await MoveAsync("192.0.2.8", "next"));
@@ -296,7 +296,7 @@ public sealed class SharedRecordGuardTests : IAsyncLifetime
     private async Task ApproveAsync(params string[] admins)
     {
         RequestInfo request = Assert.Single(Requests.Waiting);
-        byte[] digest = ApprovalActs.Digest(TestHsm.ClusterName, request.Id, request.Expires, request.Acts);
+        byte[] digest = OperationTexts.Digest(TestHsm.ClusterName, request.Id, request.Expires, request.Operations);
         foreach (string admin in admins)
         {
             Assert.Null((await Requests.ApproveAsync(request.Id, admin, _world.Signer(admin).Sign(digest), "", TestHsm.Cancel)).Cause);

@@ -155,11 +155,11 @@ public sealed partial class KeyTypesTests
             await session.Client.ShareKeyAsync(Assert.Single(await session.FindAsync([Number(Class, SecretKey), Name(label)], Cancel)), User, Cancel)
         );
 
-    private async Task AsUserAsync(string user, Func<HsmSession, Task> act)
+    private async Task AsUserAsync(string user, Func<HsmSession, Task> operation)
     {
         await using var client = new HsmClient(hsm.Options);
         await client.LoginAsync(UserType.User, user, Encoding.UTF8.GetBytes(Password), Cancel);
-        await act(await client.OpenSessionAsync(readWrite: true, Cancel));
+        await operation(await client.OpenSessionAsync(readWrite: true, Cancel));
     }
 
     private static WireAttribute Name(string label) => new(Label, Encoding.UTF8.GetBytes(label));

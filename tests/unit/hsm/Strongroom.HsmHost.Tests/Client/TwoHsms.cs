@@ -23,10 +23,10 @@ public sealed class TwoHsms : IAsyncLifetime
         return user;
     }
 
-    internal async Task AsAdminAsync(Func<HsmClient, Task> act)
+    internal async Task AsAdminAsync(Func<HsmClient, Task> operation)
     {
         await using var admin = await Cluster.AdminAsync(Cluster.Nodes[0]);
-        await act(admin);
+        await operation(admin);
     }
 
     /// <summary>Returns a key store that uses only one HSM.</summary>

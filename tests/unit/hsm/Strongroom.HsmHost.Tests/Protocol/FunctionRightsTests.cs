@@ -134,7 +134,7 @@ public sealed class FunctionRightsTests
         using var others = new ClientAuthority("others");
         using var ofThird = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         await using var third = cluster.Client(cluster.Nodes[0]);
-        var proof = ofThird.SignHash(ApprovalActs.DigestOfNewAdmin(TestCluster.Id, "third"), DSASignatureFormat.Rfc3279DerSequence);
+        var proof = ofThird.SignHash(OperationTexts.DigestOfNewAdmin(TestCluster.Id, "third"), DSASignatureFormat.Rfc3279DerSequence);
         var newAdmin = (
             await third.CallAsync<PrepareAdminRequest, PrepareAdminReply>(
                 new("third", TestCluster.AdminPassword, ofThird.ExportSubjectPublicKeyInfo(), proof),

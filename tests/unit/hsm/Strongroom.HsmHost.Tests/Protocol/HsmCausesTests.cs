@@ -21,7 +21,7 @@ public sealed class HsmCausesTests
     {
         var cause = AdminRefusals.Requested(AdminRefusals.RequestWaits(3, "an act", 2));
 
-        Assert.Equal((RefusalReason.ApprovalNeeded, ApprovalActs.Code("an act")), (ReasonOf(cause), HsmCauses.RequestCodeOf(cause.Text)));
+        Assert.Equal((RefusalReason.ApprovalNeeded, OperationTexts.Code("an act")), (ReasonOf(cause), HsmCauses.RequestCodeOf(cause.Text)));
         Assert.DoesNotContain(") waits", cause.Text, StringComparison.Ordinal);
     }
 
@@ -31,7 +31,7 @@ public sealed class HsmCausesTests
         var cause = AdminRefusals.RequestWaits(3, "an act", 2);
 
         Assert.Equal(RefusalReason.ApprovalPending, ReasonOf(cause));
-        Assert.Equal(ApprovalActs.Code("an act"), HsmCauses.RequestCodeOf(cause.Text));
+        Assert.Equal(OperationTexts.Code("an act"), HsmCauses.RequestCodeOf(cause.Text));
     }
 
     [Fact]

@@ -20,13 +20,13 @@ public sealed class PendingRequestsTests
         await using var cluster = await TestCluster.StartAsync(2);
         using var key = await RegisterKeyAsync(cluster);
         var identity = HsmClient.PublicKeyOf(new byte[32]);
-        var acts = $"{ApprovalActs.EnrolKmsServer("kms-a", identity)}\n{ApprovalActs.WithdrawKmsServer("kms-a")}";
+        var operations = $"{OperationTexts.EnrolKmsServer("kms-a", identity)}\n{OperationTexts.WithdrawKmsServer("kms-a")}";
         await using var first = cluster.Nodes[0].Control();
         await using var second = cluster.Nodes[1].Control();
 
-        Assert.Null(await first.OpenRequestAsync(new(acts, "", (ulong)QuorumService.Cluster, false), Cancel));
-        Assert.Equal(1UL, (await first.OpenRequestAsync(new(acts, "", (ulong)QuorumService.Cluster, true), Cancel))?.Missing);
-        Assert.Equal(acts, await ApproveAsync(cluster, cluster.Nodes[1], key));
+        Assert.Null(await first.OpenRequestAsync(new(operations, "", (ulong)QuorumService.Cluster, false), Cancel));
+        Assert.Equal(1UL, (await first.OpenRequestAsync(new(operations, "", (ulong)QuorumService.Cluster, true), Cancel))?.Missing);
+        Assert.Equal(operations, await ApproveAsync(cluster, cluster.Nodes[1], key));
 
         await first.ChangeKmsServerAsync("kms-a", identity, Nameless, Cancel);
         Assert.NotEqual(0UL, await second.ChangeKmsServerAsync("kms-a", default, Nameless, Cancel));
@@ -47,7 +47,7 @@ public sealed class PendingRequestsTests
 
         await using var control = member.Control();
         await AssertWaitsAsync(() => control.ReleaseHsmAsync(blank.Hsm, Nameless, Cancel));
-        Assert.Equal(ApprovalActs.WithdrawHsm(blank.Hsm, TestCluster.Id), await ApproveAsync(cluster, member, key));
+        Assert.Equal(OperationTexts.WithdrawHsm(blank.Hsm, TestCluster.Id), await ApproveAsync(cluster, member, key));
         await control.ReleaseHsmAsync(blank.Hsm, Nameless, Cancel);
         await control.ReleaseHsmAsync(blank.Hsm, Nameless, Cancel);
         await control.WithdrawHsmAsync(blank.Hsm, null, Nameless, Cancel);
@@ -58,7 +58,7 @@ public sealed class PendingRequestsTests
     }
 
     [Fact]
-    public async Task List_returns_32_requests_with_the_longest_acts_and_questions()
+    public async Task List_returns_32_requests_with_the_longest_operations_and_questions()
     {
         await using var cluster = await TestCluster.StartAsync(1);
         using var key = await RegisterKeyAsync(cluster);
@@ -72,8 +72,8 @@ public sealed class PendingRequestsTests
         Assert.Equal(32, (await client.CallAsync<ListRequestsRequest, ListRequestsReply>(new(), Cancel)).Requests.Length);
     }
 
-    private static async Task AssertWaitsAsync(Func<Task> act) =>
-        Assert.Contains("waits for 1 more admin", (await Assert.ThrowsAsync<HsmRefusedException>(act)).Cause, StringComparison.Ordinal);
+    private static async Task AssertWaitsAsync(Func<Task> operation) =>
+        Assert.Contains("waits for 1 more admin", (await Assert.ThrowsAsync<HsmRefusedException>(operation)).Cause, StringComparison.Ordinal);
 
     private static async Task<ECDsa> RegisterKeyAsync(TestCluster cluster)
     {
@@ -84,12 +84,12 @@ public sealed class PendingRequestsTests
         return key;
     }
 
-    // Approves the only waiting request without a login, and returns its acts.
+    // Approves the only waiting request without a login, and returns its operations.
     private static async Task<string> ApproveAsync(TestCluster cluster, TestCluster.Node at, ECDsa key)
     {
         await using var client = cluster.Client(at);
         var request = Assert.Single((await client.CallAsync<ListRequestsRequest, ListRequestsReply>(new(), Cancel)).Requests);
-        var signature = Sign(key, ApprovalActs.Digest(TestCluster.Id, request.Id, (long)request.Expires, request.Acts));
+        var signature = Sign(key, OperationTexts.Digest(TestCluster.Id, request.Id, (long)request.Expires, request.Acts));
         var approved = (await client.CallAsync<ApproveRequestRequest, ApproveRequestReply>(new(request.Id, "admin", signature, ""), Cancel)).Request;
         Assert.Equal(("admin", 0UL), (approved.Approvers, approved.Missing));
         return approved.Acts;

@@ -35,7 +35,7 @@ public sealed class CommandApprovalsTests
         const string Cause = "approval by 2 different admin(s) is needed: request 3 (code 1234-5678-9012) waits for 2 more admin(s)";
 
         Assert.Equal("1234-5678-9012", PendingRequests.FindAwaitedCode(new HsmRefusedException("AdmitHsm", 0x200, Cause)));
-        Assert.Equal(ApprovalActs.Code(Request.Acts), PendingRequests.FindAwaitedCode(PendingRequests.Waiting("request waits", Request)));
+        Assert.Equal(OperationTexts.Code(Request.Acts), PendingRequests.FindAwaitedCode(PendingRequests.Waiting("request waits", Request)));
         Assert.Null(PendingRequests.FindAwaitedCode(PendingRequests.Waiting("request waits")));
 
         var ofRetention = new RefusalException("Admins must approve this.", "Repeat it.", new HsmRefusedException("WriteSharedRecord", 0x200, Cause));

@@ -60,10 +60,10 @@ public sealed partial class RightsTextTests(IamWorld world) : IClassFixture<IamW
         ("endpoint proxies", "--none", "needs no approval"),
         ("iam group delete", "--group", "RightsPairTests"),
         ("iam key enable", "--access-key-id", "is in the text, but is random"),
-        ("kmip create-client", "--username --name --scope --key --days --certificate", "KmipActsTests"),
-        ("kmip renew-client", "--name --days --certificate", "KmipActsTests"),
-        ("kmip move-scope", "--scope --key", "KmipActsTests"),
-        ("kmip restore", "--id --scope --activate --allow-get --without-taken-names", "KmipActsTests"),
+        ("kmip create-client", "--username --name --scope --key --days --certificate", "KmipOperationTextsTests"),
+        ("kmip renew-client", "--name --days --certificate", "KmipOperationTextsTests"),
+        ("kmip move-scope", "--scope --key", "KmipOperationTextsTests"),
+        ("kmip restore", "--id --scope --activate --allow-get --without-taken-names", "KmipOperationTextsTests"),
     ];
 
     [Fact]

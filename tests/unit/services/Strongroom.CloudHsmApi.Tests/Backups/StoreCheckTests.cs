@@ -169,7 +169,7 @@ public sealed class StoreCheckTests : IAsyncLifetime
     [InlineData("choose", "", "AccessDenied")]
     [InlineData("restore", "-typo", "has no backups")]
     [InlineData("expire", "-typo", "has no backups")]
-    public async Task Manifest_that_the_repository_withholds_is_not_taken_for_damage(string act, string suffix, string cause)
+    public async Task Manifest_that_the_repository_withholds_is_not_taken_for_damage(string operation, string suffix, string cause)
     {
         var (store, progress) = (_world.InS3(_server.Url), new Progress<Deployment.Procedures.Reporting.ProgressReport>());
         await _world.SetStoreAsync(store);
@@ -178,13 +178,13 @@ public sealed class StoreCheckTests : IAsyncLifetime
         (_bucket.Withheld, store) = ($"p/{newest}.json", store with { Store = store.Store + suffix });
 
         var refusal = await Record.ExceptionAsync(() =>
-            act switch
+            operation switch
             {
                 "expire" => new StoreExpiry(store, 0, progress, _world.Clock).RunAsync(isDryRun: false, Cancel),
                 "choose" => _world.SetStoreAsync(store, key: "other.key"),
                 _ => new RepositoryRestore(new(_world.PathOf("empty")), store, null, new(null, null, false, false, false), progress, _world.Clock)
                 {
-                    Backup = act == "restore" ? null : newest,
+                    Backup = operation == "restore" ? null : newest,
                 }.RunAsync(null, Cancel),
             }
         );

@@ -5,7 +5,7 @@ namespace Strongroom.Kms.Tests.Machines;
 public sealed class UnusedApprovalsTests
 {
     [Fact]
-    public void Kept_approval_permits_its_act_once_and_failed_attempts_do_not_prolong_it()
+    public void Kept_approval_permits_its_operation_once_and_failed_attempts_do_not_prolong_it()
     {
         var clock = new TestClock();
         var unused = new UnusedApprovals(clock);

@@ -28,14 +28,14 @@ public sealed class AccessTests(ServedConsole console)
             var permission = route.Access.Permissions[0];
             var denial = $$"""{"Statement":[{"Effect":"Allow","Action":"*","Resource":"*"},{"Effect":"Deny","Action":"{{permission}}","Resource":"*"}]}""";
             console.Change(all => all.WithPolicies(all.Find(console.Account, "walker"), IdentityChanges.Add([], new("all-but-one", denial), "walker")));
-            var address = $"{route.Path}?do={route.Act}&{InputOf(route)}";
+            var address = $"{route.Path}?do={route.Operation}&{InputOf(route)}";
             var text =
                 route.Method == "GET"
                     ? await walker.GetAsync(address)
                     : (await walker.PostAsync(address, $"operation=Encrypt&text={Uri.EscapeDataString(ciphertext)}")).Next;
             if (!text.Contains($"user/walker is not authorized to perform: {permission} ", StringComparison.Ordinal))
             {
-                admitted.Add($"{route.Method} {route.Path} {route.Act}: {text[Math.Max(0, text.Length - 400)..]}");
+                admitted.Add($"{route.Method} {route.Path} {route.Operation}: {text[Math.Max(0, text.Length - 400)..]}");
             }
         }
 
@@ -49,12 +49,12 @@ public sealed class AccessTests(ServedConsole console)
 
         // Valid input, so that only the permission is missing.
         string InputOf(ConsoleRoute route) =>
-            (route.Path.Split('/')[0], route.Act) switch
+            (route.Path.Split('/')[0], route.Operation) switch
             {
                 ("keys", _) => "kind=SYMMETRIC_DEFAULT+ENCRYPT_DECRYPT&account=yes",
                 ("key", "RevokeGrant") => $"id={key}&item={new string('a', 64)}",
                 ("key", _) =>
-                    $"id={key}&item=alias/walked&confirmation=walked&alias=other&days={(route.Act == "EnableKeyRotation" ? 90 : 7)}&tags=a%3Db&shown={Secrets.Hash(policy)}"
+                    $"id={key}&item=alias/walked&confirmation=walked&alias=other&days={(route.Operation == "EnableKeyRotation" ? 90 : 7)}&tags=a%3Db&shown={Secrets.Hash(policy)}"
                         + $"&policy={Uri.EscapeDataString(policy)}&grantee=arn:aws:iam::{console.Account}:user/admin",
                 ("stores", "create-cluster" or "create-external") => "name=walked",
                 ("stores", _) => "id=cks-1234567890abcdef0",
@@ -63,12 +63,12 @@ public sealed class AccessTests(ServedConsole console)
                 ("application", _) => "id=nobody",
                 ("clusters", _) => "zones=1",
                 ("cluster", _) => $"id={console.Cluster}&confirmation={console.Cluster}&zone=xx-central-1a&item=hsm-nowherenowh&days=7&certificate=a&anchor=a",
-                ("people" or "person", _) => $"id=nobody&item=delete&document=a&status=Active&{KindAndConfirmation(route.Act)}",
+                ("people" or "person", _) => $"id=nobody&item=delete&document=a&status=Active&{KindAndConfirmation(route.Operation)}",
                 _ => "",
             };
 
-        static string KindAndConfirmation(string act) =>
-            $"kind={Regex.Match(act, "Group|Role").Value}&confirmation={(act == "DeleteAccessKey" ? "delete" : "nobody")}";
+        static string KindAndConfirmation(string operation) =>
+            $"kind={Regex.Match(operation, "Group|Role").Value}&confirmation={(operation == "DeleteAccessKey" ? "delete" : "nobody")}";
     }
 
     [Fact]
@@ -76,7 +76,7 @@ public sealed class AccessTests(ServedConsole console)
     {
         Assert.Throws<ArgumentException>(() => RouteAccess.Session(""));
         Assert.Throws<ArgumentException>(() => RouteAccess.Cluster("cloudhsm:ClusterLogin", "signin:ClusterLogin", ""));
-        Assert.All(Routes.All, route => Assert.Equal(route.Act == "DisableKey", route.Access.AllowsCall("kms", "DisableKey")));
+        Assert.All(Routes.All, route => Assert.Equal(route.Operation == "DisableKey", route.Access.AllowsCall("kms", "DisableKey")));
         Assert.All(Routes.All.Where(route => route is { Method: "POST", Access.Kind: RouteAccess.Guard.Cluster or RouteAccess.Guard.Console }), route =>
             Assert.NotNull(route.Access.Logged)
         );

@@ -249,18 +249,18 @@ public sealed class ClusterPageTests(ServedConsole console) : IDisposable
 
     private async Task ApproveRequestAsync(Tab tab, string cluster)
     {
-        const string Acts = "withdraw the KMS server <b>gone</b>, and replace the KMS's metadata key";
+        const string Operations = "withdraw the KMS server <b>gone</b>, and replace the KMS's metadata key";
         var (requests, cancel) = (new PendingRequests(console.Layout, new ClusterControl(console.Layout).Find(cluster)), TestContext.Current.CancellationToken);
-        var number = (await requests.OpenAsync(Acts, "", QuorumService.Cluster, cancel)).Number;
+        var number = (await requests.OpenAsync(Operations, "", QuorumService.Cluster, cancel)).Number;
         await tab.GoAsync($"cluster?id={cluster}&tab=approvals");
-        await tab.SeeAsync(Acts);
+        await tab.SeeAsync(Operations);
         var file = await tab.DownloadAsync("Download request.token");
 
         await UploadAsync(file.Replace("gone", "other", StringComparison.Ordinal), "admin", "belongs to another request");
         await UploadAsync(file, "second", "a signature was not made by its signer");
-        Assert.Equal(1ul, (await requests.FindAsync(Acts, cancel))!.Value.Missing);
+        Assert.Equal(1ul, (await requests.FindAsync(Operations, cancel))!.Value.Missing);
         await UploadAsync(file, "admin", $"Request {number} is approved");
-        Assert.Equal(0ul, (await requests.FindAsync(Acts, cancel))!.Value.Missing);
+        Assert.Equal(0ul, (await requests.FindAsync(Operations, cancel))!.Value.Missing);
 
         async Task UploadAsync(string text, string key, string expected)
         {
@@ -295,13 +295,13 @@ public sealed class ClusterPageTests(ServedConsole console) : IDisposable
         await admin.LoginAsync(UserType.So, "second", Encoding.UTF8.GetBytes(Password), cancel);
         foreach (var (index, route) in Serving.Routes.All.Where(route => route.Access.Quorum is QuorumService.User or QuorumService.Quorum).Index())
         {
-            var (name, user) = ($"leaver{index}", route.Act == "create" ? "dave" : "carol");
+            var (name, user) = ($"leaver{index}", route.Operation == "create" ? "dave" : "carol");
             console.AddUserIn(Account, name, "cloudhsm:DescribeClusters", "cloudhsm:ClusterLogin");
             using var leaver = await HttpPerson.LogInAsync(console, name);
             await leaver.PostAsync($"cluster/login?id={cluster}", Login + "admin");
             await admin.DeleteQuorumTokensAsync(all: true, cancel); // a user can have only one token for each service
             var form = $"user={user}&confirmation={user}&role=crypto-user&password={Password}&repeat={Password}&service=Cluster&value=2";
-            Assert.Contains("tab=approvals", (await leaver.PostAsync($"{route.Path}?id={cluster}&do={route.Act}", form)).Next, StringComparison.Ordinal);
+            Assert.Contains("tab=approvals", (await leaver.PostAsync($"{route.Path}?id={cluster}&do={route.Operation}", form)).Next, StringComparison.Ordinal);
 
             var token = Regex
                 .Match(await approver.GetAsync($"cluster?id={cluster}&tab=approvals"), "cluster/token[^\"]*")

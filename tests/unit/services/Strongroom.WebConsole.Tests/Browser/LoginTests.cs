@@ -68,7 +68,7 @@ public sealed class LoginTests(ServedConsole console)
         await tab.SubmitAsync("Log out");
         Assert.Equal(HttpStatusCode.SeeOther, await SendAsync(["GET", "keys"], own, cookie.Value));
 
-        static string[] MethodAndAddress(Serving.ConsoleRoute route) => [route.Method, $"{route.Path}?do={route.Act}"];
+        static string[] MethodAndAddress(Serving.ConsoleRoute route) => [route.Method, $"{route.Path}?do={route.Operation}"];
 
         async Task<HttpStatusCode> SendAsync(string[] route, string? origin, string session)
         {

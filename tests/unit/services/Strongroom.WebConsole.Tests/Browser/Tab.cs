@@ -181,13 +181,13 @@ public sealed class Tab : IAsyncDisposable
     }
 
     // The mark disappears with the old page.
-    private async Task LoadAsync(Func<Task> act)
+    private async Task LoadAsync(Func<Task> operation)
     {
         await WaitForLoadAsync();
         await Page.EvaluateAsync(
             "document.documentElement.dataset.old = 1; document.querySelectorAll(':is(.result, #messages) > :not(form, .result)').forEach(old => old.remove())"
         );
-        await act();
+        await operation();
 
         // The new page may reload itself at any time, so find and read the element in one call. The element <base> has no text.
         var refusal = await TextAsync("html:not([data-old]) base, html[data-old] :is(.result, #messages) > .notice:is(.bad, .warn)");

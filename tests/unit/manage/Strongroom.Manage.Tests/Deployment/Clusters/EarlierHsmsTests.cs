@@ -22,10 +22,10 @@ public sealed class EarlierHsmsTests
         {
             var change = new ApprovedChange(operation, "west") { Key = new byte[32] };
 
-            var act = EarlierHsms.Adapt(change, ["0.10.0", version]).ActOf("alice");
+            var operationText = EarlierHsms.Adapt(change, ["0.10.0", version]).OperationTextOf("alice");
 
-            Assert.Equal(isEarlier ? $"as alice {operation} 0 west" : change.ActOf("alice"), act);
-            Assert.Equal(isEarlier, ApprovalText.OfAct(act).Contains("west with ANY key", StringComparison.Ordinal));
+            Assert.Equal(isEarlier ? $"as alice {operation} 0 west" : change.OperationTextOf("alice"), operationText);
+            Assert.Equal(isEarlier, ApprovalText.OfOperation(operationText).Contains("west with ANY key", StringComparison.Ordinal));
         });
 
     [Theory]

@@ -13,7 +13,7 @@ namespace Strongroom.Manage.Tests.Deployment.Hsms;
 /// <summary>Each way to add an HSM refuses the same applications, before it asks an HSM or an admin.</summary>
 public sealed class HsmAdmissionTests : IDisposable
 {
-    private const string OtherAct = "\nwithdraw hsm-bbbbbbbbbbb from cluster-abcdefghijk";
+    private const string OtherOperation = "\nwithdraw hsm-bbbbbbbbbbb from cluster-abcdefghijk";
 
     private static readonly DeployedCluster Cluster = new("cluster-abcdefghijk", "NON_FIPS", default) { Member = new("a", "192.0.2.1", "store") };
 
@@ -26,13 +26,13 @@ public sealed class HsmAdmissionTests : IDisposable
 
     private static readonly Dictionary<string, SentApplication> Wrong = new()
     {
-        ["its id"] = Valid with { Hsm = Valid.Hsm + OtherAct },
-        ["its address"] = Valid with { Address = "fe80::1%" + OtherAct },
+        ["its id"] = Valid with { Hsm = Valid.Hsm + OtherOperation },
+        ["its address"] = Valid with { Address = "fe80::1%" + OtherOperation },
         ["its address, id"] = Valid with { Address = "192.0.2.3" },
         ["id or cluster"] = Valid with { Hsm = "hsm-ccccccccccc" },
-        ["its root of trust"] = Valid with { RootOfTrust = "tpm2" + OtherAct },
+        ["its root of trust"] = Valid with { RootOfTrust = "tpm2" + OtherOperation },
         ["its identity"] = Valid with { IdentityRequest = "none" },
-        ["its KMS server"] = Valid with { KmsServer = "kms-1" + OtherAct },
+        ["its KMS server"] = Valid with { KmsServer = "kms-1" + OtherOperation },
         ["anyone who copies"] = Valid with { RootOfTrust = "file", UnchosenRootOfTrust = "file" },
     };
 
@@ -74,7 +74,7 @@ public sealed class HsmAdmissionTests : IDisposable
     public void Approvers_of_a_pod_see_its_address_and_its_root_of_trust() =>
         Assert.StartsWith(
             "add the HSM hsm-abcdefghijk at 192.0.2.2, with the root of trust passphrase\nadmit ",
-            HsmAdmission.ActsOf(Valid),
+            HsmAdmission.OperationsOf(Valid),
             StringComparison.Ordinal
         );
 

@@ -22,7 +22,7 @@ public sealed class MachineRemovalTests
     }
 
     [Fact]
-    public void Request_has_one_more_act_when_the_machine_is_stolen()
+    public void Request_has_one_more_operation_when_the_machine_is_stolen()
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest("CN=b", key, HashAlgorithmName.SHA256);
@@ -30,8 +30,8 @@ public sealed class MachineRemovalTests
         var machine = new Machine("b", "b", "192.0.2.2", certificate.ExportCertificatePem(), "store");
         var cluster = new DeployedCluster("cluster-abcdefghijk", "NON_FIPS", default);
 
-        var usual = MachineRemoval.ActsOf(machine, cluster, isStolen: false);
+        var usual = MachineRemoval.OperationsOf(machine, cluster, isStolen: false);
 
-        Assert.StartsWith($"{usual}\ntreat b as stolen", MachineRemoval.ActsOf(machine, cluster, isStolen: true), StringComparison.Ordinal);
+        Assert.StartsWith($"{usual}\ntreat b as stolen", MachineRemoval.OperationsOf(machine, cluster, isStolen: true), StringComparison.Ordinal);
     }
 }

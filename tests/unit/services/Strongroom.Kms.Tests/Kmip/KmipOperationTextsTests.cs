@@ -4,7 +4,7 @@ using Strongroom.Kms.Kmip;
 
 namespace Strongroom.Kms.Tests.Kmip;
 
-public sealed class KmipActsTests
+public sealed class KmipOperationTextsTests
 {
     [Fact]
     public void Each_field_changes_the_text()
@@ -38,19 +38,19 @@ public sealed class KmipActsTests
 
         Assert.Distinct(Texts());
         Assert.Equal(Texts(), Texts());
-        Assert.EndsWith("valid until 1970-01-03 00:00:00Z", KmipActs.CreateClient(client, certificates[2]), StringComparison.Ordinal);
+        Assert.EndsWith("valid until 1970-01-03 00:00:00Z", KmipOperationTexts.CreateClient(client, certificates[2]), StringComparison.Ordinal);
 
         List<string> Texts() =>
             [
-                .. clients.SelectMany(_ => certificates, KmipActs.CreateClient),
-                .. clients.SelectMany(_ => certificates, KmipActs.RenewClient),
-                KmipActs.MoveScope("a", "a"),
-                KmipActs.MoveScope("a", "b"),
-                KmipActs.MoveScope("b", "a"),
-                KmipActs.AllowGet("a", activates: false, keepsNames: true),
-                KmipActs.AllowGet("b", activates: false, keepsNames: true),
-                KmipActs.AllowGet("a", activates: true, keepsNames: true),
-                KmipActs.AllowGet("a", activates: false, keepsNames: false),
+                .. clients.SelectMany(_ => certificates, KmipOperationTexts.CreateClient),
+                .. clients.SelectMany(_ => certificates, KmipOperationTexts.RenewClient),
+                KmipOperationTexts.MoveScope("a", "a"),
+                KmipOperationTexts.MoveScope("a", "b"),
+                KmipOperationTexts.MoveScope("b", "a"),
+                KmipOperationTexts.AllowGet("a", activates: false, keepsNames: true),
+                KmipOperationTexts.AllowGet("b", activates: false, keepsNames: true),
+                KmipOperationTexts.AllowGet("a", activates: true, keepsNames: true),
+                KmipOperationTexts.AllowGet("a", activates: false, keepsNames: false),
             ];
     }
 

@@ -1,7 +1,7 @@
 namespace Strongroom.Files;
 
-/// <summary>The <see cref="ApprovalActs"/> that change the list of machines. A pin is the SHA-256 of a machine's certificate.</summary>
-public static class MachineActs
+/// <summary>The <see cref="OperationTexts"/> that change the list of machines. A pin is the SHA-256 of a machine's certificate.</summary>
+public static class MachineOperationTexts
 {
     /// <summary>The admission of a machine.</summary>
     public static string Add(string name, string address, string zone, string rootOfTrust, ReadOnlySpan<byte> pin) =>

@@ -15,30 +15,30 @@ using static Strongroom.Hsm.Tests.Cluster.TestHsm;
 
 namespace Strongroom.Hsm.Tests.Quorum;
 
-/// <summary>Every act of admins can be a request, and the setting named-approvals leaves no other way.</summary>
-public sealed class RequestedActsTests
+/// <summary>Every operation of admins can be a request, and the setting named-approvals leaves no other way.</summary>
+public sealed class RequestedOperationsTests
 {
     public static TheoryData<string> OfAdmins => [.. GatedOperations.All.Where(operation => operation.Value.IsAdmins).Select(operation => operation.Key)];
 
     [Theory]
     [MemberData(nameof(OfAdmins))]
-    public async Task Act_opens_a_request_that_only_its_requester_can_finish(string name)
+    public async Task Operation_opens_a_request_that_only_its_requester_can_finish(string name)
     {
         await using QuorumWorld world = await StartAsync(hasAnchor: name != "register a trust anchor");
-        Func<QuorumWorld, ValueTask<Outcome>> act = GatedOperations.All[name].Try;
+        Func<QuorumWorld, ValueTask<Outcome>> action = GatedOperations.All[name].Try;
         TestInstance requester = world.Admin;
         world.RepeatsName = true;
 
         Assert.Equal(Refusals.UnnamedToken, world.Module.Quorum.GenerateToken(requester.Caller, GatedOperations.All[name].Service, ObjectHandle.None).Cause);
-        Cause refusal = (await act(world)).Cause!;
+        Cause refusal = (await action(world)).Cause!;
         RequestInfo request = await world.ApproveNewestAsync();
-        Assert.Contains(ApprovalActs.Code(request.Acts), refusal.Text, StringComparison.Ordinal);
-        Assert.Matches("^(as admin |admin may )", request.Acts);
+        Assert.Contains(OperationTexts.Code(request.Operations), refusal.Text, StringComparison.Ordinal);
+        Assert.Matches("^(as admin |admin may )", request.Operations);
 
         world.Admin = world.OtherAdmin;
-        Assert.False((await act(world)).IsOk);
+        Assert.False((await action(world)).IsOk);
         world.Admin = requester;
-        Assert.Equal(Outcome.Ok, await act(world));
+        Assert.Equal(Outcome.Ok, await action(world));
         Assert.DoesNotContain(world.Module.Approvals.Open, open => open.Id == request.Id);
     }
 
@@ -60,17 +60,17 @@ public sealed class RequestedActsTests
     [InlineData("as admin DeleteKeyOwner 2 alice bob", "alice")]
     [InlineData("as admin CreateUser 2 newcomer", null)]
     [InlineData("as admin RotateClusterKey 0 alice", null)]
-    public async Task Search_by_user_finds_the_request_about_that_user(string act, string? user)
+    public async Task Search_by_user_finds_the_request_about_that_user(string action, string? user)
     {
         await using QuorumWorld world = await QuorumWorld.StartAsync(keepsLog: true);
 
-        Assert.True((await world.Module.Approvals.OpenAsync(act, "", QuorumService.User, Cancel)).IsOk);
+        Assert.True((await world.Module.Approvals.OpenAsync(action, "", QuorumService.User, Cancel)).IsOk);
 
         Assert.Equal(user, (await world.Hsm.ReadLogAsync()).Last(entry => entry.Event.Operation == AuditOperation.OpenRequest).Event.Target?.Name);
     }
 
     [Fact]
-    public async Task Act_on_a_wrong_user_opens_no_request()
+    public async Task Operation_on_a_wrong_user_opens_no_request()
     {
         await using QuorumWorld world = await StartAsync();
         (Requests.UserRequests users, CallingInstance admin) = (world.Module.Users, world.Admin.Caller);
@@ -111,7 +111,7 @@ public sealed class RequestedActsTests
         RawAttribute[] escrow = [AttributeType.Token.Is(true), AttributeType.Label.Is("escrow"), AttributeType.Decrypt.Is(false)];
         ObjectHandle key = await world.Hsm.AesAsync(world.Alice, escrow);
         await world.Hsm.SetAsync(world.Admin, key, AttributeType.Trusted.Is(true));
-        Assert.Contains($"0x{key.Value:x16} \"escrow\" of alice (fingerprint ", (await world.ApproveNewestAsync()).Acts, StringComparison.Ordinal);
+        Assert.Contains($"0x{key.Value:x16} \"escrow\" of alice (fingerprint ", (await world.ApproveNewestAsync()).Operations, StringComparison.Ordinal);
 
         Assert.Equal(
             Outcome.Ok,

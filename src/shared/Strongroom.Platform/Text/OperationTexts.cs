@@ -6,13 +6,13 @@ using System.Text.Unicode;
 
 namespace Strongroom.Files;
 
-/// <summary>The texts that admins approve. An HSM carries out an act only if the approved text is exactly its own text for that act.</summary>
-public static class ApprovalActs
+/// <summary>The texts that admins approve. An HSM carries out an operation only if the approved text is exactly its own text for that operation.</summary>
+public static class OperationTexts
 {
-    /// <summary>The most bytes of one act.</summary>
+    /// <summary>The most bytes of one operation.</summary>
     public const int MaxLength = 60_000;
 
-    /// <summary>The beginning of the act of each job.</summary>
+    /// <summary>The beginning of the operation of each job.</summary>
     public const string JobBeginning = "on every machine, ";
 
     // Released clients can't read a longer request.
@@ -29,18 +29,18 @@ public static class ApprovalActs
     public static string Target(string name, ReadOnlySpan<byte> publicKey) =>
         publicKey.IsEmpty ? name : $"{name} with the key {Convert.ToHexStringLower(publicKey)}";
 
-    /// <summary>Returns the texts of the requests for an act. A long act needs several, so that admins see all of it.</summary>
-    public static string[] Split(string act)
+    /// <summary>Returns the texts of the requests for an operation. A long operation needs several, so that admins see all of it.</summary>
+    public static string[] Split(string operationText)
     {
-        var bytes = Encoding.UTF8.GetBytes(act);
+        var bytes = Encoding.UTF8.GetBytes(operationText);
         if (bytes.Length <= MaxRequestLength)
         {
-            return [act];
+            return [operationText];
         }
 
         List<string> parts = [];
         var buffer = new byte[PartLength];
-        for (var rest = act.AsSpan(); !rest.IsEmpty; )
+        for (var rest = operationText.AsSpan(); !rest.IsEmpty; )
         {
             Utf8.FromUtf16(rest, buffer, out var fitting, out _);
             parts.Add(rest[..fitting].ToString());
@@ -51,8 +51,8 @@ public static class ApprovalActs
         return [.. parts.Select((part, index) => $"part {index + 1} of {parts.Count} of the change with the SHA-256 {hash}: {part}")];
     }
 
-    /// <summary>Whether two texts are results of <see cref="Split"/> for the same long act.</summary>
-    public static bool ArePartsOfOneAct(string one, string other) => FindWhole(one) is { } whole && whole == FindWhole(other);
+    /// <summary>Whether two texts are results of <see cref="Split"/> for the same long operation.</summary>
+    public static bool ArePartsOfOneOperation(string one, string other) => FindWhole(one) is { } whole && whole == FindWhole(other);
 
     /// <summary>Returns the text if it has at most this many characters. Otherwise returns its beginning, and the hash of the whole text.</summary>
     public static string Shorten(string text, int maxLength)
@@ -73,15 +73,15 @@ public static class ApprovalActs
     public static string Escape(string text) => string.Concat(text.Select(letter => letter is >= ' ' and <= '~' ? $"{letter}" : $"\\u{(int)letter:x4}"));
 
     /// <summary>Returns the reference of the first key that a text names, or null.</summary>
-    public static ulong? FindKey(string acts) =>
-        acts.Split(" key 0x", 2) is [_, { Length: >= 16 } rest]
+    public static ulong? FindKey(string operations) =>
+        operations.Split(" key 0x", 2) is [_, { Length: >= 16 } rest]
         && ulong.TryParse(rest.AsSpan(0, 16), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var key)
             ? key
             : null;
 
-    /// <summary>Returns the user whom a result of <see cref="Operation"/> changes, with the number of the role. Returns null for other acts.</summary>
-    public static (int Role, string Name)? FindUser(string acts) =>
-        acts.Split(' ', ',') is ["as", _, _, var role, var name, ..] && role is "1" or "2" or "6" ? (role[0] - '0', name) : null;
+    /// <summary>Returns the user whom a result of <see cref="Operation"/> changes, with the number of the role. Returns null for other operations.</summary>
+    public static (int Role, string Name)? FindUser(string operations) =>
+        operations.Split(' ', ',') is ["as", _, _, var role, var name, ..] && role is "1" or "2" or "6" ? (role[0] - '0', name) : null;
 
     /// <summary>Returns the 32 bytes that a new admin signs, to prove that they have the approval key.</summary>
     public static byte[] DigestOfNewAdmin(string cluster, string name) =>
@@ -112,15 +112,15 @@ public static class ApprovalActs
         string.Create(CultureInfo.InvariantCulture, $"as {admin} {operation} {role} {target}");
 
     /// <summary>Returns the 32 bytes that admins sign to approve a request. The line feeds distinguish it from all other signed texts.</summary>
-    public static byte[] Digest(string cluster, string id, long expires, string acts) =>
-        SHA256.HashData(Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"strongroom request 1\n{cluster}\n{id}\n{expires}\n{acts}\n")));
+    public static byte[] Digest(string cluster, string id, long expires, string operations) =>
+        SHA256.HashData(Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"strongroom request 1\n{cluster}\n{id}\n{expires}\n{operations}\n")));
 
     /// <summary>Returns the 32 bytes that an admin signs to reject a request.</summary>
     public static byte[] DigestOfRejection(string cluster, string id) => SHA256.HashData(Encoding.UTF8.GetBytes($"strongroom rejection 1\n{cluster}\n{id}\n"));
 
-    /// <summary>Returns the digits by which two people check that they mean the same acts.</summary>
-    public static string Code(string acts) =>
-        (BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(acts))) % 1_000_000_000_000).ToString(
+    /// <summary>Returns the digits by which two people check that they mean the same operations.</summary>
+    public static string Code(string operations) =>
+        (BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(operations))) % 1_000_000_000_000).ToString(
             "0000-0000-0000",
             CultureInfo.InvariantCulture
         );

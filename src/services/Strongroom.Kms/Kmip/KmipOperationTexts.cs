@@ -5,7 +5,7 @@ using Strongroom.Aws.Identities;
 namespace Strongroom.Kms.Kmip;
 
 /// <summary>The texts that admins approve for KMIP. A generated certificate stays in the command's folder, so a repeated command gets the same text.</summary>
-internal static class KmipActs
+internal static class KmipOperationTexts
 {
     public static string CreateClient(KmipClient client, byte[] certificate) => $"create {Describe(client, certificate)}";
 
