@@ -22,30 +22,30 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
     /// Returns a permission if enough different admins approve a statement: as many as changes of the cluster need. If fewer give their credentials, it
     /// opens a request, and permits the statement when that is approved.
     /// </summary>
-    /// <param name="words">The admins' credentials. A single one without a name stands for the approvals of a request.</param>
+    /// <param name="credentials">The admins' credentials. A single one without a name stands for the approvals of a request.</param>
     /// <param name="statement">The statement in one line. A second factor signs its SHA-256.</param>
     /// <param name="isFinal">See <see cref="ApprovalRequests.Permit"/>.</param>
     /// <param name="isRenewal">Whether approvers may be unable to connect, so that passwords count under every setting.</param>
     public async ValueTask<Outcome<Mandate>> ProveAsync(
-        IReadOnlyList<AdminCredential> words,
+        IReadOnlyList<AdminCredential> credentials,
         string statement,
         CancellationToken cancel,
         bool isFinal = true,
         bool isRenewal = false
     )
     {
-        if (IsRequest(words))
+        if (IsRequest(credentials))
         {
             return await RequestAsync(statement, isFinal, tooFew: null, cancel);
         }
 
-        Outcome<UserRecord[]> admins = await AuthenticateAsync(words, statement, cancel);
+        Outcome<UserRecord[]> admins = await AuthenticateAsync(credentials, statement, cancel);
         if (!admins.IsOk)
         {
             return admins.Cause;
         }
 
-        if (!isRenewal && words.Count > 0 && !MayApprove(QuorumService.Cluster))
+        if (!isRenewal && credentials.Count > 0 && !MayApprove(QuorumService.Cluster))
         {
             return await RequestAsync(statement, isFinal, tooFew: null, cancel);
         }
@@ -60,7 +60,7 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
             return new Mandate(MandateOf(admins.Value, QuorumService.Cluster).Refuse, use: view => isFinal ? requests.EndRequestsFor(view, statement) : []);
         }
 
-        return words.Count == 0 ? refusal : await RequestAsync(statement, isFinal, refusal, cancel);
+        return credentials.Count == 0 ? refusal : await RequestAsync(statement, isFinal, refusal, cancel);
     }
 
     /// <summary>Whether passwords can approve the operations of a service. Without a quorum, one password permits the operation in a login too.</summary>
@@ -68,23 +68,23 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
 
     /// <summary>Checks all credentials, and returns each admin once. A wrong one is logged as a failed login.</summary>
     /// <param name="statement">A second factor signs its SHA-256.</param>
-    public async ValueTask<Outcome<UserRecord[]>> AuthenticateAsync(IEnumerable<AdminCredential> words, string statement, CancellationToken cancel)
+    public async ValueTask<Outcome<UserRecord[]>> AuthenticateAsync(IEnumerable<AdminCredential> credentials, string statement, CancellationToken cancel)
     {
         statement = OperationTexts.Shorten(statement, MaxQuotedLength);
         byte[] said = new byte[SignerKey.ValueSize];
         Digest.Compute(DigestAlgorithm.Sha256, Encoding.UTF8.GetBytes(statement), said);
         var admins = new Dictionary<UserId, UserRecord>();
-        foreach (AdminCredential word in words)
+        foreach (AdminCredential credential in credentials)
         {
-            Outcome<string> name = UserNames.Normalize(word.Name);
+            Outcome<string> name = UserNames.Normalize(credential.Name);
             if (!name.IsOk)
             {
                 await journal.RecordPasswordCheckAsync(admin: null, Refusals.NoSuchAdmin.Rv);
                 return Refusals.NoSuchAdmin;
             }
 
-            SecondFactor factor = word.Signature.IsEmpty ? SecondFactor.NotShown : SecondFactor.Of(said, word.Signature);
-            Outcome<UserRecord> proven = await passwords.AuthenticateAsync(Role.Admin, name.Value, word.Password, factor, attempt: 0, cancel);
+            SecondFactor factor = credential.Signature.IsEmpty ? SecondFactor.NotShown : SecondFactor.Of(said, credential.Signature);
+            Outcome<UserRecord> proven = await passwords.AuthenticateAsync(Role.Admin, name.Value, credential.Password, factor, attempt: 0, cancel);
             if (proven.Cause == Refusals.MfaNeeded)
             {
                 return AdminRefusals.SecondFactorMissing(name.Value, statement);
@@ -117,13 +117,13 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
 
     /// <summary>Returns the admins' names for the audit log. An unknown name is not logged, because it may be a mistyped password.</summary>
     /// <param name="isDone">Whether the operation was permitted. With too few admins, a request has permitted it.</param>
-    public string NamesForAudit(IReadOnlyList<AdminCredential> words, bool isDone)
+    public string NamesForAudit(IReadOnlyList<AdminCredential> credentials, bool isDone)
     {
-        string[] names = IsRequest(words) ? [] : [.. words.Select(word => state.Users.NameForAudit(word.Name, Role.Admin) ?? "?").Distinct()];
-        return string.Join(", ", IsRequest(words) || (isDone && names.Length < state.Quorum.Cluster) ? names.Append("request") : names);
+        string[] names = IsRequest(credentials) ? [] : [.. credentials.Select(credential => state.Users.NameForAudit(credential.Name, Role.Admin) ?? "?").Distinct()];
+        return string.Join(", ", IsRequest(credentials) || (isDone && names.Length < state.Quorum.Cluster) ? names.Append("request") : names);
     }
 
-    private static bool IsRequest(IReadOnlyList<AdminCredential> words) => words is [{ Name: "" }];
+    private static bool IsRequest(IReadOnlyList<AdminCredential> credentials) => credentials is [{ Name: "" }];
 
     // Anybody can list the admins. An unknown name is not repeated, because it may be a mistyped password.
     private Cause Naming(string admin, Cause refusal) =>

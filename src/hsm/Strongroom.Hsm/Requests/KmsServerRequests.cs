@@ -20,7 +20,7 @@ public sealed class KmsServerRequests
     private readonly Committer _committer;
     private readonly Logins _logins;
     private readonly Journal _journal;
-    private readonly AdminCredentials _words;
+    private readonly AdminCredentials _adminCredentials;
     private readonly KeyTokenRequests _tokens;
     private readonly Enrolments _enrolments;
     private readonly KeyTokenSecrets _secrets;
@@ -42,7 +42,7 @@ public sealed class KmsServerRequests
         _committer = committer;
         _logins = logins;
         _journal = journal;
-        _words = adminCredentials;
+        _adminCredentials = adminCredentials;
         _tokens = tokens;
         _enrolments = new Enrolments(gate, journal);
         _secrets = tokenSecrets;
@@ -103,19 +103,19 @@ public sealed class KmsServerRequests
 
     /// <summary>Enrols a server. Or withdraws it, and orders a new metadata key in the same commit. A change that is already made needs no approval.</summary>
     /// <param name="key">Null to withdraw the server.</param>
-    /// <param name="words">The admins' credentials.</param>
+    /// <param name="credentials">The admins' credentials.</param>
     /// <returns>The oldest epoch whose metadata key no withdrawn server knows.</returns>
-    public async ValueTask<Outcome<ulong>> ChangeAsync(string name, InstanceKey? key, IReadOnlyList<AdminCredential> words, CancellationToken cancel)
+    public async ValueTask<Outcome<ulong>> ChangeAsync(string name, InstanceKey? key, IReadOnlyList<AdminCredential> credentials, CancellationToken cancel)
     {
         Outcome done = Enrolments.IsName(name) ? await _committer.TryLookAsync(cancel) : Refusals.KmsServerName;
         if (done.IsOk && _state.Kms.Servers.GetValueOrDefault(name)?.Key != key)
         {
             string operation = key is { } given ? OperationTexts.EnrolKmsServer(name, given.ToArray()) : OperationTexts.WithdrawKmsServer(name);
-            Outcome<Mandate> permitted = await _words.ProveAsync(words, operation, cancel);
+            Outcome<Mandate> permitted = await _adminCredentials.ProveAsync(credentials, operation, cancel);
             done = permitted.IsOk ? await CommitAsync(permitted.Value) : permitted.Cause;
             await _journal.RecordAsync(
                 key is null ? AuditOperation.WithdrawKmsServer : AuditOperation.EnrolKmsServer,
-                $"{name}, by {_words.NamesForAudit(words, done.IsOk)}",
+                $"{name}, by {_adminCredentials.NamesForAudit(credentials, done.IsOk)}",
                 done.Rv
             );
             if (done.IsOk)
@@ -137,9 +137,9 @@ public sealed class KmsServerRequests
     /// whole statement.
     /// </summary>
     /// <param name="statement">What is approved, in one line.</param>
-    /// <param name="words">The admins' credentials.</param>
+    /// <param name="credentials">The admins' credentials.</param>
     /// <returns>The proof of the approval for the KMS.</returns>
-    public async ValueTask<Outcome<ReadOnlyMemory<byte>>> ApproveRepairAsync(string statement, IReadOnlyList<AdminCredential> words, CancellationToken cancel)
+    public async ValueTask<Outcome<ReadOnlyMemory<byte>>> ApproveRepairAsync(string statement, IReadOnlyList<AdminCredential> credentials, CancellationToken cancel)
     {
         using ClusterKeys? keys = _tokens.OwnRecordKeys(_state.Kms.MetadataEpoch);
         if (keys is null)
@@ -147,11 +147,11 @@ public sealed class KmsServerRequests
             return Refusals.KmsNone;
         }
 
-        Outcome<Mandate> permitted = await _words.ProveAsync(words, statement, cancel);
+        Outcome<Mandate> permitted = await _adminCredentials.ProveAsync(credentials, statement, cancel);
 
         // Nothing is written, but the permission must be valid in the newest state.
         Outcome done = permitted.IsOk ? await _committer.TryAsync(permitted.Value, _ => Proposal.Refuse(Outcome.Ok), cancel) : permitted.Cause;
-        string admins = _words.NamesForAudit(words, permitted.IsOk);
+        string admins = _adminCredentials.NamesForAudit(credentials, permitted.IsOk);
         await _journal.RecordTextAsync(AuditOperation.ApproveRepair, $"{statement}, by {admins}", done.Rv);
 
         return done.IsOk ? (ReadOnlyMemory<byte>)RepairApproval.Make(keys, statement) : done.Cause;

@@ -16,15 +16,15 @@ public sealed partial class MembershipRequests
     /// approve this, unless the setting auto-join is on. This HSM then stays in the cluster, even if it was to be removed too. So if
     /// several removals run at the same time, there is always one HSM that keeps the cluster's keys.
     /// </summary>
-    /// <param name="words">The admins' credentials.</param>
-    public async ValueTask<Outcome> ReleaseAsync(string hsm, IReadOnlyList<AdminCredential> words, CancellationToken cancel)
+    /// <param name="credentials">The admins' credentials.</param>
+    public async ValueTask<Outcome> ReleaseAsync(string hsm, IReadOnlyList<AdminCredential> credentials, CancellationToken cancel)
     {
         if (IsGone(hsm))
         {
             return Outcome.Ok;
         }
 
-        Outcome<Mandate> allowed = await PermitAsync(words, isSilent: true, Withdrawal(hsm), isFinal: false, cancel);
+        Outcome<Mandate> allowed = await PermitAsync(credentials, isSilent: true, Withdrawal(hsm), isFinal: false, cancel);
         Outcome done = !allowed.IsOk
             ? allowed.Cause
             : await DecideAsync(
@@ -32,7 +32,7 @@ public sealed partial class MembershipRequests
                 view => JudgeLeaving(view, hsm) is { } refusal ? Proposal.Refuse<Outcome>(refusal) : Proposal.Write(Outcome.Ok, [Leaving(hsm), .. Stay(view)]),
                 cancel
             );
-        await RecordAsync(AuditOperation.WithdrawHsm, $"{hsm} may leave", words, done);
+        await RecordAsync(AuditOperation.WithdrawHsm, $"{hsm} may leave", credentials, done);
         return done;
     }
 
@@ -69,12 +69,12 @@ public sealed partial class MembershipRequests
     /// continue.
     /// </summary>
     /// <param name="isErased">Whether the HSM has proved that it was erased.</param>
-    /// <param name="words">The admins' credentials.</param>
+    /// <param name="credentials">The admins' credentials.</param>
     /// <param name="nextEpoch">Returns the key of the next epoch for the members that stay. It is called again if the store changes meanwhile.</param>
     public async ValueTask<Outcome> WithdrawAsync(
         string hsm,
         bool isErased,
-        IReadOnlyList<AdminCredential> words,
+        IReadOnlyList<AdminCredential> credentials,
         Func<IEnumerable<Member>, EpochKey> nextEpoch,
         CancellationToken cancel
     )
@@ -86,7 +86,7 @@ public sealed partial class MembershipRequests
 
         Outcome<Mandate> allowed = !_membership.Members.TryGetValue(hsm, out Member? member)
             ? Refusals.HsmUnknown
-            : await PermitAsync(words, isSilent: isErased, Withdrawal(hsm), isFinal: true, cancel);
+            : await PermitAsync(credentials, isSilent: isErased, Withdrawal(hsm), isFinal: true, cancel);
         Outcome done = allowed.WithoutValue();
         if (allowed.IsOk)
         {
@@ -112,7 +112,7 @@ public sealed partial class MembershipRequests
             );
         }
 
-        await RecordAsync(AuditOperation.WithdrawHsm, hsm, words, done);
+        await RecordAsync(AuditOperation.WithdrawHsm, hsm, credentials, done);
         if (done.IsOk)
         {
             await SealUnderNewEpochAsync();

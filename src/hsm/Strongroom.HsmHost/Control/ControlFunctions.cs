@@ -80,10 +80,10 @@ internal static class ControlFunctions
                     ? new RestoreWithKmsReply()
                     : NotItsRoot
         ),
-        Of<AcceptStoreRequest, AcceptStoreReply>(async (hsm, request, cancel) => await hsm.Acceptance.AcceptStoreAsync(Words(request.Words), cancel)),
+        Of<AcceptStoreRequest, AcceptStoreReply>(async (hsm, request, cancel) => await hsm.Acceptance.AcceptStoreAsync(CredentialsOf(request.Words), cancel)),
         Of<AcceptStoreAndWaiveRequest, AcceptStoreAndWaiveReply>(
             async (hsm, request, cancel) =>
-                (await hsm.Acceptance.AcceptStoreAsync(Words(request.Words), cancel, waivesFipsProvider: true)).Then<AcceptStoreAndWaiveReply>(
+                (await hsm.Acceptance.AcceptStoreAsync(CredentialsOf(request.Words), cancel, waivesFipsProvider: true)).Then<AcceptStoreAndWaiveReply>(
                     accepted => new AcceptStoreAndWaiveReply(accepted.Epoch, accepted.Sequence, accepted.NewEpoch)
                 )
         ),
@@ -94,7 +94,7 @@ internal static class ControlFunctions
             async (hsm, request, cancel) =>
             {
                 var roots = (request.OwnerRoot, request.ManufacturerRoot);
-                var admitted = await hsm.Membership.AdmitAsync(request.Application, issued: null, roots, Words(request.Words), cancel);
+                var admitted = await hsm.Membership.AdmitAsync(request.Application, issued: null, roots, CredentialsOf(request.Words), cancel);
                 return admitted.IsOk ? new AdmitHsmReply(admitted.Value) : admitted.Cause;
             }
         ),
@@ -105,7 +105,7 @@ internal static class ControlFunctions
                     request.Application,
                     (request.OwnerCertificate, request.ManufacturerCertificate),
                     (request.OwnerRoot, request.ManufacturerRoot),
-                    Words(request.Words),
+                    CredentialsOf(request.Words),
                     cancel
                 );
                 return admitted.IsOk ? new AdmitRemoteHsmReply(admitted.Value) : admitted.Cause;
@@ -126,27 +126,27 @@ internal static class ControlFunctions
             }
         ),
         Of<ReleaseHsmRequest, ReleaseHsmReply>(
-            async (hsm, request, cancel) => (await hsm.Membership.ReleaseAsync(request.Hsm, Words(request.Words), cancel)).With(new ReleaseHsmReply())
+            async (hsm, request, cancel) => (await hsm.Membership.ReleaseAsync(request.Hsm, CredentialsOf(request.Words), cancel)).With(new ReleaseHsmReply())
         ),
         Of<WithdrawHsmRequest, WithdrawHsmReply>(
             async (hsm, request, cancel) =>
             {
-                var withdrawn = await hsm.Membership.WithdrawAsync(request.Hsm, request.Receipt, Words(request.Words), cancel);
+                var withdrawn = await hsm.Membership.WithdrawAsync(request.Hsm, request.Receipt, CredentialsOf(request.Words), cancel);
                 return withdrawn.IsOk ? new WithdrawHsmReply(withdrawn.Value) : withdrawn.Cause;
             }
         ),
         Of<ApproveRepairRequest, ApproveRepairReply>(
             async (hsm, request, cancel) =>
             {
-                var approved = await hsm.Membership.ApproveRepairAsync(request.Statement, Words(request.Words), cancel);
+                var approved = await hsm.Membership.ApproveRepairAsync(request.Statement, CredentialsOf(request.Words), cancel);
                 return approved.IsOk ? new ApproveRepairReply(approved.Value) : approved.Cause;
             }
         ),
         Of<RenewCertificateRequest, RenewCertificateReply>(
-            (hsm, request, cancel) => hsm.Creation.RenewAsync(renewals => renewals.OfClusterAsync(request, Words(request.Words), cancel), cancel)
+            (hsm, request, cancel) => hsm.Creation.RenewAsync(renewals => renewals.OfClusterAsync(request, CredentialsOf(request.Words), cancel), cancel)
         ),
         Of<RenewTrustAnchorRequest, RenewTrustAnchorReply>(
-            (hsm, request, cancel) => hsm.Creation.RenewAsync(renewals => renewals.OfTrustAnchorAsync(request, Words(request.Words), cancel), cancel)
+            (hsm, request, cancel) => hsm.Creation.RenewAsync(renewals => renewals.OfTrustAnchorAsync(request, CredentialsOf(request.Words), cancel), cancel)
         ),
         Of<RenewIdentityRequest, RenewIdentityReply>((hsm, request, cancel) => hsm.Creation.RenewAsync(renewals => renewals.OfIdentityAsync(request), cancel)),
         Of<LetHsmsJoinRequest, LetHsmsJoinReply>(async (hsm, _, cancel) => (await hsm.Membership.LetHsmsJoinAsync(cancel)).With(new LetHsmsJoinReply())),
@@ -154,17 +154,17 @@ internal static class ControlFunctions
         Of<WriteSharedRecordRequest, WriteSharedRecordReply>((hsm, request, cancel) => hsm.SharedRecords.WriteAsync(request, cancel)),
         Of<OpenRequestRequest, OpenRequestReply>((hsm, request, cancel) => hsm.SharedRecords.OpenRequestAsync(request, cancel)),
         Of<ApproveWithPasswordsRequest, ApproveWithPasswordsReply>(
-            (hsm, request, cancel) => hsm.SharedRecords.ApproveAsync(request, Words(request.Words), cancel)
+            (hsm, request, cancel) => hsm.SharedRecords.ApproveAsync(request, CredentialsOf(request.Words), cancel)
         ),
         Of<CheckAdminsRequest, CheckAdminsReply>(
-            async (hsm, request, cancel) => (await hsm.Acceptance.CheckAdminsAsync(Words(request.Words), request.Copy, cancel)).With(new CheckAdminsReply())
+            async (hsm, request, cancel) => (await hsm.Acceptance.CheckAdminsAsync(CredentialsOf(request.Words), request.Copy, cancel)).With(new CheckAdminsReply())
         ),
         Of<AnchorTrailRequest, AnchorTrailReply>(async (hsm, request, cancel) => await hsm.Trails.AnchorAsync(request, cancel)),
         Of<ListTrailsRequest, ListTrailsReply>(async (hsm, _, cancel) => await hsm.Trails.ListAsync(cancel)),
         Of<PermitReadingRequest, PermitReadingReply>(async (hsm, request, cancel) => await hsm.Trails.PermitReadingAsync(request, cancel)),
         Of<ListDeparturesRequest, ListDeparturesReply>(async (hsm, _, cancel) => await hsm.Trails.ListDeparturesAsync(cancel)),
         Of<ChangeKmsServerRequest, ChangeKmsServerReply>(
-            (hsm, request, cancel) => hsm.SharedRecords.ChangeKmsServerAsync(request, Words(request.Words), cancel)
+            (hsm, request, cancel) => hsm.SharedRecords.ChangeKmsServerAsync(request, CredentialsOf(request.Words), cancel)
         ),
         Of<InspectBackupRequest, InspectBackupReply>(
             async (hsm, request, cancel) => await hsm.Backups.InspectAsync(request, cancel) is { } found ? found : NotItsRoot
@@ -189,6 +189,6 @@ internal static class ControlFunctions
     /// <summary>Returns the function with this number, or null.</summary>
     public static ControlFunction? Find(Function number) => All.GetValueOrDefault(number);
 
-    private static AdminCredential[] Words(WireAdminWord[] credentials) =>
+    private static AdminCredential[] CredentialsOf(WireAdminWord[] credentials) =>
         [.. credentials.Select(credential => new AdminCredential(credential.User, credential.Password, credential.Signature))];
 }

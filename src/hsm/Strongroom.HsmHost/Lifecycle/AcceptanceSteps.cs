@@ -15,9 +15,9 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
     /// Accepts a store that is older than the anchor, and begins a new epoch. This needs as many admins as the quorum requires. If admins
     /// have already accepted the store on another HSM, this HSM uses their decision.
     /// </summary>
-    /// <param name="words">The names, passwords and signatures of the admins.</param>
+    /// <param name="credentials">The names, passwords and signatures of the admins.</param>
     /// <returns>A refusal if a name, a password or a second factor is wrong.</returns>
-    public Task<Outcome<AcceptStoreReply>> AcceptStoreAsync(IReadOnlyList<AdminCredential> words, CancellationToken cancel, bool waivesFipsProvider = false) =>
+    public Task<Outcome<AcceptStoreReply>> AcceptStoreAsync(IReadOnlyList<AdminCredential> credentials, CancellationToken cancel, bool waivesFipsProvider = false) =>
         steps.RunAsync<Outcome<AcceptStoreReply>>(
             async () =>
             {
@@ -34,7 +34,7 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
 
                 if (
                     !await running.TryFollowAsync(running.Root!, cancel)
-                    && await TryAcceptAsync(asked, waivesFipsProvider, running.Root!, words, cancel) is { } wrong
+                    && await TryAcceptAsync(asked, waivesFipsProvider, running.Root!, credentials, cancel) is { } wrong
                 )
                 {
                     await PunishAsync(cancel);
@@ -69,12 +69,12 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
         );
 
     /// <summary>Checks passwords before a procedure changes anything. See CheckAdmins in docs/reference/protocol.md.</summary>
-    public async Task<Outcome> CheckAdminsAsync(IReadOnlyList<AdminCredential> words, string copy, CancellationToken cancel)
+    public async Task<Outcome> CheckAdminsAsync(IReadOnlyList<AdminCredential> credentials, string copy, CancellationToken cancel)
     {
         // While the HSM serves, a copy must not be a way around the lockout.
         if (running is { State: HsmState.Active, Cluster: { } cluster } && await cluster.Module.FindStoreTroubleAsync(cancel) is null)
         {
-            return await cluster.Module.AdminPasswords.CheckAsync(words, cancel);
+            return await cluster.Module.AdminPasswords.CheckAsync(credentials, cancel);
         }
 
         // This is outside the step, because no step can begin while the HSM's start waits for its store.
@@ -88,11 +88,11 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
             throw new NotNowException("this HSM does not serve");
         }
 
-        return await steps.RunAsync(() => CheckStoredAdminsAsync(words, copy, cancel), cancel);
+        return await steps.RunAsync(() => CheckStoredAdminsAsync(credentials, copy, cancel), cancel);
     }
 
     // A right password does not reset the delay. Otherwise one admin could guess the passwords of the others quickly.
-    private async Task<Outcome> CheckStoredAdminsAsync(IReadOnlyList<AdminCredential> words, string copy, CancellationToken cancel)
+    private async Task<Outcome> CheckStoredAdminsAsync(IReadOnlyList<AdminCredential> credentials, string copy, CancellationToken cancel)
     {
         Outcome result;
         try
@@ -100,7 +100,7 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
             var location = copy is "" ? new StoreLocation(state) : new StoreLocation(Path.GetFullPath(copy));
             using var identity = ClusterIdentity.Open(state, running.Root!);
             await using var store = await location.OpenAsync(cancel);
-            result = await StoredAdmins.CheckAsync(store, identity.Keys, words, cancel);
+            result = await StoredAdmins.CheckAsync(store, identity.Keys, credentials, cancel);
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException or ArgumentException or StateException or StoreException)
         {
@@ -108,7 +108,7 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
             throw new NotNowException(StepRunner.Shorten(failed.Message));
         }
 
-        if (IsWrongAdmin(result.Cause, words.Count))
+        if (IsWrongAdmin(result.Cause, credentials.Count))
         {
             await PunishAsync(cancel);
         }
@@ -139,17 +139,17 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
         Acceptance asked,
         bool waivesFipsProvider,
         RootKey root,
-        IReadOnlyList<AdminCredential> words,
+        IReadOnlyList<AdminCredential> credentials,
         CancellationToken cancel
     )
     {
         var acceptance = new StoreAcceptance(state, root);
         try
         {
-            var proven = await acceptance.ProveAdminsAsync(asked, waivesFipsProvider, words, clock, cancel);
+            var proven = await acceptance.ProveAdminsAsync(asked, waivesFipsProvider, credentials, clock, cancel);
             if (!proven.IsOk)
             {
-                return IsWrongAdmin(proven.Cause, words.Count) ? proven.Cause : throw new NotNowException(proven.Cause.ToString());
+                return IsWrongAdmin(proven.Cause, credentials.Count) ? proven.Cause : throw new NotNowException(proven.Cause.ToString());
             }
         }
         catch (DamagedRecordsException more) when (more.Acceptable!.Damaged != asked.Damaged)
@@ -169,7 +169,7 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
             return null;
         }
 
-        var admins = string.Join(", ", words.Select(word => word.Name).Distinct());
+        var admins = string.Join(", ", credentials.Select(credential => credential.Name).Distinct());
         guesses.Forgive();
         acceptance.Keep(new(asked, admins, waivesFipsProvider));
         await running.WhenPossibleAsync(() => running.OpenClusterAsync(root, cancel), cancel);

@@ -150,9 +150,9 @@ internal static class CertificateCommand
         return AsAdminsAsync(
             parsed,
             "to install the certificate",
-            async (renewal, words) =>
+            async (renewal, credentials) =>
             {
-                await renewal.RenewCertificateAsync(certificate, anchor, words, cancel);
+                await renewal.RenewCertificateAsync(certificate, anchor, credentials, cancel);
                 Screen.Done("the cluster has its new certificate");
                 Screen.Line(
                     "If the CA's certificate has changed, give it to the clients on other machines that have no bundle (configure-pkcs11 --hsm-ca-cert FILE). Without a bundle, programs that use .NET or libraries before 0.6.0 then need a restart."
@@ -168,8 +168,8 @@ internal static class CertificateCommand
         return AsAdminsAsync(
             parsed,
             "to trust this CA",
-            async (renewal, words) =>
-                Screen.Done($"the CA is trust anchor {await renewal.RenewClientAuthorityAsync(anchor, parsed.GetValue(Replace), words, cancel)}"),
+            async (renewal, credentials) =>
+                Screen.Done($"the CA is trust anchor {await renewal.RenewClientAuthorityAsync(anchor, parsed.GetValue(Replace), credentials, cancel)}"),
             cancel
         );
     }

@@ -121,19 +121,19 @@ internal sealed class TestCluster(string? store, Func<int, string[]> program) : 
     }
 
     /// <summary>What the first HSM gives one that it admits.</summary>
-    public Task<ReadOnlyMemory<byte>> AdmitAsync(Node node, params WireAdminWord[] words) => AdmitAsync(node, by: _nodes[0], words);
+    public Task<ReadOnlyMemory<byte>> AdmitAsync(Node node, params WireAdminWord[] credentials) => AdmitAsync(node, by: _nodes[0], credentials);
 
     /// <summary>What a member gives an HSM that it admits.</summary>
-    public async Task<ReadOnlyMemory<byte>> AdmitAsync(Node node, Node by, params WireAdminWord[] words)
+    public async Task<ReadOnlyMemory<byte>> AdmitAsync(Node node, Node by, params WireAdminWord[] credentials)
     {
         await using var joining = node.Control();
         await using var member = by.Control();
-        return await member.AdmitHsmAsync(await joining.RequestMembershipAsync(Id), Owner.Pem, Manufacturer.Pem, words);
+        return await member.AdmitHsmAsync(await joining.RequestMembershipAsync(Id), Owner.Pem, Manufacturer.Pem, credentials);
     }
 
-    public async Task JoinAsync(Node node, params WireAdminWord[] words)
+    public async Task JoinAsync(Node node, params WireAdminWord[] credentials)
     {
-        var admission = await AdmitAsync(node, words);
+        var admission = await AdmitAsync(node, credentials);
         await using var joining = node.Control();
         await joining.JoinAsync(admission);
     }

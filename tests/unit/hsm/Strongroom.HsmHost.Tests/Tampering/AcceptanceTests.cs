@@ -28,7 +28,7 @@ public sealed class AcceptanceTests : IClassFixture<KeptHsm>
         {
             Assert.Equal(HsmState.Unaccepted, state);
             await using var control = Control();
-            var accepted = await control.AcceptStoreAsync([KeptHsm.Word("admin")], Cancel);
+            var accepted = await control.AcceptStoreAsync([KeptHsm.Credential("admin")], Cancel);
             Assert.Equal(2UL, accepted.NewEpoch);
             process.Kill();
             await process.ExitAsync();
@@ -51,7 +51,7 @@ public sealed class AcceptanceTests : IClassFixture<KeptHsm>
         await using (process)
         {
             await using var control = Control();
-            await control.AcceptStoreAsync([KeptHsm.Word("admin")], Cancel);
+            await control.AcceptStoreAsync([KeptHsm.Credential("admin")], Cancel);
             await _hsm.CreateUserAsync("after");
         }
 
@@ -93,13 +93,13 @@ public sealed class AcceptanceTests : IClassFixture<KeptHsm>
         await using (process)
         {
             Assert.Equal(HsmState.Unaccepted, state);
-            await RefusedAsync("2 different admins", KeptHsm.Word("admin"));
-            await RefusedAsync("2 different admins", KeptHsm.Word("admin"), KeptHsm.Word("admin"));
-            var asked = await RefusedAsync("second factor: also sign", KeptHsm.Word("admin"), KeptHsm.Word("second"));
+            await RefusedAsync("2 different admins", KeptHsm.Credential("admin"));
+            await RefusedAsync("2 different admins", KeptHsm.Credential("admin"), KeptHsm.Credential("admin"));
+            var asked = await RefusedAsync("second factor: also sign", KeptHsm.Credential("admin"), KeptHsm.Credential("second"));
             var said = SHA256.HashData(Encoding.UTF8.GetBytes(asked.Split('\'')[1]));
-            await RefusedAsync("no unlocked admin", KeptHsm.Word("admin"), KeptHsm.Word("second", other.SignHash(said, DSASignatureFormat.Rfc3279DerSequence)));
+            await RefusedAsync("no unlocked admin", KeptHsm.Credential("admin"), KeptHsm.Credential("second", other.SignHash(said, DSASignatureFormat.Rfc3279DerSequence)));
             await using var control = Control();
-            WireAdminWord[] both = [KeptHsm.Word("admin"), KeptHsm.Word("second", key.SignHash(said, DSASignatureFormat.Rfc3279DerSequence))];
+            WireAdminWord[] both = [KeptHsm.Credential("admin"), KeptHsm.Credential("second", key.SignHash(said, DSASignatureFormat.Rfc3279DerSequence))];
 
             // Waiving the FIPS provider needs the same quorum, and a signature that names the waiver.
             var alone = await Assert.ThrowsAsync<HsmRefusedException>(() => control.AcceptStoreAndWaiveAsync(both[..1], Cancel));
@@ -124,9 +124,9 @@ public sealed class AcceptanceTests : IClassFixture<KeptHsm>
         await using (process)
         {
             await using var control = Control();
-            var wrong = await Assert.ThrowsAsync<HsmRefusedException>(() => control.CheckAdminsAsync([KeptHsm.Word("nobody")], "", Cancel));
-            await Assert.ThrowsAsync<HsmRefusedException>(() => control.CheckAdminsAsync([KeptHsm.Word("admin")], _hsm.Store + ".missing", Cancel));
-            await control.CheckAdminsAsync([KeptHsm.Word("admin")], _hsm.Store, Cancel);
+            var wrong = await Assert.ThrowsAsync<HsmRefusedException>(() => control.CheckAdminsAsync([KeptHsm.Credential("nobody")], "", Cancel));
+            await Assert.ThrowsAsync<HsmRefusedException>(() => control.CheckAdminsAsync([KeptHsm.Credential("admin")], _hsm.Store + ".missing", Cancel));
+            await control.CheckAdminsAsync([KeptHsm.Credential("admin")], _hsm.Store, Cancel);
 
             Assert.Contains("no unlocked admin", wrong.Cause, StringComparison.Ordinal);
             Assert.Equal(HsmState.Unaccepted, (HsmState)(await control.DescribeAsync(Cancel)).State);
@@ -142,7 +142,7 @@ public sealed class AcceptanceTests : IClassFixture<KeptHsm>
         {
             Assert.Equal(HsmState.Failed, state);
             await using var control = Control();
-            await Assert.ThrowsAsync<HsmRefusedException>(() => control.AcceptStoreAsync([KeptHsm.Word("admin")], Cancel));
+            await Assert.ThrowsAsync<HsmRefusedException>(() => control.AcceptStoreAsync([KeptHsm.Credential("admin")], Cancel));
         }
     }
 
@@ -179,10 +179,10 @@ public sealed class AcceptanceTests : IClassFixture<KeptHsm>
         await admin.SetQuorumValueAsync(QuorumService.Quorum, 2, Cancel);
     }
 
-    private async Task<string> RefusedAsync(string says, params WireAdminWord[] words)
+    private async Task<string> RefusedAsync(string says, params WireAdminWord[] credentials)
     {
         await using var control = Control();
-        var refused = await Assert.ThrowsAsync<HsmRefusedException>(() => control.AcceptStoreAsync(words, Cancel));
+        var refused = await Assert.ThrowsAsync<HsmRefusedException>(() => control.AcceptStoreAsync(credentials, Cancel));
         Assert.Contains(says, refused.Message, StringComparison.Ordinal);
         return refused.Message;
     }

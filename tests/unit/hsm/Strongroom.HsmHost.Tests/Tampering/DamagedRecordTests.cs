@@ -29,7 +29,7 @@ public sealed class DamagedRecordTests : IClassFixture<KeptHsm>
             Assert.Contains($"'{key}' is damaged", cause, StringComparison.Ordinal);
             await using var control = Control();
             await Assert.ThrowsAsync<HsmRefusedException>(() => control.AcceptStoreAsync([new("admin", "wrong"u8.ToArray(), null)], Cancel));
-            Assert.Equal(2UL, (await control.AcceptStoreAsync([KeptHsm.Word("admin")], Cancel)).NewEpoch);
+            Assert.Equal(2UL, (await control.AcceptStoreAsync([KeptHsm.Credential("admin")], Cancel)).NewEpoch);
             await ServesAllButOneKeyAsync();
             process.Kill();
             await process.ExitAsync();
@@ -60,9 +60,9 @@ public sealed class DamagedRecordTests : IClassFixture<KeptHsm>
         {
             Assert.Contains("rolled back", cause, StringComparison.Ordinal);
             await using var control = Control();
-            var more = await Assert.ThrowsAsync<HsmRefusedException>(() => control.AcceptStoreAsync([KeptHsm.Word("admin")], Cancel));
+            var more = await Assert.ThrowsAsync<HsmRefusedException>(() => control.AcceptStoreAsync([KeptHsm.Credential("admin")], Cancel));
             Assert.Contains("is damaged", more.Message, StringComparison.Ordinal);
-            await control.AcceptStoreAsync([KeptHsm.Word("admin")], Cancel);
+            await control.AcceptStoreAsync([KeptHsm.Credential("admin")], Cancel);
             await _hsm.CreateUserAsync("after");
         }
     }

@@ -130,7 +130,7 @@ public class KeptHsm : IAsyncLifetime
     }
 
     /// <summary>An admin's consent to accept a store.</summary>
-    internal static WireAdminWord Word(string admin, byte[]? signature = null) => new(admin, AdminPassword, signature);
+    internal static WireAdminWord Credential(string admin, byte[]? signature = null) => new(admin, AdminPassword, signature);
 
     /// <summary>Makes a token key, a commit of the store.</summary>
     internal async Task MakeKeyAsync(string label)

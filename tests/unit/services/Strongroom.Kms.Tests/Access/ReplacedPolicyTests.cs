@@ -24,12 +24,12 @@ public sealed class ReplacedPolicyTests(KmsWorld world)
         Assert.Equal("AccessDeniedException", (await world.CallAsync("GetKeyPolicy", request)).Result);
 
         await using var control = new ControlClient(Path.Combine(world.Hsm.State, "control.sock"));
-        await Assert.ThrowsAsync<HsmRefusedException>(() => control.ApproveRepairAsync(statement, [Word("wrong password")], Cancel));
+        await Assert.ThrowsAsync<HsmRefusedException>(() => control.ApproveRepairAsync(statement, [Credential("wrong password")], Cancel));
         await Assert.ThrowsAsync<HsmRefusedException>(() => control.ApproveRepairAsync(statement, [], Cancel));
-        var approval = await control.ApproveRepairAsync(statement, [Word("adminpassword")], Cancel);
+        var approval = await control.ApproveRepairAsync(statement, [Credential("adminpassword")], Cancel);
 
         // Without a server of release 0.9.0, an approval of only the hashes is refused.
-        var blind = await control.ApproveRepairAsync(statement.Split(". The new policy")[0], [Word("adminpassword")], Cancel);
+        var blind = await control.ApproveRepairAsync(statement.Split(". The new policy")[0], [Credential("adminpassword")], Cancel);
         var unseen = new JsonObject { ["KeyId"] = key, ["Approval"] = Convert.ToBase64String(blind.Span) };
         Assert.Equal("AccessDeniedException", (await world.CallAsync("ReplaceKeyPolicy", unseen)).Result);
 
@@ -75,5 +75,5 @@ public sealed class ReplacedPolicyTests(KmsWorld world)
             ["BypassPolicyLockoutSafetyCheck"] = true,
         };
 
-    private static WireAdminWord Word(string password) => new("admin", System.Text.Encoding.UTF8.GetBytes(password), null);
+    private static WireAdminWord Credential(string password) => new("admin", System.Text.Encoding.UTF8.GetBytes(password), null);
 }
