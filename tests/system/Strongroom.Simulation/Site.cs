@@ -33,9 +33,9 @@ internal sealed class Site
     /// <summary>The folder for everything that people keep away from the machine.</summary>
     public static string Safe => Path.Combine(Disk.Root, "safe");
 
-    public static string RegionStore => Path.Combine(Disk.Root, "region");
+    public static string BackupRepository => Path.Combine(Disk.Root, "region");
 
-    public static string UnmountedRegionStore => RegionStore + ".away";
+    public static string UnmountedRepository => BackupRepository + ".away";
 
     /// <summary>A folder that no fault affects.</summary>
     public static string Scratch => Disk.Root + ".scratch";
@@ -93,7 +93,7 @@ internal sealed class Site
 
     public HsmRecord[] UnsealedHsms => [.. Hsms.Where(hsm => !Model.LeftSealed.Contains(hsm.Hsm))];
 
-    public bool IsRegionAway => !Directory.Exists(RegionStore);
+    public bool IsRegionAway => !Directory.Exists(BackupRepository);
 
     public string FolderOf(string hsm) => Layout.Hsm(HsmId.Parse(hsm));
 
@@ -132,7 +132,7 @@ internal sealed class Site
         Folders.Delete(Disk.Root);
         Folders.Delete(Scratch);
         Clock.Jump(Start - DateTimeOffset.UtcNow);
-        Directory.CreateDirectory(RegionStore);
+        Directory.CreateDirectory(BackupRepository);
         Directory.CreateDirectory(Scratch);
 
         // Without passphrases, which would take a second to check.
@@ -150,7 +150,7 @@ internal sealed class Site
             Admins = Admins.Names,
             Applications = [],
             Kms = InitAnswers.Local,
-            Backups = RegionStore,
+            Backups = BackupRepository,
             Etcd = Etcd,
         };
         var setup = new ProductionSetup(Layout, Passphrases, Transcript.Commands, TimeProvider.System, answers, (_, _, _) => [Admins.Password]);

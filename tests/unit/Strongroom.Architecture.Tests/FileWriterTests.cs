@@ -23,8 +23,8 @@ public sealed partial class FileWriterTests
         // This machine's copies of the store, and what it knows of a fork.
         "MemberData MemberVolume MachineNotes SyncProbe SideBackupFiles Withdrawals",
         // Backups, and the steps of a restore.
-        "BackupPosition ExpiryRequest BackupFile DownloadFolder FormerLogFiles FormerStoreFiles IdentityCaInBackups RecoveryFiles RegionKeyFile FailedBackupTest FolderRegionStore",
-        "RootKeyCopies RestoredKmsFolder ServerFolders TrialHsmFolder SettingsInBackups StoresInBackups Transfers",
+        "BackupPosition ExpiryRequest BackupFile DownloadFolder FormerLogFiles FormerRepositoryFiles IdentityCaInBackups RecoveryFiles RegionKeyFile FailedBackupTest FolderRepository",
+        "RootKeyCopies RestoredKmsFolder ServerFolders TrialHsmFolder SettingsInBackups RepositoriesInBackups Transfers",
         // Files for people and for clients.
         "AdminApprovals ApplicationEnvironment Applications ApprovalKeyFile CeremonyRoots ClientConfiguration ClusterAdmins",
         "CustomerAuthority EndpointEnvironment InitAnswers KmipClientFolder MachineDefault NewAdminFiles SentFile ShellEnvironment UnfinishedRoots",

@@ -18,7 +18,7 @@ public sealed partial class MessageMatchingTests
         ["JsonFault.cs"] = ".NET's reader of JSON",
         ["EtcdErrors.cs"] = "etcd and gRPC",
         ["JoinDialogue.cs"] = "etcd",
-        ["S3RegionStore.cs"] = "Amazon S3 and MinIO, which have no code for an object lock",
+        ["S3Repository.cs"] = "Amazon S3 and MinIO, which have no code for an object lock",
         ["SqliteErrors.cs"] = "SQLite",
         ["KmsMigration.cs"] = "AWS KMS, which has one code for all faults of a policy",
         ["MigrationKms.cs"] = "local-kms, and targets of earlier releases",

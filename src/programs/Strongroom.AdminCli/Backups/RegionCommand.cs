@@ -58,7 +58,7 @@ internal static class RegionCommand
                     "Choose the backup repository. It first writes and reads a probe. Existing backups are copied there. Deployments with the same location and key see each other's backups.",
                     "strongroom backup region store --store /mnt/backups --key region.key",
                     StoreAsync,
-                    [CommandLineOptions.Directory, OwnRegion, Store, Key, .. StoreOptions.S3, .. StoreOptions.Uploads, .. CommandApprovals.Options]
+                    [CommandLineOptions.Directory, OwnRegion, Store, Key, .. BackupRepositoryOptions.S3, .. BackupRepositoryOptions.Uploads, .. CommandApprovals.Options]
                 ),
                 CommandLineOptions.Command(
                     "expire",
@@ -93,14 +93,14 @@ internal static class RegionCommand
         var layout = parsed.Layout();
         var regions = new RegionFiles(layout);
         var region = parsed.GetValue(OwnRegion) ?? regions.TargetOf(regions.HomeRegion) ?? regions.HomeRegion;
-        var record = StoreOptions.Parse(parsed, parsed.GetValue(Store)!, region);
+        var record = BackupRepositoryOptions.Parse(parsed, parsed.GetValue(Store)!, region);
         ServiceFolders.Require(layout, record);
         layout.Create();
         var key = Path.GetFullPath(parsed.GetValue(Key)!);
         var isNew = !File.Exists(key);
         try
         {
-            var change = new RegionStoreChange(layout);
+            var change = new RepositoryChange(layout);
             using var approvals = new CommandApprovals(parsed);
             approvals.ClusterId = approvals.AreChosen ? change.FindApprovingCluster() : null;
             await approvals.RunProcedureAsync("to approve this repository", _ => change.RunAsync(region, record, key, cancel), answer: "", cancel);

@@ -79,8 +79,8 @@ internal static class RestoreCommand
             [
                 CommandLineOptions.Directory,
                 Backup,
-                StoreOptions.From,
-                .. StoreOptions.S3,
+                BackupRepositoryOptions.From,
+                .. BackupRepositoryOptions.S3,
                 Key,
                 Cluster,
                 DryRun,
@@ -118,7 +118,7 @@ internal static class RestoreCommand
             HasExternalKey = parsed.GetValue(RootOfTrust) is { } root && RootsOfTrust.IsExternal(root),
         };
         var layout = parsed.Layout();
-        var from = StoreOptions.Find(parsed, Key, Cluster, DryRun);
+        var from = BackupRepositoryOptions.Find(parsed, Key, Cluster, DryRun);
         var given = parsed.GetValue(Backup);
         if (from is null && given is null)
         {
@@ -208,8 +208,8 @@ internal static class RestoreCommand
 
     private static string[] OptionsToContinue(ParseResult parsed, string path) =>
         [
-            .. StoreOptions.Again(parsed),
-            .. RootOfTrustOptions.Pair(Backup, parsed.GetValue(StoreOptions.From) is null ? path : parsed.GetValue(Backup)),
+            .. BackupRepositoryOptions.Again(parsed),
+            .. RootOfTrustOptions.Pair(Backup, parsed.GetValue(BackupRepositoryOptions.From) is null ? path : parsed.GetValue(Backup)),
             .. RootOfTrustOptions.Pair(Cluster, parsed.GetValue(Cluster)),
             .. new[] { Key, RootKey }.SelectMany(option =>
                 RootOfTrustOptions.Pair(option, parsed.GetValue(option) is { } file ? Path.GetFullPath(file) : null)
@@ -240,7 +240,7 @@ internal static class RestoreCommand
     // A copy that writes into production's repository would later be taken for the cluster itself. A repeated command keeps its first answer.
     private static bool AskIfDrill(ParseResult parsed)
     {
-        var restores = parsed.GetValue(Backup) is not null || parsed.GetValue(StoreOptions.From) is not null;
+        var restores = parsed.GetValue(Backup) is not null || parsed.GetValue(BackupRepositoryOptions.From) is not null;
         var isFirstRun = !DeploymentFile.Exists(parsed.Layout()) || DeploymentFile.Read(parsed.Layout()).Clusters is [];
         return restores
             && isFirstRun

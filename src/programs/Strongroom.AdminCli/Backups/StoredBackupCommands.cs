@@ -9,7 +9,7 @@ using Strongroom.Trail;
 
 namespace Strongroom.AdminCli.Backups;
 
-/// <summary><c>strongroom backup list</c> and <c>expire</c> use only the store, so they also work on an empty machine.</summary>
+/// <summary><c>strongroom backup list</c> and <c>expire</c> use only the repository, so they also work on an empty machine.</summary>
 internal static class StoredBackupCommands
 {
     private static readonly Option<int> KeepDays = new("--keep-days")
@@ -40,34 +40,34 @@ internal static class StoredBackupCommands
                 "List the backups in a backup repository, the newest of each cluster first. Without --from, it lists the deployment's repositories. It needs no key, and reads only the backups' cards. Exits with 1 if no backup is whole.",
                 "strongroom backup list --from s3://vault/site --s3-credentials credentials",
                 ListAsync,
-                [CommandLineOptions.Directory, StoreOptions.From, .. StoreOptions.S3, CommandLineOptions.Json]
+                [CommandLineOptions.Directory, BackupRepositoryOptions.From, .. BackupRepositoryOptions.S3, CommandLineOptions.Json]
             ),
             CommandLineOptions.Command(
                 "expire",
                 "Delete the backups and old logs whose deletion the deployment has announced, but may not carry out. Run it on another machine, with credentials that can delete. Exits with 1 if they may not delete a backup or log that is due.",
                 "strongroom backup expire --from s3://vault/site --s3-credentials expiry.credentials",
                 ExpireAsync,
-                [StoreOptions.From, .. StoreOptions.S3, KeepDays, KeepLogDays, IncludingLast, DryRun]
+                [BackupRepositoryOptions.From, .. BackupRepositoryOptions.S3, KeepDays, KeepLogDays, IncludingLast, DryRun]
             ),
         ];
 
     private static async Task<int> ListAsync(ParseResult parsed, CancellationToken cancel)
     {
         var regions = new RegionFiles(parsed.Layout());
-        RegionRecord[] stores = StoreOptions.Find(parsed) is { } given ? [given] : [.. regions.Stored.Select(region => regions.Read(region)!).Distinct()];
-        if (stores is [])
+        RegionRecord[] repositories = BackupRepositoryOptions.Find(parsed) is { } given ? [given] : [.. regions.Stored.Select(region => regions.Read(region)!).Distinct()];
+        if (repositories is [])
         {
             throw new RefusalException($"{parsed.Layout().Root} has no backup repository.", "Name one with --from.");
         }
 
         var listed = new List<ListedBackup>();
-        foreach (var store in stores)
+        foreach (var repository in repositories)
         {
-            listed.AddRange(await ListedBackup.ListAsync(store, cancel));
+            listed.AddRange(await ListedBackup.ListAsync(repository, cancel));
         }
 
         Results.Print(parsed, ["backup", "cluster", "made", "epoch", "sequence", "KMS sequence", "opens with", "deletion", "fault"], [.. listed.Select(RowOf)]);
-        ListedBackup.RequireComplete(listed, stores[0].Store);
+        ListedBackup.RequireComplete(listed, repositories[0].Store);
         return listed.Exists(backup => backup.Fault is null) ? 0 : throw new RefusalException("No backup is whole.");
     }
 
@@ -86,9 +86,9 @@ internal static class StoredBackupCommands
 
     private static async Task<int> ExpireAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var store = StoreOptions.Find(parsed) ?? throw new RefusalException("Option '--from' is required.", $"See: {OwnCommand.Of("backup expire --help")}");
-        var logs = new AnnouncedLogExpiry(store, parsed.GetValue(KeepLogDays), Screen.Progress, TimeProvider.System);
-        var kept = await new StoreExpiry(store, parsed.GetValue(KeepDays), Screen.Progress, TimeProvider.System)
+        var repository = BackupRepositoryOptions.Find(parsed) ?? throw new RefusalException("Option '--from' is required.", $"See: {OwnCommand.Of("backup expire --help")}");
+        var logs = new AnnouncedLogExpiry(repository, parsed.GetValue(KeepLogDays), Screen.Progress, TimeProvider.System);
+        var kept = await new RepositoryExpiry(repository, parsed.GetValue(KeepDays), Screen.Progress, TimeProvider.System)
         {
             IncludingLastOf = parsed.GetValue(IncludingLast),
         }.RunAsync(parsed.GetValue(DryRun), cancel);

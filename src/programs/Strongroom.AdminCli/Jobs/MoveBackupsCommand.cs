@@ -19,7 +19,7 @@ internal static class MoveBackupsCommand
             "Move the backups and logs of every machine to another repository, which keeps the region key. All machines try it first, so no backup fails. The access key for S3 is read once, and given to all machines.",
             "strongroom backup move --store /mnt/new-backups",
             RunAsync,
-            [RegionCommand.Store, Region, .. StoreOptions.S3, .. StoreOptions.Uploads, .. JobCommands.Options]
+            [RegionCommand.Store, Region, .. BackupRepositoryOptions.S3, .. BackupRepositoryOptions.Uploads, .. JobCommands.Options]
         );
 
     private static Task<int> RunAsync(ParseResult parsed, CancellationToken cancel)
@@ -27,7 +27,7 @@ internal static class MoveBackupsCommand
         var run = JobCommands.Begin(parsed);
         var regions = new RegionFiles(parsed.Layout());
         var region = parsed.GetValue(Region) ?? regions.TargetOf(regions.HomeRegion) ?? regions.HomeRegion;
-        var store = StoreOptions.Parse(parsed, parsed.GetValue(RegionCommand.Store)!, region);
-        return JobCommands.RunApprovedAsync(parsed, run, () => RepositoryJob.RunAsync(run, region, store, cancel), cancel);
+        var repository = BackupRepositoryOptions.Parse(parsed, parsed.GetValue(RegionCommand.Store)!, region);
+        return JobCommands.RunApprovedAsync(parsed, run, () => RepositoryJob.RunAsync(run, region, repository, cancel), cancel);
     }
 }

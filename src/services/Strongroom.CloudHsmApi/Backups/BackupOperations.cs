@@ -60,7 +60,7 @@ internal sealed class BackupOperations(ApiFile records, IBackupFiles files, Back
             await UpdateNoticeAsync(call, cancel);
         }
 
-        // A backup that is ready but announced is from an earlier call that could not reach the store.
+        // A backup that is ready but announced is from an earlier call that could not reach the repository.
         var answer = await ChangeAsync(call, backup =>
             Require(backup, backup is { State: BackupState.Ready, IsAnnounced: true } ? BackupState.Ready : BackupState.PendingDeletion) with
             {
@@ -146,7 +146,7 @@ internal sealed class BackupOperations(ApiFile records, IBackupFiles files, Back
         );
     }
 
-    // Returns why the store could not be used; null if it could.
+    // Returns why the repository could not be used; null if it could.
     private async Task<string?> UpdateNoticeAsync(AwsCall call, CancellationToken cancel)
     {
         try

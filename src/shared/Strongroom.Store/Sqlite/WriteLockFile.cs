@@ -8,7 +8,7 @@ namespace Strongroom.Store.Sqlite;
 
 /// <summary>
 /// The queue of a database's writers. It is a lock file with two byte locks. A writer first locks byte 0 (it is next), and then byte 1 (it
-/// is next). So a writer that releases the lock can't take it again before the waiting writers. (SQLite's own busy handler sleeps and
+/// has the write lock). So a writer that releases the lock can't take it again before the waiting writers. (SQLite's own busy handler sleeps and
 /// tries again. With several writers, some would wait for seconds.)
 /// The file also contains a note about the state in which the last writer left the files: size and last write time of the database and its
 /// WAL, and a checksum of the WAL's index. If they are different when the lock is taken again, a program that is not an HSM has written to them.
@@ -16,7 +16,7 @@ namespace Strongroom.Store.Sqlite;
 internal sealed class WriteLockFile : IDisposable
 {
     private const long Place = 0;
-    private const long Turn = 1;
+    private const long Holder = 1;
     private const long Presence = 2; // shared lock of all processes that have the database open
     private const int NoteLength = TurnHolder.Offset;
     private const int WalNote = 33;
@@ -221,7 +221,7 @@ internal sealed class WriteLockFile : IDisposable
     {
         if (_lockedFile == _file)
         {
-            RangeLock.Give(_file, Turn);
+            RangeLock.Give(_file, Holder);
         }
         else
         {
@@ -236,7 +236,7 @@ internal sealed class WriteLockFile : IDisposable
         {
             return false;
         }
-        var taken = RangeLock.TryTake(_file, Turn);
+        var taken = RangeLock.TryTake(_file, Holder);
         RangeLock.Give(_file, Place);
         return taken;
     }
@@ -257,7 +257,7 @@ internal sealed class WriteLockFile : IDisposable
             () =>
             {
                 RangeLock.Take(file, Place);
-                RangeLock.Take(file, Turn);
+                RangeLock.Take(file, Holder);
                 RangeLock.Give(file, Place);
             },
             CancellationToken.None,

@@ -18,7 +18,7 @@ internal static class BackupActs
             new("unmount-region", 3, 0, (site, _) =>
                 site.IsRegionAway
                     ? null
-                    : Plan.Event("the region's store is unreachable", () => Task.Run(() => Directory.Move(Site.RegionStore, Site.UnmountedRegionStore)))
+                    : Plan.Event("the region's store is unreachable", () => Task.Run(() => Directory.Move(Site.BackupRepository, Site.UnmountedRepository)))
             ),
             new("mount-region", 20, 0, (site, _) => site.IsRegionAway ? Plan.Event("the region's store is back", () => Task.Run(() => Mount(site))) : null),
             new("damage-backup", 2, 30, (site, _) => site.IsRegionAway || site.Backups.Last is not { } last ? null : Damage(site, last)),
@@ -42,7 +42,7 @@ internal static class BackupActs
     {
         if (site.IsRegionAway)
         {
-            Directory.Move(Site.UnmountedRegionStore, Site.RegionStore);
+            Directory.Move(Site.UnmountedRepository, Site.BackupRepository);
         }
     }
 
@@ -61,7 +61,7 @@ internal static class BackupActs
     // Opening a named pipe blocks, as a file on a dead mount does.
     private static Plan Stall(Site site) => Plan.Event("a request to the region's store gets no answer", async () =>
         {
-            var manifest = Path.Combine(Site.RegionStore, $"backup-{ResourceName.Draw()}{BackupManifest.Ending}");
+            var manifest = Path.Combine(Site.BackupRepository, $"backup-{ResourceName.Draw()}{BackupManifest.Ending}");
             using (var pipe = Process.Start("mkfifo", [manifest]))
             {
                 await pipe.WaitForExitAsync();

@@ -21,7 +21,7 @@ internal static class OldCopyActs
                     : Act.On(site.Hsms.Where(hsm => Directory.Exists(copy.Of(site.FolderOf(hsm.Hsm)))), number, hsm => HsmFolder(site, copy, hsm.Hsm))
             ),
             OnCopy("old-endpoint-folder", 1, 0, (site, copy, _) => Directory.Exists(copy.Of(site.Layout.Root)) ? EndpointFolder(site, copy) : null),
-            OnCopy("old-region-store", 1, 0, (site, copy, _) => site.IsRegionAway || site.HasSharedStores ? null : RegionStore(site, copy)),
+            OnCopy("old-region-store", 1, 0, (site, copy, _) => site.IsRegionAway || site.HasSharedStores ? null : BackupRepository(site, copy)),
             OnCopy("old-backup", 3, 0, (site, copy, _) => Backup(site, copy)),
         ];
 
@@ -123,16 +123,16 @@ internal static class OldCopyActs
 
     private static Plan EndpointFolder(Site site, OldCopy copy) => PutBack(site, copy, new EndpointFiles(site.Layout).Folder);
 
-    private static Plan RegionStore(Site site, OldCopy copy)
+    private static Plan BackupRepository(Site site, OldCopy copy)
     {
         site.Backups.ForgetLast();
-        return PutBack(site, copy, Site.RegionStore);
+        return PutBack(site, copy, Site.BackupRepository);
     }
 
     private static Plan Backup(Site site, OldCopy copy) => Plan.Event($"copy the backup from {copy} into DIR/regions", async () =>
         {
             var id = $"backup-{ResourceName.Draw()}";
-            var content = await File.ReadAllBytesAsync(copy.Of(Path.Combine(Site.RegionStore, $"{copy.Backup.Id}.backup")));
+            var content = await File.ReadAllBytesAsync(copy.Of(Path.Combine(Site.BackupRepository, $"{copy.Backup.Id}.backup")));
             site.Backups.AddCopy(copy.Backup, id);
             Files.DurableFile.Replace(Path.Combine(site.Layout.RegionBackups(EndpointRecord.DefaultRegion), $"{id}.backup"), content, PrivateFile.OwnerOnly);
             await site.Machine.PassAsync(TimeSpan.FromSeconds(5));

@@ -30,7 +30,7 @@ internal sealed class BackupRules(Site site)
     /// <summary>The complete backups of all machines that are still in the region's store, the newest first.</summary>
     public IEnumerable<Backup> Restorable => _complete.Select(id => _known[id]).Where(IsWhole).Reverse();
 
-    public string FileOf(Backup backup) => Path.Combine(site.IsRegionAway ? Site.UnmountedRegionStore : Site.RegionStore, $"{backup.Id}.backup");
+    public string FileOf(Backup backup) => Path.Combine(site.IsRegionAway ? Site.UnmountedRepository : Site.BackupRepository, $"{backup.Id}.backup");
 
     public void AddCopy(Backup original, string id) => _known[id] = original with { Id = id };
 

@@ -11,7 +11,7 @@ internal static class Bounds
     {
         var files = site.Hosts.SelectMany(host => FilesIn(new DirectoryInfo(host.Layout.Root))).ToArray();
         var machines = site.HasSharedStores ? Acts.MachineActs.MaxHosts : 1;
-        var backups = new DirectoryInfo(site.IsRegionAway ? Site.UnmountedRegionStore : Site.RegionStore).GetFiles("*.backup");
+        var backups = new DirectoryInfo(site.IsRegionAway ? Site.UnmountedRepository : Site.BackupRepository).GetFiles("*.backup");
         using var process = Process.GetCurrentProcess();
         return
         [

@@ -236,7 +236,7 @@ internal sealed class FakeFleet : IHsmFleet, IBackupFiles
 
     public bool IsWaiting(BackupEntry backup) => false;
 
-    public string StoreVersion(string region) => "";
+    public string RepositoryVersion(string region) => "";
 
     public IReadOnlyList<FoundBackup> FindBackups(IReadOnlySet<string> known) => [];
 
@@ -268,7 +268,7 @@ internal sealed class FakeFleet : IHsmFleet, IBackupFiles
 
     public bool HasChanges { get; set; }
 
-    public string? StoreOf(BackupEntry backup) => Store;
+    public string? RepositoryOf(BackupEntry backup) => Store;
 
     public Task<bool> LacksChangesAsync(BackupEntry backup, CancellationToken cancel) => Task.FromResult(HasChanges);
 

@@ -12,8 +12,8 @@ public sealed record ApiRecord(int Format, ClusterEntry[] Clusters, BackupEntry[
 
     public static ApiRecord Empty { get; } = new(CurrentFormat, [], []);
 
-    /// <summary>The regions' stores that can't be used now. Null if none has ever failed.</summary>
-    public StoreFault[]? StoreFaults { get; init; }
+    /// <summary>The regions' repositories that can't be used now. Null if none has ever failed.</summary>
+    public RepositoryFault[]? StoreFaults { get; init; }
 
     public ClusterEntry? Find(string cluster) => Clusters.FirstOrDefault(entry => entry.Cluster == cluster);
 

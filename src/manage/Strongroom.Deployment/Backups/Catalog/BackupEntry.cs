@@ -34,10 +34,13 @@ public sealed record BackupEntry(
 
     public DeletionCause DeletionCause { get; init; }
 
-    /// <summary>Whether the store had a notice of its deletion when this machine last wrote or read that. So the machine knows which side has changed since.</summary>
+    /// <summary>
+    /// Whether the repository had a notice of its deletion when this machine last wrote or read that. So the machine
+    /// knows which side has changed since.
+    /// </summary>
     public bool IsAnnounced { get; init; }
 
-    /// <summary>When the store last refused its deletion. Null if the deletion is to be tried.</summary>
+    /// <summary>When the repository last refused its deletion. Null if the deletion is to be tried.</summary>
     public DateTimeOffset? Refused { get; init; }
 
     /// <summary>Whether its file is being deleted, or is already deleted. RestoreBackup can't undo that.</summary>
@@ -61,7 +64,7 @@ public sealed record BackupEntry(
     /// <summary>Identifies the roots of trust of these HSMs when the backup began. Null for found files, and in records of earlier releases.</summary>
     public string[]? RootVersions { get; init; }
 
-    /// <summary>The store that its settings name, or "" for none. A found file gets the present store, if there is one. Null if unknown.</summary>
+    /// <summary>The repository that its settings name, or "" for none. A found file gets the present repository, if there is one. Null if unknown.</summary>
     public string? NamedStore { get; init; }
 
     /// <summary>The id of the region key of <see cref="NamedStore"/>. Null if unknown.</summary>
@@ -87,16 +90,16 @@ public sealed record BackupEntry(
     /// <summary>The size of its file.</summary>
     public long Bytes { get; init; }
 
-    /// <summary>The region whose store has it. Null until it has arrived, and in records of earlier releases.</summary>
+    /// <summary>The region whose repository has it. Null until it has arrived, and in records of earlier releases.</summary>
     public string? Store { get; init; }
 
     /// <summary>The hash of its file, from its upload. Null until then, and in records of earlier releases.</summary>
     public string? Sha256 { get; init; }
 
-    /// <summary>When it was last read back from the store.</summary>
+    /// <summary>When it was last read back from the repository.</summary>
     public DateTimeOffset? Checked { get; init; }
 
-    /// <summary>The damage that the last check found in the store; null if there was none.</summary>
+    /// <summary>The damage that the last check found in the repository; null if there was none.</summary>
     public string? Damage { get; init; }
 
     /// <summary>Whether it was made only because of changes since the last backup. Newer backups soon replace it.</summary>

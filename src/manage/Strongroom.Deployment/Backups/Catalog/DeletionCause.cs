@@ -9,6 +9,6 @@ public enum DeletionCause
     /// <summary>Its retention time is over. It is deleted only if a newer backup still replaces it.</summary>
     Expired,
 
-    /// <summary>Another machine has announced it in the store. This machine deletes only its own backups for that reason.</summary>
+    /// <summary>Another machine has announced it in the repository. This machine deletes only its own backups for that reason.</summary>
     Announced,
 }

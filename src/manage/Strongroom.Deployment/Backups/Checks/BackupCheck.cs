@@ -8,8 +8,8 @@ using Strongroom.Deployment.Hsms;
 namespace Strongroom.Deployment.Backups.Checks;
 
 /// <summary>
-/// The only place that decides whether a cluster's backups are in order. A backup counts when it is whole in the store, if the deployment has one, and
-/// contains the cluster's KMS, if there is one. This class reads only files in DIR, so a store that hangs does not delay it.
+/// The only place that decides whether a cluster's backups are in order. A backup counts when it is whole in the repository, if the deployment has one, and
+/// contains the cluster's KMS, if there is one. This class reads only files in DIR, so a repository that hangs does not delay it.
 /// </summary>
 public sealed class BackupCheck
 {
@@ -27,7 +27,7 @@ public sealed class BackupCheck
     private readonly RegionFiles _regions;
     private readonly string _region;
     private readonly string? _target;
-    private readonly string? _store;
+    private readonly string? _repository;
     private readonly bool _hasKms;
 
     // The cluster's own backups that can be restored, oldest first.
@@ -43,7 +43,7 @@ public sealed class BackupCheck
         _regions = new RegionFiles(layout);
         _region = _regions.RegionOf(cluster);
         _target = _regions.TargetOf(_region);
-        _store = _regions.ReadTarget(_region)?.Store;
+        _repository = _regions.ReadTarget(_region)?.Store;
         _own = _record.Find(cluster.Cluster) is { Deleted: null } entry
             ?
             [
@@ -90,11 +90,11 @@ public sealed class BackupCheck
         var last = new[]
         {
             _own.LastOrDefault(Counts)?.Created,
-            _store is null ? manual.Where(file => IsComplete(file.Backup.HasKms)).Max(file => file.Backup.Made) : null,
+            _repository is null ? manual.Where(file => IsComplete(file.Backup.HasKms)).Max(file => file.Backup.Made) : null,
         }.Max();
         BackupProblem[] problems =
         [
-            .. StoreProblems(),
+            .. RepositoryProblems(),
             .. ScheduledDeletions(),
             .. Outranking(),
             .. UnusableKeys(),
@@ -114,16 +114,16 @@ public sealed class BackupCheck
         );
 
         // A restore takes any machine's backup, so the newest of them decides which keys are at risk.
-        var ofOthers = _store is null ? null : BackupOrder.Newest(foreign.Where(backup => backup.Position?.Epoch <= _epoch));
+        var ofOthers = _repository is null ? null : BackupOrder.Newest(foreign.Where(backup => backup.Position?.Epoch <= _epoch));
         if (ofOthers is not null && (last is null || ofOthers.Created > last))
         {
             newest = ofOthers.Position;
         }
 
-        return new BackupStatus(_cluster.Cluster, _region, _store, last, problems)
+        return new BackupStatus(_cluster.Cluster, _region, _repository, last, problems)
         {
             Position = newest,
-            LastOfAnyMachine = _store is null ? null : foreign.Select(backup => (DateTimeOffset?)backup.Created).Append(last).Max(),
+            LastOfAnyMachine = _repository is null ? null : foreign.Select(backup => (DateTimeOffset?)backup.Created).Append(last).Max(),
         };
     }
 
@@ -138,9 +138,9 @@ public sealed class BackupCheck
         return path is null ? null : BackupPosition.Find(_layout, path);
     }
 
-    private IEnumerable<BackupProblem> StoreProblems()
+    private IEnumerable<BackupProblem> RepositoryProblems()
     {
-        var used = _record.Backups.Where(backup => backup.Content == _cluster.Cluster && !backup.IsForeign).Select(_regions.StoreOf).Append(_target);
+        var used = _record.Backups.Where(backup => backup.Content == _cluster.Cluster && !backup.IsForeign).Select(_regions.RepositoryOf).Append(_target);
         var faults = (_record.StoreFaults ?? []).IntersectBy(used, fault => fault.Region).ToArray();
         foreach (var fault in faults)
         {
@@ -151,7 +151,7 @@ public sealed class BackupCheck
             );
         }
 
-        if (_store is null || faults.Any(fault => fault.Region == _target))
+        if (_repository is null || faults.Any(fault => fault.Region == _target))
         {
             yield break;
         }
@@ -160,13 +160,13 @@ public sealed class BackupCheck
         {
             yield return new(
                 BackupProblemKind.NotStored,
-                $"{late.Backup} of {_cluster.Cluster} has not reached the repository {_store} for over an hour",
+                $"{late.Backup} of {_cluster.Cluster} has not reached the repository {_repository} for over an hour",
                 true
             );
         }
 
         var missing = _own.Count(backup => backup.IsMissing);
-        if (missing > 0 && new FormerStoreFiles(_layout, _target!).Pending is [var former, ..])
+        if (missing > 0 && new FormerRepositoryFiles(_layout, _target!).Pending is [var former, ..])
         {
             yield return new(
                 BackupProblemKind.Missing,
@@ -178,20 +178,20 @@ public sealed class BackupCheck
         {
             yield return new(
                 BackupProblemKind.Missing,
-                $"{newest.Backup}, the newest backup of {_cluster.Cluster}, is no longer in the repository {_store}",
+                $"{newest.Backup}, the newest backup of {_cluster.Cluster}, is no longer in the repository {_repository}",
                 true
             );
         }
         else if (missing > 0)
         {
-            yield return new(BackupProblemKind.Missing, $"the repository {_store} no longer has {missing} of the older backups of {_cluster.Cluster}", false);
+            yield return new(BackupProblemKind.Missing, $"the repository {_repository} no longer has {missing} of the older backups of {_cluster.Cluster}", false);
         }
 
         if (_own.LastOrDefault(backup => !_regions.IsWaiting(backup)) is { Damage: { } damage, IsMissing: false } damaged)
         {
             yield return new(
                 BackupProblemKind.Damaged,
-                $"{damaged.Backup}, the newest backup of {_cluster.Cluster}, is damaged in the repository {_store}: {damage}",
+                $"{damaged.Backup}, the newest backup of {_cluster.Cluster}, is damaged in the repository {_repository}: {damage}",
                 true
             );
         }
@@ -199,7 +199,7 @@ public sealed class BackupCheck
         {
             yield return new(
                 BackupProblemKind.Damaged,
-                $"the repository {_store} has damaged {older.Length} of the older backups of {_cluster.Cluster}, such as {last.Backup}",
+                $"the repository {_repository} has damaged {older.Length} of the older backups of {_cluster.Cluster}, such as {last.Backup}",
                 false
             );
         }
@@ -211,9 +211,9 @@ public sealed class BackupCheck
         var stored = Array.FindAll(_record.Backups, backup =>
             backup is { Position: not null, Origin: null, IsDeleted: false, IsMissing: false, Damage: null }
             && backup.Content == _cluster.Cluster
-            && _regions.StoreOf(backup) == _target
+            && _regions.RepositoryOf(backup) == _target
         );
-        if (_store is not null && BackupOrder.Newest(stored) is { } highest && highest.Position!.Epoch > _epoch)
+        if (_repository is not null && BackupOrder.Newest(stored) is { } highest && highest.Position!.Epoch > _epoch)
         {
             yield return new(
                 BackupProblemKind.Outranked,
@@ -224,7 +224,7 @@ public sealed class BackupCheck
         }
 
         var last = Array.FindLastIndex(stored, backup => backup is { IsForeign: false, IsFound: false });
-        if (_store is null || last < 1)
+        if (_repository is null || last < 1)
         {
             yield break;
         }
@@ -306,7 +306,7 @@ public sealed class BackupCheck
     // Records of earlier releases do not say whether a backup has the KMS.
     private bool IsComplete(bool? hasKms) => hasKms != false || !_hasKms;
 
-    // The servers start to work on a backup when they are started, or when the deployment gets a store or a KMS. A missing file has a date in 1601.
+    // The servers start to work on a backup when they are started, or when the deployment gets a repository or a KMS. A missing file has a date in 1601.
     private bool HadTime(DateTimeOffset since)
     {
         if (_now - since <= Grace)
@@ -315,7 +315,7 @@ public sealed class BackupCheck
         }
 
         var servers = new ServerFolders(_layout);
-        DateTime[] beginnings = [servers.Started, _regions.StoreChosen(_target ?? _region), servers.KmsConfigured];
+        DateTime[] beginnings = [servers.Started, _regions.RepositoryChosen(_target ?? _region), servers.KmsConfigured];
         return beginnings.All(began => (_now - began).Duration() > Grace);
     }
 

@@ -37,9 +37,9 @@ public static class BackupFindings
         return $"{use}\nTo do without it: rm -r {ShellWord.Quote(new KmsInBackups(layout).Arrival)}";
     }
 
-    /// <summary>Says what to do if backups do not reach a store.</summary>
+    /// <summary>Says what to do if backups do not reach a repository.</summary>
     /// <param name="retry">The command that tries again.</param>
-    public static string ToReachStore(string retry) =>
+    public static string ToReachRepository(string retry) =>
         $"Repair the repository, or choose another with `strongroom backup region store`. `strongroom doctor` checks whether a service may use it. Then run:\n{retry}";
 
     private static IEnumerable<Finding> FindingsOf(string directory, BackupStatus status)
@@ -93,7 +93,7 @@ public static class BackupFindings
         return kind switch
         {
             BackupProblemKind.Unreadable => "Put back a good copy of the file.",
-            BackupProblemKind.NotStored => ToReachStore(backup),
+            BackupProblemKind.NotStored => ToReachRepository(backup),
             BackupProblemKind.Missing => $"Check that the repository is mounted, and that nothing else deletes its files. To make a new backup:\n{backup}",
             BackupProblemKind.Damaged => $"Find out what has changed the files. To make a new backup:\n{backup}",
             BackupProblemKind.Outranked =>

@@ -9,13 +9,13 @@ public enum BackupProblemKind
     /// <summary>The newest backup that counts is too old.</summary>
     Overdue,
 
-    /// <summary>Backups do not reach a region's store.</summary>
+    /// <summary>Backups do not reach a region's repository.</summary>
     NotStored,
 
-    /// <summary>Backups that had arrived are no longer in the store.</summary>
+    /// <summary>Backups that had arrived are no longer in the repository.</summary>
     Missing,
 
-    /// <summary>Backups in the store differ from the uploaded files.</summary>
+    /// <summary>Backups in the repository differ from the uploaded files.</summary>
     Damaged,
 
     /// <summary>Somebody has scheduled the deletion of backups whose retention time is not over.</summary>
@@ -27,7 +27,7 @@ public enum BackupProblemKind
     /// <summary>The cluster was restored, but the KMS of its backup is not in use yet.</summary>
     KmsNotRestored,
 
-    /// <summary>The store has backups of an abandoned history, which a restore would prefer to this cluster's newest.</summary>
+    /// <summary>The repository has backups of an abandoned history, which a restore would prefer to this cluster's newest.</summary>
     Outranked,
 
     /// <summary>The newest backup has keys that the HSM can't decrypt.</summary>

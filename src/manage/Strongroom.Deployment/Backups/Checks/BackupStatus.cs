@@ -5,8 +5,8 @@ namespace Strongroom.Deployment.Backups.Checks;
 /// <summary>The state of a cluster's backups.</summary>
 /// <param name="Cluster">The cluster's id.</param>
 /// <param name="Region">The region that gets its automatic backups.</param>
-/// <param name="Store">That region's store. Null if the backups stay in DIR.</param>
-/// <param name="Last">When the newest backup was made that is in the store and contains the cluster's KMS. Null if there is none.</param>
+/// <param name="Store">That region's repository. Null if the backups stay in DIR.</param>
+/// <param name="Last">When the newest backup was made that is in the repository and contains the cluster's KMS. Null if there is none.</param>
 /// <param name="Problems">The faults and warnings.</param>
 public sealed record BackupStatus(string Cluster, string Region, string? Store, DateTimeOffset? Last, BackupProblem[] Problems)
 {
@@ -33,7 +33,7 @@ public sealed record BackupStatus(string Cluster, string Region, string? Store, 
 
     internal BackupPosition? Position { get; init; }
 
-    /// <summary>Like <see cref="Last"/>, but backups of other machines count too. Null without a store.</summary>
+    /// <summary>Like <see cref="Last"/>, but backups of other machines count too. Null without a repository.</summary>
     internal DateTimeOffset? LastOfAnyMachine { get; init; }
 
     /// <summary>Whether a person must act to get backups that count.</summary>

@@ -6,7 +6,7 @@ using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Deployment.Backups.Checks;
 
-/// <summary>Reads the newest backups from their stores now, for <c>strongroom doctor</c>.</summary>
+/// <summary>Reads the newest backups from their repositories now, for <c>strongroom doctor</c>.</summary>
 internal static class StoredBackupCheck
 {
     public static async Task<Finding[]> RunAsync(Layout layout, CancellationToken cancel)
@@ -31,13 +31,13 @@ internal static class StoredBackupCheck
 
     private static async Task<Finding> CheckAsync(Layout layout, RegionFiles regions, BackupEntry backup, CancellationToken cancel)
     {
-        var name = regions.StoreOf(backup)!;
+        var name = regions.RepositoryOf(backup)!;
         var settings = regions.Read(name)!;
         var again = OwnCommand.In(layout, "backup", "--cluster", backup.Content, "--region", backup.Region);
         try
         {
-            using var store = RegionStores.Open(settings);
-            var damage = await ReadBack.FindDamageAsync(store, backup, regions.ReadKey(name), cancel);
+            using var repository = BackupRepositories.Open(settings);
+            var damage = await ReadBack.FindDamageAsync(repository, backup, regions.ReadKey(name), cancel);
             if (damage is not null)
             {
                 regions.RequestCheck(name);
@@ -64,7 +64,7 @@ internal static class StoredBackupCheck
                 FindingKind.BackupsNotStored,
                 backup.Content,
                 $"{backup.Backup} of {backup.Content} can't be read from {settings.Store}: {failed.Message}",
-                BackupFindings.ToReachStore(again)
+                BackupFindings.ToReachRepository(again)
             );
         }
     }

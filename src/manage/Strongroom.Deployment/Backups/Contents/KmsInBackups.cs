@@ -214,7 +214,7 @@ public sealed class KmsInBackups(Layout layout)
 
     private WireBackupFile[] FindSettings(DeployedCluster cluster)
     {
-        WireBackupFile[] settings = [.. new StoresInBackups(layout, cluster).Find(), .. new SettingsInBackups(layout, cluster).Find()];
+        WireBackupFile[] settings = [.. new RepositoriesInBackups(layout, cluster).Find(), .. new SettingsInBackups(layout, cluster).Find()];
         return settings is [] ? [] : [.. settings, .. new IdentityCaInBackups(layout, cluster).Find()];
     }
 

@@ -21,11 +21,11 @@ public interface IBackupFiles
     /// <summary>The id of the region key of <see cref="TargetOf"/>. Null if there is none that can be read.</summary>
     string? KeyIdOf(string region);
 
-    /// <summary>Whether a backup's file is in DIR, although the deployment has a store.</summary>
+    /// <summary>Whether a backup's file is in DIR, although the deployment has a repository.</summary>
     bool IsWaiting(BackupEntry backup);
 
-    /// <summary>The one of <see cref="StoredRegions"/> whose store has a backup, or will get it. Null if the backup stays in DIR.</summary>
-    string? StoreOf(BackupEntry backup);
+    /// <summary>The one of <see cref="StoredRegions"/> whose repository has a backup, or will get it. Null if the backup stays in DIR.</summary>
+    string? RepositoryOf(BackupEntry backup);
 
     /// <summary>Whether a restore needs changes that were made after a backup. See <see cref="Checks.BackupGap"/>.</summary>
     Task<bool> LacksChangesAsync(BackupEntry backup, CancellationToken cancel);
@@ -33,8 +33,8 @@ public interface IBackupFiles
     /// <summary>Writes or reads the notice of a stored backup's deletion now. See <see cref="DeletionNotices"/>.</summary>
     Task UpdateNoticeAsync(string backup, ApiFile records, DateTimeOffset now, CancellationToken cancel);
 
-    /// <summary>A text that changes when a command sets the store of one of <see cref="StoredRegions"/>, or requests a check of it.</summary>
-    string StoreVersion(string region);
+    /// <summary>A text that changes when a command sets the repository of one of <see cref="StoredRegions"/>, or requests a check of it.</summary>
+    string RepositoryVersion(string region);
 
     /// <summary>Finds backups that commands have written to the regions' folders, and keeps copies of the root keys that open them.</summary>
     /// <param name="known">Ids of backups that are already known.</param>
@@ -50,10 +50,10 @@ public interface IBackupFiles
     /// <param name="kept">All backups that exist.</param>
     void DeleteUnusedKeys(IEnumerable<BackupEntry> kept);
 
-    /// <summary>The regions whose backups are in a store outside DIR.</summary>
+    /// <summary>The regions whose backups are in a repository outside DIR.</summary>
     IReadOnlyList<string> StoredRegions { get; }
 
-    /// <summary>Moves backups to a region's store, checks them, and finds out what other deployments have changed there.</summary>
+    /// <summary>Moves backups to a region's repository, checks them, and finds out what other deployments have changed there.</summary>
     /// <param name="region">One of <see cref="StoredRegions"/>.</param>
     Task<RegionSnapshot> StoreAsync(string region, ApiFile records, DateTimeOffset now, CancellationToken cancel);
 

@@ -12,8 +12,8 @@ using Strongroom.Deployment.Disk.Servers;
 namespace Strongroom.Deployment.Backups.Creation;
 
 /// <summary>
-/// Writes backups, and keeps the root keys that open them. Each region is a folder in DIR. It can also have a store outside DIR, which other deployments may
-/// share.
+/// Writes backups, and keeps the root keys that open them. Each region is a folder in DIR. It can also have a
+/// repository outside DIR, which other deployments may share.
 /// </summary>
 public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
 {
@@ -108,10 +108,10 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
     {
         _regions.DeleteFileOf(backup);
 
-        using var store = OpenStoreOf(backup);
-        if (store is not null)
+        using var repository = OpenRepositoryOf(backup);
+        if (repository is not null)
         {
-            await RegionUpload.DeleteAsync(store, backup.Backup, cancel, RegionUpload.NoticeOf(backup));
+            await RegionUpload.DeleteAsync(repository, backup.Backup, cancel, RegionUpload.NoticeOf(backup));
         }
     }
 
@@ -121,9 +121,9 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
 
     public bool IsWaiting(BackupEntry backup) => _regions.IsWaiting(backup);
 
-    public string StoreVersion(string region) => _regions.ReadVersion(region);
+    public string RepositoryVersion(string region) => _regions.ReadVersion(region);
 
-    public string? StoreOf(BackupEntry backup) => _regions.StoreOf(backup);
+    public string? RepositoryOf(BackupEntry backup) => _regions.RepositoryOf(backup);
 
     // Without its positions, a backup may lack any change.
     public async Task<bool> LacksChangesAsync(BackupEntry backup, CancellationToken cancel) =>
@@ -134,10 +134,10 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
     {
         if (Array.Find(records.Current.Backups, entry => entry.Backup == backup) is { } seen && !_regions.HasFileOf(seen))
         {
-            using var store = OpenStoreOf(seen);
-            if (store is not null)
+            using var repository = OpenRepositoryOf(seen);
+            if (repository is not null)
             {
-                await DeletionNotices.UpdateAsync(records, store, await store.ListByNameAsync(cancel), seen, now, cancel);
+                await DeletionNotices.UpdateAsync(records, repository, await repository.ListByNameAsync(cancel), seen, now, cancel);
             }
         }
     }
@@ -149,19 +149,19 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
             return RegionSnapshot.Nothing;
         }
 
-        using var store = RegionStores.Open(settings);
-        return await new StoreRound(layout, records, region, store, now).RunAsync(settings, cancel);
+        using var repository = BackupRepositories.Open(settings);
+        return await new RepositoryRound(layout, records, region, repository, now).RunAsync(settings, cancel);
     }
 
     public Task<IReadOnlyList<string>> DeleteLostAsync(string region, ApiRecord record, PassedTime passed, CancellationToken cancel) =>
         new LostBackups(layout, region).DeleteDueAsync(record, passed, cancel);
 
-    /// <summary>Calls the function with the path of the backup's file. A file in a store is downloaded first, and deleted afterwards.</summary>
+    /// <summary>Calls the function with the path of the backup's file. A file in a repository is downloaded first, and deleted afterwards.</summary>
     public async Task<T> UseAsync<T>(BackupEntry backup, Func<string, Task<T>> use, CancellationToken cancel)
     {
         var file = _regions.FileOf(backup);
-        using var store = _regions.HasFileOf(backup) ? null : OpenStoreOf(backup);
-        if (store is null)
+        using var repository = _regions.HasFileOf(backup) ? null : OpenRepositoryOf(backup);
+        if (repository is null)
         {
             return await use(file);
         }
@@ -169,7 +169,7 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
         var fetched = _regions.PrepareFileOf(backup) + ".fetched";
         try
         {
-            var hash = await store.DownloadAsync(backup.Backup + Ending, null, fetched, cancel);
+            var hash = await repository.DownloadAsync(backup.Backup + Ending, null, fetched, cancel);
             if (hash != (backup.Sha256 ?? hash))
             {
                 throw new RefusalException($"{backup.Backup} is damaged in its repository.");
@@ -190,5 +190,5 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
     }
 
     // Returns null if the backup stays in DIR.
-    private IRegionStore? OpenStoreOf(BackupEntry backup) => _regions.StoreOf(backup) is { } name ? RegionStores.Open(_regions.Read(name)!) : null;
+    private IBackupRepository? OpenRepositoryOf(BackupEntry backup) => _regions.RepositoryOf(backup) is { } name ? BackupRepositories.Open(_regions.Read(name)!) : null;
 }

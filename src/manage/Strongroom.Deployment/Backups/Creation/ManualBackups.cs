@@ -146,23 +146,23 @@ public sealed class ManualBackups(Layout layout)
         CancellationToken cancel
     )
     {
-        new SharedSettings(layout).InheritStores();
+        new SharedSettings(layout).InheritRepositories();
 
         // The servers take a file as soon as it is in the region's folder. By then, its position must be recorded.
         var file = RegionFiles.NewBackup(layout, region, _clusters.Hsms(cluster));
         var made = await WriteAsync(cluster, RegionFiles.DraftOf(file), withKms, report, cancel);
         RegionFiles.Publish(file);
-        if (new RegionFiles(layout).ReadTarget(region) is not { } store)
+        if (new RegionFiles(layout).ReadTarget(region) is not { } repository)
         {
             return made with { File = file };
         }
 
-        report?.Invoke($"moving the backup to {store.Store}");
+        report?.Invoke($"moving the backup to {repository.Store}");
         if (await AwaitArrivalAsync(region, Path.GetFileNameWithoutExtension(file), time, cancel) is { } cause)
         {
             throw new RefusalException(
-                $"The backup has not reached {store.Store}, and is only in {file}: {cause}",
-                BackupFindings.ToReachStore(OwnCommand.In(layout, "backup", "--cluster", cluster.Cluster, "--region", region))
+                $"The backup has not reached {repository.Store}, and is only in {file}: {cause}",
+                BackupFindings.ToReachRepository(OwnCommand.In(layout, "backup", "--cluster", cluster.Cluster, "--region", region))
             )
             {
                 Problem = Problem.BackupNotStored,
@@ -171,7 +171,7 @@ public sealed class ManualBackups(Layout layout)
 
         return made with
         {
-            File = $"{store.Store.TrimEnd('/')}/{Path.GetFileName(file)}",
+            File = $"{repository.Store.TrimEnd('/')}/{Path.GetFileName(file)}",
         };
     }
 

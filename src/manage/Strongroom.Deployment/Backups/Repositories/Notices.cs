@@ -3,15 +3,19 @@ using Strongroom.Deployment.Disk.Backups;
 namespace Strongroom.Deployment.Backups.Repositories;
 
 /// <summary>
-/// An empty file beside a backup announces its deletion to everybody who uses the store. Credentials that can't delete withdraw such a notice by giving it
-/// content. If the store can't overwrite either, the new state goes into a successor, NOTICE~RANDOM. The newest of these files counts, by the store's clock.
+/// An empty file beside a backup announces its deletion to everybody who uses the repository. Credentials that can't delete withdraw such a notice by giving it
+/// content. If the repository can't overwrite either, the new state goes into a successor, NOTICE~RANDOM. The newest of
+/// these files counts, by the repository's clock.
 /// </summary>
 internal static class Notices
 {
-    /// <summary>The ending of the notice for a backup that is PENDING_DELETION, or whose deletion the store has refused.</summary>
+    /// <summary>The ending of the notice for a backup that is PENDING_DELETION, or whose deletion the repository has refused.</summary>
     public const string Deleting = ".deleting";
 
-    /// <summary>The ending of the notice for an extra backup that newer ones replace, and whose deletion the store has refused. Nobody can cancel that.</summary>
+    /// <summary>
+    /// The ending of the notice for an extra backup that newer ones replace, and whose deletion the repository has
+    /// refused. Nobody can cancel that.
+    /// </summary>
     public const string Replaced = ".replaced";
 
     public static readonly string[] Endings = [ExpiryRequest.Ending, Replaced, Deleting];
@@ -33,39 +37,39 @@ internal static class Notices
         ];
     }
 
-    public static Task AnnounceAsync(this IRegionStore store, string name, CancellationToken cancel) => WriteAsync(store, name, [], cancel);
+    public static Task AnnounceAsync(this IBackupRepository repository, string name, CancellationToken cancel) => WriteAsync(repository, name, [], cancel);
 
-    public static async Task WithdrawAsync(this IRegionStore store, string name, CancellationToken cancel)
+    public static async Task WithdrawAsync(this IBackupRepository repository, string name, CancellationToken cancel)
     {
         try
         {
-            await store.DeleteAsync(name, cancel);
+            await repository.DeleteAsync(name, cancel);
         }
         catch (DeletionRefusedException)
         {
             // The listing still has the notice.
         }
 
-        if ((await store.ListByNameAsync(cancel)).HasNotice(name))
+        if ((await repository.ListByNameAsync(cancel)).HasNotice(name))
         {
-            await WriteAsync(store, name, "withdrawn\n"u8.ToArray(), cancel);
+            await WriteAsync(repository, name, "withdrawn\n"u8.ToArray(), cancel);
         }
     }
 
-    private static async Task WriteAsync(IRegionStore store, string name, byte[] content, CancellationToken cancel)
+    private static async Task WriteAsync(IBackupRepository repository, string name, byte[] content, CancellationToken cancel)
     {
         try
         {
             using var stream = new MemoryStream(content);
-            await store.PutAsync(name, stream, cancel);
+            await repository.PutAsync(name, stream, cancel);
         }
         catch (OverwriteRefusedException)
         {
-            await store.UploadAsync($"{name}~{ResourceName.Draw()}", content, cancel);
+            await repository.UploadAsync($"{name}~{ResourceName.Draw()}", content, cancel);
             return;
         }
 
-        if (!(await store.ReadSmallAsync(name, null, cancel)).AsSpan().SequenceEqual(content))
+        if (!(await repository.ReadSmallAsync(name, null, cancel)).AsSpan().SequenceEqual(content))
         {
             throw new IOException($"The copy of {name} was damaged when it was read back.");
         }

@@ -48,7 +48,7 @@ public sealed record RegionRecord(int Format, string Store)
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? S3KmsKey { get; init; }
 
-    /// <summary>The bucket, and the prefix of the names in it. Null if the store is a folder.</summary>
+    /// <summary>The bucket, and the prefix of the names in it. Null if the repository is a folder.</summary>
     [JsonIgnore]
     public (string Name, string Prefix)? Bucket
     {
@@ -69,7 +69,7 @@ public sealed record RegionRecord(int Format, string Store)
     public override string ToString() => Store;
 
     /// <summary>Adds the options for an S3 server with a private CA, and for server-side encryption.</summary>
-    /// <exception cref="RefusalException">An option is not valid for this store.</exception>
+    /// <exception cref="RefusalException">An option is not valid for this repository.</exception>
     public RegionRecord WithS3Options(string? caFile, string? encryption, string? kmsKey)
     {
         if (caFile is null && encryption is null && kmsKey is null)
@@ -110,22 +110,22 @@ public sealed record RegionRecord(int Format, string Store)
         };
     }
 
-    /// <summary>Checks the settings of a region's backup store.</summary>
-    /// <param name="store">A folder, or a location in S3.</param>
+    /// <summary>Checks the settings of a region's backup repository.</summary>
+    /// <param name="repository">A folder, or a location in S3.</param>
     /// <param name="endpoint">The URL of the S3 server. Null: Amazon's server.</param>
     /// <param name="signedFor">The region for which requests to S3 are signed.</param>
     /// <param name="credentials">The file with the access key for S3.</param>
     /// <param name="folder">The folder in which relative paths start.</param>
     /// <exception cref="RefusalException">A setting is not valid, or the settings contradict each other.</exception>
-    public static RegionRecord Parse(string region, string store, string? endpoint, string signedFor, string? credentials, string folder)
+    public static RegionRecord Parse(string region, string repository, string? endpoint, string signedFor, string? credentials, string folder)
     {
         if (!RegionName.IsValid(region))
         {
             throw new RefusalException($"'{region}' is not a region as AWS names them, e.g. xx-west-1.");
         }
 
-        var isFolder = !store.Contains("://", StringComparison.Ordinal);
-        var record = new RegionRecord(CurrentFormat, isFolder ? Path.GetFullPath(store, folder) : store)
+        var isFolder = !repository.Contains("://", StringComparison.Ordinal);
+        var record = new RegionRecord(CurrentFormat, isFolder ? Path.GetFullPath(repository, folder) : repository)
         {
             IsMarked = isFolder,
             S3Endpoint = endpoint,
@@ -134,7 +134,7 @@ public sealed record RegionRecord(int Format, string Store)
         };
         if (isFolder)
         {
-            record.RequireFolder(store);
+            record.RequireFolder(repository);
         }
         else
         {
@@ -144,8 +144,8 @@ public sealed record RegionRecord(int Format, string Store)
         return record;
     }
 
-    private static RefusalException NotInS3(string store) =>
-        new($"{store} is a folder; S3's options are for a repository in S3.", "--store s3://BUCKET/PREFIX");
+    private static RefusalException NotInS3(string repository) =>
+        new($"{repository} is a folder; S3's options are for a repository in S3.", "--store s3://BUCKET/PREFIX");
 
     private void RequireFolder(string asGiven)
     {
@@ -154,7 +154,7 @@ public sealed record RegionRecord(int Format, string Store)
             throw NotInS3(asGiven);
         }
 
-        if (!FolderRegionStore.Exists(this))
+        if (!FolderRepository.Exists(this))
         {
             throw new RefusalException($"There is no folder {Store}.", $"mkdir -m 700 {ShellWord.Quote(Store)}");
         }

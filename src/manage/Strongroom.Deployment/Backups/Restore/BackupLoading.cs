@@ -26,7 +26,7 @@ public sealed class BackupLoading(Layout layout, DeployedCluster cluster, IHsmCo
         }
         else if (IsByOperator)
         {
-            arguments.AddRange("--kms-store", "", "--kms-files", new StoresInBackups(layout, cluster).Arrival);
+            arguments.AddRange("--kms-store", "", "--kms-files", new RepositoriesInBackups(layout, cluster).Arrival);
         }
 
         if (options.AtLeast is { } claimed)

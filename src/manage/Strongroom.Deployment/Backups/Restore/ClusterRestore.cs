@@ -240,7 +240,7 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
             RestoreChecks.CompareIdentityCas(_wanted.Ceremony, _originalCa, progress);
         }
 
-        await _parts!.InstallStoresAsync(takesStores: !IsTrial, cancel, _options.Source);
+        await _parts!.InstallRepositoriesAsync(takesRepositories: !IsTrial, cancel, _options.Source);
         if (!Accepts)
         {
             progress.Line("It serves once an admin of the cluster has accepted it:");

@@ -11,8 +11,9 @@ using Strongroom.Deployment.Procedures.Reporting;
 namespace Strongroom.Deployment.Backups.Restore;
 
 /// <summary>
-/// Chooses and fetches the newest whole backup of a store. The manifests only give the order. The HSM compares each manifest with the opened backup before it
-/// restores anything, so a manifest can't claim too much. It can claim too little: the store's dates reveal that.
+/// Chooses and fetches the newest whole backup of a repository. The manifests only give the order. The HSM compares
+/// each manifest with the opened backup before it restores anything, so a manifest can't claim too much. It can claim
+/// too little: the repository's dates reveal that.
 /// </summary>
 /// <param name="keyFile">The file with the region key. Null if none was given.</param>
 public sealed class RepositoryRestore(
@@ -26,7 +27,7 @@ public sealed class RepositoryRestore(
 {
     private static readonly PosixSignal[] Signals = [PosixSignal.SIGINT, PosixSignal.SIGTERM, PosixSignal.SIGHUP, PosixSignal.SIGQUIT];
 
-    // Several machines upload at the same time, and a change of the store copies in any order.
+    // Several machines upload at the same time, and a change of the repository copies in any order.
     private static readonly TimeSpan MaxDelay = TimeSpan.FromHours(1);
 
     private readonly DownloadFolder _folder = DownloadFolder.OfRestore(layout);
@@ -34,7 +35,7 @@ public sealed class RepositoryRestore(
     /// <summary>Restores a backup's file with these options, and returns the parts that are missing.</summary>
     public delegate Task<IReadOnlyList<RefusalException>> Restore(string path, BackupFile backup, RestoreOptions options);
 
-    /// <summary>The cluster to restore. Null: the only one in the store.</summary>
+    /// <summary>The cluster to restore. Null: the only one in the repository.</summary>
     public string? Cluster { get; init; }
 
     /// <summary>The folder of the identity CAs that a dry run compares with the backup's. Null: none.</summary>
@@ -227,12 +228,12 @@ public sealed class RepositoryRestore(
         }
     }
 
-    // A store that fails ends the command, because the backup may be whole.
+    // A repository that fails ends the command, because the backup may be whole.
     private async Task FetchAsync(ListedBackup backup, string? path, CancellationToken cancel)
     {
         try
         {
-            using var store = RegionStores.Open(settings);
+            using var repository = BackupRepositories.Open(settings);
             foreach (var version in backup.Files)
             {
                 if (path is not null)
@@ -242,8 +243,8 @@ public sealed class RepositoryRestore(
 
                 var hash = await (
                     path is null
-                        ? store.HashAsync(version.Name, version.Version, Stream.Null, cancel)
-                        : store.DownloadAsync(version.Name, version.Version, path, cancel)
+                        ? repository.HashAsync(version.Name, version.Version, Stream.Null, cancel)
+                        : repository.DownloadAsync(version.Name, version.Version, path, cancel)
                 );
                 if (hash == (backup.Entry?.Sha256 ?? hash))
                 {

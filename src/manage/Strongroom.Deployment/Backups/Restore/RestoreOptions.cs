@@ -34,7 +34,7 @@ public sealed record RestoreOptions(string? RootKey, IPAddress? Address, bool Wi
     /// <summary>The position that the backup's manifest claims. The HSM refuses a backup that is older. Null for a file that a person has chosen.</summary>
     internal BackupPosition? AtLeast { get; init; }
 
-    /// <summary>The store from which the backup was fetched, and the region key if one was given.</summary>
+    /// <summary>The repository from which the backup was fetched, and the region key if one was given.</summary>
     internal (RegionRecord Store, string? Key)? Source { get; init; }
 
     /// <summary>The option for <see cref="RootKey"/>, which is the same for <c>strongroom</c> and <c>strongroom-hsm</c>.</summary>

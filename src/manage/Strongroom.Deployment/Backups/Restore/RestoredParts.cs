@@ -18,7 +18,7 @@ namespace Strongroom.Deployment.Backups.Restore;
 internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IProgress<ProgressReport> progress, TimeProvider time)
 {
     private readonly KmsInBackups _kms = new(layout);
-    private readonly StoresInBackups _stores = new(layout, cluster);
+    private readonly RepositoriesInBackups _repositories = new(layout, cluster);
 
     public List<RefusalException> Missing { get; } = [];
 
@@ -41,7 +41,7 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
             return;
         }
 
-        _stores.TakeFrom(_kms.Arrival);
+        _repositories.TakeFrom(_kms.Arrival);
         var replaced = replacesEndpoint || _kms.ReplacesKms ? new EndpointFiles(layout).Read() : null;
         foreach (var place in _kms.MovedRecords)
         {
@@ -116,13 +116,13 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
         );
 
     /// <summary>Says where the cluster's backups go. Call this after <see cref="InstallKmsAsync"/>, because the endpoint determines the region.</summary>
-    /// <param name="takesStores">Whether to use the stores and the audit settings that the backup names.</param>
+    /// <param name="takesRepositories">Whether to use the repositories and the audit settings that the backup names.</param>
     /// <param name="source">See <see cref="RestoreOptions.Source"/>.</param>
-    public async Task InstallStoresAsync(bool takesStores, CancellationToken cancel, (RegionRecord Store, string? Key)? source = null)
+    public async Task InstallRepositoriesAsync(bool takesRepositories, CancellationToken cancel, (RegionRecord Store, string? Key)? source = null)
     {
         var regions = new RegionFiles(layout);
         var isChosenHere = regions.Stored.Contains(regions.RegionOf(cluster));
-        if (takesStores)
+        if (takesRepositories)
         {
             if (new SettingsInBackups(layout, cluster).Install())
             {
@@ -130,38 +130,38 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
                 progress.Line("An HSM that already serves uses them after `strongroom hsm restart`.");
             }
 
-            _stores.Install();
+            _repositories.Install();
         }
         else
         {
-            _stores.Discard();
+            _repositories.Discard();
         }
 
         var repository = new RestoredRepository(layout, cluster, progress);
-        if (takesStores && source is { } given)
+        if (takesRepositories && source is { } given)
         {
             await repository.ChoosePlaceAsync(given.Store, given.Key, isChosenHere, cancel);
         }
 
-        if (regions.ReadTarget(regions.RegionOf(cluster)) is not { } store)
+        if (regions.ReadTarget(regions.RegionOf(cluster)) is not { } place)
         {
             progress.Warning($"Its backups stay on this machine, in {layout.Regions}. `strongroom backup region store` sends them elsewhere.");
             return;
         }
 
-        var unused = $"The backups of {cluster.Cluster} go to {store.Store}, but don't arrive there yet.";
+        var unused = $"The backups of {cluster.Cluster} go to {place.Store}, but don't arrive there yet.";
         try
         {
-            var listed = await ListedBackup.ListAsync(store, cancel);
+            var listed = await ListedBackup.ListAsync(place, cancel);
             await OutrankStoredBackupsAsync(listed, cancel);
-            if (takesStores && await repository.ChooseKeyAsync(store, listed, source?.Key, cancel) is { } replaced)
+            if (takesRepositories && await repository.ChooseKeyAsync(place, listed, source?.Key, cancel) is { } replaced)
             {
                 Missing.Add(replaced);
             }
 
-            ServiceFolders.Require(layout, store);
-            progress.Done($"its daily backups go to {store.Store}");
-            if (takesStores && source?.Store.Store is { } fetched && fetched != store.Store)
+            ServiceFolders.Require(layout, place);
+            progress.Done($"its daily backups go to {place.Store}");
+            if (takesRepositories && source?.Store.Store is { } fetched && fetched != place.Store)
             {
                 progress.Warning(
                     $"That was the repository when the backup was made. If {fetched} has replaced it, choose that again with `strongroom backup region store`. "
@@ -169,7 +169,7 @@ internal sealed class RestoredParts(Layout layout, DeployedCluster cluster, IPro
                 );
             }
 
-            if (takesStores && source is null)
+            if (takesRepositories && source is null)
             {
                 progress.Line("If this is only a drill, stop here, and restore into another --dir with --drill.");
             }

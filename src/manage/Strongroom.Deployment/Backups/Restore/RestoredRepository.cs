@@ -45,7 +45,7 @@ internal sealed class RestoredRepository(Layout layout, DeployedCluster cluster,
                     source = source with { S3Encryption = restored.S3Encryption, S3KmsKey = restored.S3KmsKey };
                 }
 
-                await RegionStores.TryAsync(restored, cancel);
+                await BackupRepositories.TryAsync(restored, cancel);
                 working = restored;
             }
         }
@@ -75,9 +75,9 @@ internal sealed class RestoredRepository(Layout layout, DeployedCluster cluster,
     }
 
     /// <summary>Uses the command's key if it has replaced the backup's.</summary>
-    /// <param name="listed">The backups in <paramref name="store"/>.</param>
+    /// <param name="listed">The backups in <paramref name="repository"/>.</param>
     /// <returns>The operator's next step if neither is the present key. Otherwise null.</returns>
-    public async Task<RefusalException?> ChooseKeyAsync(RegionRecord store, ListedBackup[] listed, string? given, CancellationToken cancel)
+    public async Task<RefusalException?> ChooseKeyAsync(RegionRecord repository, ListedBackup[] listed, string? given, CancellationToken cancel)
     {
         if (!new RegionKeyFile(_regions.KeyFile(Region)).Exists)
         {
@@ -85,17 +85,17 @@ internal sealed class RestoredRepository(Layout layout, DeployedCluster cluster,
         }
 
         var restored = _regions.ReadKeyText(Region);
-        var use = await FindUseAsync(store, listed, restored, cancel);
+        var use = await FindUseAsync(repository, listed, restored, cancel);
         if (given is not null && IdOf(given) != IdOf(restored))
         {
-            if (await FindUseAsync(store, listed, given, cancel) > use)
+            if (await FindUseAsync(repository, listed, given, cancel) > use)
             {
-                _regions.Replace(Region, store, given);
+                _regions.Replace(Region, repository, given);
                 progress.Done($"it uses the region key {IdOf(given)} from --key, which has replaced the key {IdOf(restored)}");
                 return null;
             }
 
-            progress.Warning($"The restored cluster keeps the region key {IdOf(restored)}. Nothing in {store.Store} shows that the key from --key is newer.");
+            progress.Warning($"The restored cluster keeps the region key {IdOf(restored)}. Nothing in {repository.Store} shows that the key from --key is newer.");
         }
 
         if (use != KeyUse.NotRecent || NewestIn(listed)?.RegionKeyId is not { } present)
@@ -104,7 +104,7 @@ internal sealed class RestoredRepository(Layout layout, DeployedCluster cluster,
         }
 
         return new(
-            $"The restored cluster has the region key {IdOf(restored)}, but its newest backup in {store.Store} has the key {present}. "
+            $"The restored cluster has the region key {IdOf(restored)}, but its newest backup in {repository.Store} has the key {present}. "
                 + "It can't read the stored logs, and would use the replaced key for new logs and backups.",
             $"Choose the key {present} again: {OwnCommand.In(layout, "backup region store", "--region", Region)} --store STORE --key FILE"
         );
@@ -112,7 +112,7 @@ internal sealed class RestoredRepository(Layout layout, DeployedCluster cluster,
 
     private static string IdOf(string key) => BackupManifest.IdOf(Convert.FromHexString(key));
 
-    private static bool IsPlaceOf(RegionRecord store, string? name) => store.Store.TrimEnd('/') == name?.TrimEnd('/');
+    private static bool IsPlaceOf(RegionRecord repository, string? name) => repository.Store.TrimEnd('/') == name?.TrimEnd('/');
 
     private BackupManifest? NewestIn(IEnumerable<ListedBackup> listed) => listed.FirstOrDefault(backup => backup.Entry?.Content == cluster.Cluster)?.Manifest;
 
@@ -123,14 +123,14 @@ internal sealed class RestoredRepository(Layout layout, DeployedCluster cluster,
         return IsPlaceOf(source, NewestIn(listed.Where(backup => backup.Entry?.NamedStore is not null))?.Backup.NamedStore);
     }
 
-    private async Task<KeyUse> FindUseAsync(RegionRecord store, ListedBackup[] listed, string key, CancellationToken cancel)
+    private async Task<KeyUse> FindUseAsync(RegionRecord repository, ListedBackup[] listed, string key, CancellationToken cancel)
     {
         var id = IdOf(key);
         var newest = NewestIn(listed);
         var withKey = Array.FindAll(listed, backup => backup.Manifest?.RegionKeyId == id);
         if (withKey is [])
         {
-            return await OpensLogsAsync(new(store, Convert.FromHexString(key), cluster.Cluster), cancel) ? KeyUse.AfterAllBackups : KeyUse.NotRecent;
+            return await OpensLogsAsync(new(repository, Convert.FromHexString(key), cluster.Cluster), cancel) ? KeyUse.AfterAllBackups : KeyUse.NotRecent;
         }
 
         // A deployment can change its key after it has deleted this cluster.
@@ -139,7 +139,7 @@ internal sealed class RestoredRepository(Layout layout, DeployedCluster cluster,
     }
 
     // Logs get a new key within seconds, so they show a change that no backup has followed. The new HSM's log shows nothing: it has the restored key.
-    private async Task<bool> OpensLogsAsync(LogStore logs, CancellationToken cancel)
+    private async Task<bool> OpensLogsAsync(LogRepository logs, CancellationToken cancel)
     {
         try
         {

@@ -28,7 +28,7 @@ public sealed class WaitingKms(Layout layout, IProgress<ProgressReport> progress
         var parts = new RestoredParts(layout, new ClusterControl(layout).Find(waiting), progress, time) { IsTrial = isTrial };
         new SharedSettings(layout).PrepareRestoreOfKms();
         await parts.InstallKmsAsync(options.Address, replacesEndpoint: true, cancel);
-        await parts.InstallStoresAsync(!isTrial, cancel);
+        await parts.InstallRepositoriesAsync(!isTrial, cancel);
         if (new Journal(layout).Find(LoadedBackup.Command, waiting) is { IsPaused: false } interrupted)
         {
             // At most the acceptance is left, and the HSM's state shows that.

@@ -68,16 +68,16 @@ public static class UnexpiringBackups
     private static IEnumerable<Finding> Undeleted(Layout layout, ApiRecord record, string region, DateTimeOffset now)
     {
         var regions = new RegionFiles(layout);
-        var refused = record.Backups.Where(backup => backup is { IsDeleted: true, Refused: not null } && regions.StoreOf(backup) == region);
+        var refused = record.Backups.Where(backup => backup is { IsDeleted: true, Refused: not null } && regions.RepositoryOf(backup) == region);
 
         // `backup expire` deletes an extra backup a day after its notice, and may itself run only daily.
         if (Names(refused.Where(backup => !backup.IsExtra || now - backup.Deletion > TimeSpan.FromDays(2)).Select(backup => backup.Backup)) is { } overdue)
         {
-            var store = regions.Read(region)!.Store;
-            yield return Unexpiring($"backups are overdue, because {store} does not let this machine delete them: {overdue}", ToExpire(store));
+            var repository = regions.Read(region)!.Store;
+            yield return Unexpiring($"backups are overdue, because {repository} does not let this machine delete them: {overdue}", ToExpire(repository));
         }
 
-        foreach (var (file, left) in new FormerStoreFiles(layout, region).WithOriginals.Where(one => one.Left.Cause is not null))
+        foreach (var (file, left) in new FormerRepositoryFiles(layout, region).WithOriginals.Where(one => one.Left.Cause is not null))
         {
             yield return Unexpiring(
                 $"the former repository {left.Store.Store} still has backups that have expired: {left.Cause!.TrimEnd('.')}",
@@ -86,8 +86,8 @@ public static class UnexpiringBackups
         }
     }
 
-    private static string ToExpire(string store) =>
-        $"Wait until the object lock ends. If the credentials can't delete, run this on another machine, with credentials that can:\n{OwnCommand.Of("backup expire", "--from", store, "--s3-credentials", "FILE")}";
+    private static string ToExpire(string repository) =>
+        $"Wait until the object lock ends. If the credentials can't delete, run this on another machine, with credentials that can:\n{OwnCommand.Of("backup expire", "--from", repository, "--s3-credentials", "FILE")}";
 
     private static IEnumerable<Finding> Own(Layout layout, ApiRecord record, DateTimeOffset now)
     {

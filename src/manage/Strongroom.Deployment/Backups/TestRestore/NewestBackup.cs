@@ -67,7 +67,7 @@ internal sealed class NewestBackup(Layout layout, BackupEntry entry, string? reg
 
             if (newest is not null)
             {
-                return new(layout, newest, regions.StoreOf(newest));
+                return new(layout, newest, regions.RepositoryOf(newest));
             }
 
             throw new RefusalException($"{cluster.Cluster} has no backup in {region}.", backUp);
@@ -84,8 +84,8 @@ internal sealed class NewestBackup(Layout layout, BackupEntry entry, string? reg
         var place = Store ?? new RegionRecord(RegionRecord.CurrentFormat, layout.RegionBackups(entry.Region));
         try
         {
-            using var store = RegionStores.Open(place);
-            var hash = await store.DownloadAsync(name, null, file, cancel);
+            using var opened = BackupRepositories.Open(place);
+            var hash = await opened.DownloadAsync(name, null, file, cancel);
             HasOtherHash = hash != (entry.Sha256 ?? hash);
             if (BackupFile.Read(file) is not { RootOfTrust: RootsOfTrust.InFile, Hsm: var maker })
             {
@@ -97,7 +97,7 @@ internal sealed class NewestBackup(Layout layout, BackupEntry entry, string? reg
                 return (file, new RootKeyCopies(layout).FileOf(maker));
             }
 
-            var manifest = BackupManifest.Parse(await store.ReadSmallAsync(entry.Backup + BackupManifest.Ending, null, cancel), entry.Backup);
+            var manifest = BackupManifest.Parse(await opened.ReadSmallAsync(entry.Backup + BackupManifest.Ending, null, cancel), entry.Backup);
             var key = manifest.OpenRootKey(_regions.ReadKey(region!)) ?? throw new IOException("the repository does not have its root key");
             return (file, downloads.WriteRootKey(key));
         }

@@ -9,7 +9,7 @@ using Strongroom.Deployment.Disk.Backups;
 namespace Strongroom.Deployment.Backups.Uploads;
 
 /// <summary>
-/// A file that is stored together with a backup in a region's store. With it, every deployment that shares the store can list and open the backup.
+/// A file that is stored together with a backup in a region's repository. With it, every deployment that shares the repository can list and open the backup.
 /// </summary>
 /// <param name="Backup">The backup's record in the deployment that made it.</param>
 /// <param name="RootKey">The root key that opens the backup, encrypted under the region's key with AES-256-GCM: nonce, ciphertext, tag. Null if a passphrase
@@ -37,7 +37,7 @@ internal sealed record BackupManifest(int Format, BackupEntry Backup, byte[]? Ro
     public static BackupManifest Of(BackupEntry backup, byte[]? rootKey, byte[] regionKey) =>
         new(CurrentFormat, backup, rootKey is null ? null : Seal(backup, rootKey, regionKey)) { RegionKeyId = IdOf(regionKey) };
 
-    /// <summary>Anybody who can write to the store can write a manifest, so its content is only a hint.</summary>
+    /// <summary>Anybody who can write to the repository can write a manifest, so its content is only a hint.</summary>
     /// <param name="id">The backup after which the manifest is named.</param>
     /// <exception cref="DamagedManifestException">The manifest can't be read, is of another version, or belongs to another backup.</exception>
     public static BackupManifest Parse(byte[] text, string id)

@@ -4,8 +4,9 @@ using Strongroom.Deployment.Backups.Repositories;
 namespace Strongroom.Deployment.Backups.Uploads;
 
 /// <summary>
-/// Keeps a backup's state equal to the notice of its deletion in the store. So every machine that uses the store shows a scheduled deletion, and can cancel
-/// it. A change of the state is written to the store. Otherwise, the state follows the store.
+/// Keeps a backup's state equal to the notice of its deletion in the repository. So every machine that uses the
+/// repository shows a scheduled deletion, and can cancel it. A change of the state is written to the repository.
+/// Otherwise, the state follows the repository.
 /// </summary>
 public static class DeletionNotices
 {
@@ -15,10 +16,10 @@ public static class DeletionNotices
     // A notice that is later than this gets its full period.
     private static readonly TimeSpan MaxDelay = TimeSpan.FromHours(1);
 
-    /// <param name="seen">The backup's entry from before the store was listed. So the listing is not older than the entry.</param>
+    /// <param name="seen">The backup's entry from before the repository was listed. So the listing is not older than the entry.</param>
     internal static async Task UpdateAsync(
         ApiFile records,
-        IRegionStore store,
+        IBackupRepository repository,
         IReadOnlyDictionary<string, StoredFile> files,
         BackupEntry seen,
         DateTimeOffset now,
@@ -30,7 +31,7 @@ public static class DeletionNotices
         var isAnnounced = files.HasNotice(name);
         if (seen.IsDeleted || seen.State == BackupState.Creating)
         {
-            // As long as the store has refused the deletion, other machines can still cancel it.
+            // As long as the repository has refused the deletion, other machines can still cancel it.
             if (seen.Refused is not null && isPending && !isAnnounced && RegionUpload.IsListed(files, seen))
             {
                 records.ChangeBackup(seen.Backup, entry =>
@@ -50,7 +51,7 @@ public static class DeletionNotices
         {
             if (isPending != isAnnounced)
             {
-                await (isPending ? store.AnnounceAsync(name, cancel) : store.WithdrawAsync(name, cancel));
+                await (isPending ? repository.AnnounceAsync(name, cancel) : repository.WithdrawAsync(name, cancel));
             }
 
             records.ChangeBackup(seen.Backup, entry =>

@@ -3,7 +3,7 @@ using Strongroom.Deployment.Disk.Backups;
 
 namespace Strongroom.Deployment.Backups.Uploads;
 
-/// <summary>The backups that one other deployment has made of one cluster, in one region's store.</summary>
+/// <summary>The backups that one other deployment has made of one cluster, in one region's repository.</summary>
 /// <param name="Backups">Oldest first; never empty.</param>
 internal sealed record ForeignBackups(BackupEntry[] Backups)
 {
@@ -34,7 +34,7 @@ internal sealed record ForeignBackups(BackupEntry[] Backups)
             && own.Created > backup.Created
             && (own.HasKms == true || backup.HasKms == false)
             && !own.HasMoreUnusableKeysThan(backup)
-            && regions.StoreOf(own) is not null
+            && regions.RepositoryOf(own) is not null
             && !regions.IsWaiting(own)
         );
 

@@ -4,7 +4,7 @@ using Strongroom.Deployment.Backups.Repositories;
 
 namespace Strongroom.Deployment.Backups.Uploads;
 
-/// <summary>A backup in a store, as one of its manifests describes it. Nothing in it is verified.</summary>
+/// <summary>A backup in a repository, as one of its manifests describes it. Nothing in it is verified.</summary>
 public sealed class ListedBackup
 {
     internal ListedBackup(string id, BackupManifest? manifest, StoredFile[] files, string? fault)
@@ -23,10 +23,10 @@ public sealed class ListedBackup
     /// <summary>Why it can't be restored, as far as the listing shows that; null if it seems to be whole.</summary>
     public string? Fault { get; }
 
-    /// <summary>Whether the store failed when its manifest was read. It may then be the newest whole backup of any cluster.</summary>
+    /// <summary>Whether the repository failed when its manifest was read. It may then be the newest whole backup of any cluster.</summary>
     public bool IsUnread { get; private init; }
 
-    /// <summary>Whether the store has a notice of its deletion.</summary>
+    /// <summary>Whether the repository has a notice of its deletion.</summary>
     public bool IsDeletionScheduled { get; private init; }
 
     /// <summary>The secret that a person must provide to open it.</summary>
@@ -43,20 +43,20 @@ public sealed class ListedBackup
 
     internal BackupManifest? Manifest { get; }
 
-    /// <summary>When its file reached the store, by the store's clock.</summary>
+    /// <summary>When its file reached the repository, by the repository's clock.</summary>
     internal DateTimeOffset? Arrived => Files.FirstOrDefault()?.Written;
 
     /// <summary>The versions of its file that have the right size, the oldest first.</summary>
     internal StoredFile[] Files { get; }
 
-    /// <summary>Returns the backups of a store, by cluster and then in the <see cref="BackupOrder"/>.</summary>
-    /// <exception cref="RefusalException">The store can't be read.</exception>
+    /// <summary>Returns the backups of a repository, by cluster and then in the <see cref="BackupOrder"/>.</summary>
+    /// <exception cref="RefusalException">The repository can't be read.</exception>
     public static async Task<ListedBackup[]> ListAsync(RegionRecord settings, CancellationToken cancel)
     {
         try
         {
-            using var store = RegionStores.Open(settings);
-            return await ListAsync(store, await store.ListAsync(withVersions: true, cancel), cancel);
+            using var repository = BackupRepositories.Open(settings);
+            return await ListAsync(repository, await repository.ListAsync(withVersions: true, cancel), cancel);
         }
         catch (IOException failed)
         {
@@ -64,12 +64,12 @@ public sealed class ListedBackup
         }
     }
 
-    /// <summary>Refuses a listing that can't be trusted to show the store's backups. An empty one is usually that of a mistyped prefix.</summary>
-    public static void RequireComplete(IReadOnlyCollection<ListedBackup> listed, string store)
+    /// <summary>Refuses a listing that can't be trusted to show the repository's backups. An empty one is usually that of a mistyped prefix.</summary>
+    public static void RequireComplete(IReadOnlyCollection<ListedBackup> listed, string repository)
     {
         if (listed.Count == 0)
         {
-            throw new RefusalException($"{store} has no backups.", "Check its name, and that it is mounted if it is a folder.");
+            throw new RefusalException($"{repository} has no backups.", "Check its name, and that it is mounted if it is a folder.");
         }
 
         if (listed.FirstOrDefault(backup => backup.IsUnread) is { } unread)
@@ -80,13 +80,13 @@ public sealed class ListedBackup
 
     /// <summary>Returns the backups that a restore tries, the newest first. Those without a manifest come before all, because they may be newer.</summary>
     /// <param name="cluster">Null: the only one in the repository.</param>
-    internal static ListedBackup[] InOrderOfRestore(ListedBackup[] listed, string? cluster, string store)
+    internal static ListedBackup[] InOrderOfRestore(ListedBackup[] listed, string? cluster, string repository)
     {
-        RequireComplete(listed, store);
+        RequireComplete(listed, repository);
         string[] clusters = [.. listed.Select(backup => backup.Entry?.Content).OfType<string>().Distinct()];
         if (cluster is null && clusters.Length > 1)
         {
-            throw new RefusalException($"{store} has backups of several clusters: {string.Join(", ", clusters)}.", "Choose one with --cluster.");
+            throw new RefusalException($"{repository} has backups of several clusters: {string.Join(", ", clusters)}.", "Choose one with --cluster.");
         }
 
         return
@@ -96,13 +96,13 @@ public sealed class ListedBackup
         ];
     }
 
-    internal static async Task<ListedBackup[]> ListAsync(IRegionStore store, IReadOnlyList<StoredFile> files, CancellationToken cancel)
+    internal static async Task<ListedBackup[]> ListAsync(IBackupRepository repository, IReadOnlyList<StoredFile> files, CancellationToken cancel)
     {
         var versions = Notices.Resolve(files).OrderBy(file => file.Written).ThenBy(file => file.Version is null).ToLookup(file => file.Name);
         var listed = new List<ListedBackup>();
         foreach (var some in RegionUpload.IdsIn(files, RegionUpload.Ending).Union(RegionUpload.IdsIn(files, BackupManifest.Ending)).Chunk(8))
         {
-            listed.AddRange(await Task.WhenAll(some.Select(id => ReadAsync(store, id, versions, cancel))));
+            listed.AddRange(await Task.WhenAll(some.Select(id => ReadAsync(repository, id, versions, cancel))));
         }
 
         return
@@ -120,7 +120,7 @@ public sealed class ListedBackup
     internal static bool OfferKms(ListedBackup[] candidates) => candidates.Any(backup => backup is { Fault: null, Entry.HasKms: true });
 
     // In a bucket with versions, a thief can add versions but not remove them. So the oldest manifest and the oldest file are tried first.
-    private static async Task<ListedBackup> ReadAsync(IRegionStore store, string id, ILookup<string, StoredFile> versions, CancellationToken cancel)
+    private static async Task<ListedBackup> ReadAsync(IBackupRepository repository, string id, ILookup<string, StoredFile> versions, CancellationToken cancel)
     {
         var files = versions[id + RegionUpload.Ending].ToArray();
         var fault = "it has no card";
@@ -128,7 +128,7 @@ public sealed class ListedBackup
         {
             try
             {
-                var manifest = BackupManifest.Parse(await store.ReadSmallAsync(version.Name, version.Version, cancel), id);
+                var manifest = BackupManifest.Parse(await repository.ReadSmallAsync(version.Name, version.Version, cancel), id);
                 var fitting = Array.FindAll(files, file => manifest.Backup.Bytes == 0 || file.Bytes == manifest.Backup.Bytes);
                 var whyNoneFits = files is [] ? "its file is missing" : "its size has changed";
                 return new(id, manifest, fitting, fitting is [] ? whyNoneFits : null)

@@ -8,10 +8,11 @@ using Strongroom.Deployment.Procedures.Reporting;
 namespace Strongroom.Deployment.Backups.Uploads;
 
 /// <summary>
-/// Expires the backups that a lost deployment has left in a region's store. Nothing can prove that a deployment is lost. So a person must request the expiry,
-/// and a notice in the store announces each deletion for at least 7 days. A deployment that still runs removes the notices of its backups.
+/// Expires the backups that a lost deployment has left in a region's repository. Nothing can prove that a deployment is
+/// lost. So a person must request the expiry, and a notice in the repository announces each deletion for at least 7
+/// days. A deployment that still runs removes the notices of its backups.
 /// </summary>
-/// <param name="named">A region that uses the store.</param>
+/// <param name="named">A region that uses the repository.</param>
 public sealed class LostBackups(Layout layout, string named)
 {
     private const int MaxKeptDays = 3650;
@@ -38,7 +39,7 @@ public sealed class LostBackups(Layout layout, string named)
             throw new RefusalException($"Backups can be kept for 0 to {MaxKeptDays} days, not for {keptDays}.");
         }
 
-        var stored = RequireStore();
+        var stored = RequireRepository();
         var record = ApiFile.ReadFrom(layout);
         var now = time.GetUtcNow();
         var makers = Find(record, cluster).ToLookup(made => made.IsSilent(now));
@@ -83,34 +84,34 @@ public sealed class LostBackups(Layout layout, string named)
     /// <summary>Cancels the expiry of a cluster's backups, also if another deployment has requested it.</summary>
     public async Task CancelAsync(string cluster, CancellationToken cancel)
     {
-        var stored = RequireStore();
+        var stored = RequireRepository();
         string[] backups = [.. Find(ApiFile.ReadFrom(layout), cluster).SelectMany(made => made.Backups).Select(backup => backup.Backup)];
 
-        // This deployment's requests end even if the store is unreachable. Otherwise they could be due when it returns.
+        // This deployment's requests end even if the repository is unreachable. Otherwise they could be due when it returns.
         Array.ForEach(backups, DeleteRequest);
-        using var store = RegionStores.Open(stored);
-        var files = await store.ListByNameAsync(cancel);
+        using var repository = BackupRepositories.Open(stored);
+        var files = await repository.ListByNameAsync(cancel);
 
-        // A deletion that the store has refused has left a notice of the second kind.
+        // A deletion that the repository has refused has left a notice of the second kind.
         foreach (var notice in backups.SelectMany(backup => (string[])[backup + ExpiryRequest.Ending, backup + Notices.Deleting]).Where(files.HasNotice))
         {
-            await store.WithdrawAsync(notice, cancel);
+            await repository.WithdrawAsync(notice, cancel);
         }
     }
 
     /// <summary>Does one round: deletes the backups that are due, and forgets requests whose deployment has turned out to run.</summary>
-    /// <param name="record">The API's record, just after it has taken up the store's backups.</param>
+    /// <param name="record">The API's record, just after it has taken up the repository's backups.</param>
     /// <returns>The ids of the deleted backups.</returns>
     public async Task<IReadOnlyList<string>> DeleteDueAsync(ApiRecord record, PassedTime passed, CancellationToken cancel)
     {
-        // The requests are read before the store, because a command writes the notice first.
+        // The requests are read before the repository, because a command writes the notice first.
         if (ExpiryRequest.ReadAll(layout, _region) is not { Count: > 0 } requests || _regions.Read(_region) is not { } stored)
         {
             return [];
         }
 
-        using var store = RegionStores.Open(stored);
-        var names = await store.ListByNameAsync(cancel);
+        using var repository = BackupRepositories.Open(stored);
+        var names = await repository.ListByNameAsync(cancel);
         var known = ForeignBackups.In(record, _region).SelectMany(made => made.Backups.Select(backup => (made, backup))).ToDictionary(one => one.backup.Backup);
         var deleted = new List<string>();
         foreach (var (id, request) in requests)
@@ -120,7 +121,7 @@ public sealed class LostBackups(Layout layout, string named)
             // Earlier releases do not remove notices. Only a new backup shows that they run.
             if (!names.HasNotice(id + ExpiryRequest.Ending) || (isKnown && !found.made.IsSilent(request.Asked)))
             {
-                await ForgetAsync(store, id, cancel);
+                await ForgetAsync(repository, id, cancel);
                 continue;
             }
 
@@ -132,32 +133,32 @@ public sealed class LostBackups(Layout layout, string named)
                 isKnown && found.made.Backups.Any(last => found.made.IsLastWayBack(last, record, _regions) && !RegionUpload.IsListed(names, last));
             if (isUnneeded && (request.IncludesLast || !isLastMissing) && passed.IsOver(request.Due, request.Due - request.Asked))
             {
-                deleted.AddRange(await TryDeleteAsync(store, id, cancel) ? [id] : []);
+                deleted.AddRange(await TryDeleteAsync(repository, id, cancel) ? [id] : []);
             }
         }
 
         return deleted;
     }
 
-    // If the store refuses, its notice lets `strongroom backup expire` delete the backup. The request stays, so that `strongroom doctor` names it.
-    private async Task<bool> TryDeleteAsync(IRegionStore store, string id, CancellationToken cancel)
+    // If the repository refuses, its notice lets `strongroom backup expire` delete the backup. The request stays, so that `strongroom doctor` names it.
+    private async Task<bool> TryDeleteAsync(IBackupRepository repository, string id, CancellationToken cancel)
     {
         try
         {
-            await RegionUpload.DeleteAsync(store, id, cancel);
+            await RegionUpload.DeleteAsync(repository, id, cancel);
         }
         catch (DeletionRefusedException)
         {
             return false;
         }
 
-        await ForgetAsync(store, id, cancel);
+        await ForgetAsync(repository, id, cancel);
         return true;
     }
 
     /// <summary>Removes the notices of this deployment's own backups, so that no other deployment deletes them.</summary>
     internal static async Task ObjectAsync(
-        IRegionStore store,
+        IBackupRepository repository,
         IReadOnlyDictionary<string, StoredFile> names,
         IEnumerable<BackupEntry> known,
         CancellationToken cancel
@@ -165,7 +166,7 @@ public sealed class LostBackups(Layout layout, string named)
     {
         foreach (var notice in known.Where(backup => !backup.IsForeign).Select(backup => backup.Backup + ExpiryRequest.Ending).Where(names.HasNotice))
         {
-            await store.WithdrawAsync(notice, cancel);
+            await repository.WithdrawAsync(notice, cancel);
         }
     }
 
@@ -203,7 +204,7 @@ public sealed class LostBackups(Layout layout, string named)
 
     private static string Day(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
 
-    private RegionRecord RequireStore()
+    private RegionRecord RequireRepository()
     {
         if (!_regions.Stored.Contains(_region))
         {
@@ -228,20 +229,20 @@ public sealed class LostBackups(Layout layout, string named)
 
     private async Task AnnounceAsync(RegionRecord stored, List<ExpiryRequest> requests, CancellationToken cancel)
     {
-        using var store = RegionStores.Open(stored);
+        using var repository = BackupRepositories.Open(stored);
 
         foreach (var request in requests)
         {
             // The new notice must not revive an earlier request whose notice was removed.
             DeleteRequest(request.Backup);
-            await store.AnnounceAsync(request.Backup + ExpiryRequest.Ending, cancel);
+            await repository.AnnounceAsync(request.Backup + ExpiryRequest.Ending, cancel);
             request.Write(layout, _region);
         }
     }
 
-    private async Task ForgetAsync(IRegionStore store, string backup, CancellationToken cancel)
+    private async Task ForgetAsync(IBackupRepository repository, string backup, CancellationToken cancel)
     {
-        await store.WithdrawAsync(backup + ExpiryRequest.Ending, cancel);
+        await repository.WithdrawAsync(backup + ExpiryRequest.Ending, cancel);
         DeleteRequest(backup);
     }
 

@@ -10,17 +10,17 @@ internal static class ReadBack
     public static readonly TimeSpan Every = TimeSpan.FromDays(1);
 
     /// <summary>Compares the file with the hash from its upload, and opens its manifest. Returns what is wrong, or null.</summary>
-    /// <exception cref="IOException">The store does not return the files.</exception>
-    public static async Task<string?> FindDamageAsync(IRegionStore store, BackupEntry backup, byte[] regionKey, CancellationToken cancel)
+    /// <exception cref="IOException">The repository does not return the files.</exception>
+    public static async Task<string?> FindDamageAsync(IBackupRepository repository, BackupEntry backup, byte[] regionKey, CancellationToken cancel)
     {
         // Earlier releases have recorded no hash.
-        var hash = await store.HashAsync(backup.Backup + RegionUpload.Ending, null, Stream.Null, cancel);
+        var hash = await repository.HashAsync(backup.Backup + RegionUpload.Ending, null, Stream.Null, cancel);
         if (hash != (backup.Sha256 ?? hash))
         {
             return "its content has changed";
         }
 
-        var text = await store.ReadSmallAsync(backup.Backup + BackupManifest.Ending, null, cancel);
+        var text = await repository.ReadSmallAsync(backup.Backup + BackupManifest.Ending, null, cancel);
         try
         {
             var manifest = BackupManifest.Parse(text, backup.Backup);
@@ -41,7 +41,7 @@ internal static class ReadBack
         let stored = record
             .BackupsOf(cluster)
             .Where(backup =>
-                backup is { State: BackupState.Ready, IsDeleted: false, IsMissing: false } && regions.StoreOf(backup) is not null && !regions.IsWaiting(backup)
+                backup is { State: BackupState.Ready, IsDeleted: false, IsMissing: false } && regions.RepositoryOf(backup) is not null && !regions.IsWaiting(backup)
             )
             .ToArray()
         from backup in new[]

@@ -4,8 +4,8 @@ using Strongroom.Deployment.Disk.Backups;
 
 namespace Strongroom.Deployment.Backups.Uploads;
 
-/// <summary>Reads and writes the files that name a region's present and former stores.</summary>
+/// <summary>Reads and writes the files that name a region's present and former repositories.</summary>
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower, WriteIndented = true, UseStringEnumConverter = true)]
 [JsonSerializable(typeof(RegionRecord))]
-[JsonSerializable(typeof(FormerStoreFiles.Originals))]
+[JsonSerializable(typeof(FormerRepositoryFiles.Originals))]
 internal sealed partial class RegionJson : JsonSerializerContext;

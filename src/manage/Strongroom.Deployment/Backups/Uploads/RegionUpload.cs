@@ -7,7 +7,8 @@ using Strongroom.Deployment.Hsms;
 namespace Strongroom.Deployment.Backups.Uploads;
 
 /// <summary>
-/// Writes and deletes a backup in a store. A backup's manifest is written last and deleted first, so a backup without a manifest is from an interrupted step.
+/// Writes and deletes a backup in a repository. A backup's manifest is written last and deleted first, so a backup
+/// without a manifest is from an interrupted step.
 /// </summary>
 internal static class RegionUpload
 {
@@ -16,7 +17,7 @@ internal static class RegionUpload
     /// <returns>The backup's entry with the size and hash of what was read back.</returns>
     public static async Task<BackupEntry> PutAsync(
         Layout layout,
-        IRegionStore store,
+        IBackupRepository repository,
         byte[] regionKey,
         BackupEntry backup,
         string file,
@@ -24,7 +25,7 @@ internal static class RegionUpload
     )
     {
         await using var content = BackupFile.OpenContent(file);
-        var stored = backup with { Bytes = content.Length, Sha256 = await store.UploadAsync(backup.Backup + Ending, content, cancel) };
+        var stored = backup with { Bytes = content.Length, Sha256 = await repository.UploadAsync(backup.Backup + Ending, content, cancel) };
         var root = BackupFile.ReadOrNull(file)?.RootOfTrust;
         var rootKey = root is null or RootsOfTrust.InFile ? await new RootKeyCopies(layout).ReadAsync(backup.Hsm!, cancel) : null;
         var manifest = BackupManifest.Of(stored, rootKey, regionKey) with
@@ -36,12 +37,12 @@ internal static class RegionUpload
         var name = backup.Backup + BackupManifest.Ending;
         try
         {
-            await store.UploadAsync(name, manifest.Write(), cancel);
+            await repository.UploadAsync(name, manifest.Write(), cancel);
         }
         catch (OverwriteRefusedException)
         {
             // The manifest of an interrupted attempt has another nonce, but is as good.
-            var earlier = BackupManifest.Parse(await store.ReadSmallAsync(name, null, cancel), backup.Backup);
+            var earlier = BackupManifest.Parse(await repository.ReadSmallAsync(name, null, cancel), backup.Backup);
             if (
                 earlier.Backup.Sha256 != stored.Sha256
                 || earlier.RegionKeyId != manifest.RegionKeyId
@@ -55,33 +56,33 @@ internal static class RegionUpload
         return stored;
     }
 
-    /// <exception cref="DeletionRefusedException">The store keeps the backup. A notice then lets <c>strongroom backup expire</c> delete it.</exception>
-    public static async Task DeleteAsync(IRegionStore store, string backup, CancellationToken cancel, string ending = Notices.Deleting)
+    /// <exception cref="DeletionRefusedException">The repository keeps the backup. A notice then lets <c>strongroom backup expire</c> delete it.</exception>
+    public static async Task DeleteAsync(IBackupRepository repository, string backup, CancellationToken cancel, string ending = Notices.Deleting)
     {
         var notice = backup + ending;
         try
         {
-            await store.DeleteAsync(backup + BackupManifest.Ending, cancel);
-            await store.DeleteAsync(backup + Ending, cancel);
+            await repository.DeleteAsync(backup + BackupManifest.Ending, cancel);
+            await repository.DeleteAsync(backup + Ending, cancel);
         }
         catch (DeletionRefusedException)
         {
             // Writing the notice again would restart its waiting period.
-            if (!(await store.ListByNameAsync(cancel)).HasNotice(notice))
+            if (!(await repository.ListByNameAsync(cancel)).HasNotice(notice))
             {
-                await store.AnnounceAsync(notice, cancel);
+                await repository.AnnounceAsync(notice, cancel);
             }
 
             throw;
         }
 
-        await store.WithdrawAsync(notice, cancel);
+        await repository.WithdrawAsync(notice, cancel);
     }
 
     /// <summary>The ending of the notice with which a refused deletion is announced.</summary>
     public static string NoticeOf(BackupEntry backup) => backup is { IsExtra: true, State: BackupState.Ready } ? Notices.Replaced : Notices.Deleting;
 
-    /// <summary>Whether a store's files include a backup and its manifest.</summary>
+    /// <summary>Whether a repository's files include a backup and its manifest.</summary>
     public static bool IsListed(IReadOnlyDictionary<string, StoredFile> files, BackupEntry backup) =>
         files.ContainsKey(backup.Backup + Ending) && files.ContainsKey(backup.Backup + BackupManifest.Ending);
 

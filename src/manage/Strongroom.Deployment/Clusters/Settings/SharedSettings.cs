@@ -60,11 +60,11 @@ public sealed class SharedSettings(Layout layout, params SharedSetting[] more)
     }
 
     /// <summary>Like <see cref="Inherit"/>, for all stores for backups.</summary>
-    public void InheritStores()
+    public void InheritRepositories()
     {
         try
         {
-            OfClusters(_ => true).FirstOrDefault()?.Inherit(records => RegionStoreSetting.All(layout, records));
+            OfClusters(_ => true).FirstOrDefault()?.Inherit(records => RepositorySetting.All(layout, records));
         }
         catch (Exception failed) when (SettingMerge.IsFailure(failed))
         {
@@ -139,7 +139,7 @@ public sealed class SharedSettings(Layout layout, params SharedSetting[] more)
 
     private ClusterRecords Records(string cluster) => _clusters.GetOrAdd(cluster, id => new(layout, id));
 
-    private SettingMerge? MergeOf(SharedSetting setting) => setting is RegionStoreSetting ? OfClusters(_ => true).FirstOrDefault() : OfKms;
+    private SettingMerge? MergeOf(SharedSetting setting) => setting is RepositorySetting ? OfClusters(_ => true).FirstOrDefault() : OfKms;
 
     // The main cluster is first. It is the one that other machines share, or else the KMS's, or else the oldest.
     private IEnumerable<ClusterRecords> ListClusters()
@@ -159,7 +159,7 @@ public sealed class SharedSettings(Layout layout, params SharedSetting[] more)
         new(layout, cluster, records =>
             HsmSetting
                 .All(layout, cluster.Cluster)
-                .Concat(isMain ? [.. RegionStoreSetting.All(layout, records), .. WholeFileSetting.All(layout), .. KmsSetting.OfTrail(layout)] : [])
+                .Concat(isMain ? [.. RepositorySetting.All(layout, records), .. WholeFileSetting.All(layout), .. KmsSetting.OfTrail(layout)] : [])
         )
         {
             IsComplete = isMain,

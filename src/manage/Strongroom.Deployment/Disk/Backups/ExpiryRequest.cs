@@ -4,7 +4,7 @@ namespace Strongroom.Deployment.Disk.Backups;
 
 /// <summary>
 /// DIR/regions/REGION/backups/BACKUP.expiring: a person's decision to delete a backup of a lost deployment. The file has one line:
-/// <c>1 ASKED DUE last|replaced</c>, with Unix seconds. The decision is valid only while the store has a notice, which is an empty file of the same name.
+/// <c>1 ASKED DUE last|replaced</c>, with Unix seconds. The decision is valid only while the repository has a notice, which is an empty file of the same name.
 /// </summary>
 /// <param name="IncludesLast">Whether the backup is deleted even if no other backup can restore its cluster.</param>
 internal sealed record ExpiryRequest(string Backup, DateTimeOffset Asked, DateTimeOffset Due, bool IncludesLast)

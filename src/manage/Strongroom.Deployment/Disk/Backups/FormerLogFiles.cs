@@ -18,7 +18,7 @@ internal sealed record FormerLogFiles(string Folder)
     /// <summary>Call this before a region gets the next repository or key. It does nothing if the logs stay readable.</summary>
     public static void Add(Layout layout, string region, (RegionRecord Record, string Key) former, (RegionRecord Record, string Key) next)
     {
-        var isRenamed = former.Record.Bucket is null && !FolderRegionStore.Exists(former.Record) && Directory.Exists(Path.Combine(next.Record.Store, "logs"));
+        var isRenamed = former.Record.Bucket is null && !FolderRepository.Exists(former.Record) && Directory.Exists(Path.Combine(next.Record.Store, "logs"));
         var isSamePlace = isRenamed || (former.Record.Store, former.Record.S3Endpoint) == (next.Record.Store, next.Record.S3Endpoint);
         if (isSamePlace && former.Key.Equals(next.Key, StringComparison.OrdinalIgnoreCase))
         {

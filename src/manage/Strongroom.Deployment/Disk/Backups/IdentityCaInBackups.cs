@@ -7,10 +7,10 @@ namespace Strongroom.Deployment.Disk.Backups;
 internal sealed class IdentityCaInBackups(Layout layout, DeployedCluster cluster)
 {
     // Earlier releases discard the files of this folder that they don't know.
-    private const string Name = $"{StoresInBackups.Folder}/identity-ca";
+    private const string Name = $"{RepositoriesInBackups.Folder}/identity-ca";
 
     /// <summary>Returns null if the backup has no id, or if its settings are already installed.</summary>
-    public string? ReadRestored() => Read(Path.Combine(new StoresInBackups(layout, cluster).Arrival, Name));
+    public string? ReadRestored() => Read(Path.Combine(new RepositoriesInBackups(layout, cluster).Arrival, Name));
 
     public WireBackupFile[] Find()
     {

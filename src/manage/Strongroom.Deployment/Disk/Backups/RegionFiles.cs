@@ -10,13 +10,13 @@ namespace Strongroom.Deployment.Disk.Backups;
 
 /// <summary>
 /// DIR/regions/REGION: the region's backups while they are being written, the location of the backup repository, and the key that all deployments share that use
-/// this store.
+/// this repository.
 /// </summary>
 public sealed class RegionFiles(Layout layout)
 {
     private const string Copying = ".copying";
 
-    /// <summary>The regions that have a store outside DIR.</summary>
+    /// <summary>The regions that have a repository outside DIR.</summary>
     public IReadOnlyList<string> Stored =>
         !Directory.Exists(layout.Regions)
             ? []
@@ -42,12 +42,13 @@ public sealed class RegionFiles(Layout layout)
         return Path.Combine(layout.RegionBackups(region), $"backup-{ResourceName.Draw()}.backup");
     }
 
-    /// <summary>The region in which a deployment's store is set if the operator names none.</summary>
+    /// <summary>The region in which a deployment's repository is set if the operator names none.</summary>
     public string HomeRegion => new EndpointFiles(layout).Read()?.Region ?? EndpointRecord.DefaultRegion;
 
     /// <summary>
-    /// Returns the region whose store gets a region's new backups: the region itself if it has a store, or else the deployment's store. That is the store of
-    /// the <see cref="HomeRegion"/>, or else the first one. Returns null if the deployment has no store.
+    /// Returns the region whose repository gets a region's new backups: the region itself if it has a repository, or
+    /// else the deployment's repository. That is the repository of the <see cref="HomeRegion"/>, or else the first one.
+    /// Returns null if the deployment has no repository.
     /// </summary>
     public string? TargetOf(string region)
     {
@@ -65,27 +66,27 @@ public sealed class RegionFiles(Layout layout)
         return stored.Count == 0 ? null : stored[0];
     }
 
-    /// <summary>Returns the region whose store has a backup, or will get it. Returns null if it stays in DIR.</summary>
-    public string? StoreOf(BackupEntry backup) => backup.Store is { } name && File.Exists(RecordFile(name)) ? name : TargetOf(backup.Region);
+    /// <summary>Returns the region whose repository has a backup, or will get it. Returns null if it stays in DIR.</summary>
+    public string? RepositoryOf(BackupEntry backup) => backup.Store is { } name && File.Exists(RecordFile(name)) ? name : TargetOf(backup.Region);
 
     /// <summary>
-    /// Returns the regions whose stores have backups of an HSM. If its root of trust was a file, the manifest of each
+    /// Returns the regions whose repositories have backups of an HSM. If its root of trust was a file, the manifest of each
     /// backup contains that key.
     /// </summary>
     internal string[] FindRegionsWith(string hsm) =>
-        [.. new ApiRecordFile(layout).Read().Backups.Where(backup => backup.Hsm == hsm).Select(StoreOf).OfType<string>().Distinct()];
+        [.. new ApiRecordFile(layout).Read().Backups.Where(backup => backup.Hsm == hsm).Select(RepositoryOf).OfType<string>().Distinct()];
 
-    /// <summary>Returns the store that gets a region's new backups. Returns null if they stay in DIR.</summary>
+    /// <summary>Returns the repository that gets a region's new backups. Returns null if they stay in DIR.</summary>
     public RegionRecord? ReadTarget(string region) => TargetOf(region) is { } name ? Read(name) : null;
 
-    /// <returns>Null if the region has no store of its own.</returns>
+    /// <returns>Null if the region has no repository of its own.</returns>
     /// <exception cref="RefusalException">The region's record can't be read.</exception>
     public RegionRecord? Read(string region) => ReadFile(RecordFile(region));
 
-    /// <summary>Returns what this machine must still copy to a region's store from a former one: "backups", "logs", both or nothing.</summary>
+    /// <summary>Returns what this machine must still copy to a region's repository from a former one: "backups", "logs", both or nothing.</summary>
     public IEnumerable<string> ListUncopied(string region)
     {
-        if (new FormerStoreFiles(layout, region).Pending is not [])
+        if (new FormerRepositoryFiles(layout, region).Pending is not [])
         {
             yield return "backups";
         }
@@ -103,14 +104,14 @@ public sealed class RegionFiles(Layout layout)
         return new ApiRecordFile(layout).Read().Find(cluster.Cluster) is { Deleted: null, Account: not Ownership.Nobody } entry ? entry.Region : HomeRegion;
     }
 
-    /// <summary>Sets a region's store on this machine. Call <see cref="FormerStores.CopyToAsync"/> afterwards.</summary>
-    /// <param name="hasLogs">Whether the store is the former one under another name, or a copy of it.</param>
+    /// <summary>Sets a region's repository on this machine. Call <see cref="FormerRepositories.CopyToAsync"/> afterwards.</summary>
+    /// <param name="hasLogs">Whether the repository is the former one under another name, or a copy of it.</param>
     internal void Replace(string region, RegionRecord record, string key, bool hasLogs = false)
     {
         Directory.CreateDirectory(layout.RegionBackups(region), PrivateFile.OwnerOnlyDirectory);
         if (ReadIfIntact(region) is { } former && former != record)
         {
-            new FormerStoreFiles(layout, region).Add(former);
+            new FormerRepositoryFiles(layout, region).Add(former);
         }
 
         if (!hasLogs)
@@ -148,8 +149,8 @@ public sealed class RegionFiles(Layout layout)
         }
     }
 
-    /// <summary>Whether a backup's file is in DIR, although the deployment has a store.</summary>
-    internal bool IsWaiting(BackupEntry backup) => HasFileOf(backup) && StoreOf(backup) is not null;
+    /// <summary>Whether a backup's file is in DIR, although the deployment has a repository.</summary>
+    internal bool IsWaiting(BackupEntry backup) => HasFileOf(backup) && RepositoryOf(backup) is not null;
 
     /// <summary>The place of a backup in DIR.</summary>
     internal string FileOf(BackupEntry backup) => FileOf(backup.Region, backup.Backup);
@@ -163,10 +164,10 @@ public sealed class RegionFiles(Layout layout)
     /// <exception cref="RefusalException">region.key does not contain a region key.</exception>
     internal string ReadKeyText(string region) => RegionKeyFile.Parse(File.ReadAllText(KeyFile(region)), KeyFile(region));
 
-    /// <summary>When the region got its store, UTC. A date in 1601 if it has none.</summary>
-    internal DateTime StoreChosen(string region) => File.GetLastWriteTimeUtc(RecordFile(region));
+    /// <summary>When the region got its repository, UTC. A date in 1601 if it has none.</summary>
+    internal DateTime RepositoryChosen(string region) => File.GetLastWriteTimeUtc(RecordFile(region));
 
-    /// <summary>Asks the servers to list a region's store and to read its newest backups now.</summary>
+    /// <summary>Asks the servers to list a region's repository and to read its newest backups now.</summary>
     internal void RequestCheck(string region)
     {
         try
@@ -175,11 +176,11 @@ public sealed class RegionFiles(Layout layout)
         }
         catch (IOException full) when (DiskRoom.IsMissing(full))
         {
-            // The servers still check the store at the regular time.
+            // The servers still check the repository at the regular time.
         }
     }
 
-    /// <summary>Returns a text that changes with the store's settings, and with each <see cref="RequestCheck"/>.</summary>
+    /// <summary>Returns a text that changes with the repository's settings, and with each <see cref="RequestCheck"/>.</summary>
     internal string ReadVersion(string region)
     {
         try
@@ -188,7 +189,7 @@ public sealed class RegionFiles(Layout layout)
         }
         catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
         {
-            return ""; // The next use of the store reports settings that can't be read.
+            return ""; // The next use of the repository reports settings that can't be read.
         }
     }
 
@@ -216,7 +217,7 @@ public sealed class RegionFiles(Layout layout)
         DurableFile.Rename(draft, FileOf(copy));
     }
 
-    /// <summary>Moves a backup's file to another region, and returns whether it is there. A backup in a store outside DIR stays in its region.</summary>
+    /// <summary>Moves a backup's file to another region, and returns whether it is there. A backup in a repository outside DIR stays in its region.</summary>
     internal bool TryMove(BackupEntry backup, string region)
     {
         var moved = backup with { Region = region };
@@ -292,7 +293,7 @@ public sealed class RegionFiles(Layout layout)
         }
     }
 
-    // A region without a store of its own has had its logs in the deployment's store.
+    // A region without a repository of its own has had its logs in the deployment's repository.
     private void NoteFormerLogs(string region, RegionRecord record, string key)
     {
         try

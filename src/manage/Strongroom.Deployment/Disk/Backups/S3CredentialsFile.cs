@@ -7,7 +7,7 @@ namespace Strongroom.Deployment.Disk.Backups;
 /// <summary>An operator's file with an access key, in the format of the AWS CLI.</summary>
 internal static class S3CredentialsFile
 {
-    // The file is read each time the store is opened, so new credentials need no command. The parser's messages can quote a secret.
+    // The file is read each time the repository is opened, so new credentials need no command. The parser's messages can quote a secret.
     public static AWSCredentials Read(string file)
     {
         try
@@ -36,7 +36,7 @@ internal static class S3CredentialsFile
 
     /// <summary>Returns the record with the access key itself, so that other machines need no copy of the file.</summary>
     /// <exception cref="RefusalException">The key is temporary.</exception>
-    public static RegionRecord Embed(RegionRecord store, string file)
+    public static RegionRecord Embed(RegionRecord repository, string file)
     {
         var key = Read(file).GetCredentials();
         return key.UseToken
@@ -44,7 +44,7 @@ internal static class S3CredentialsFile
                 $"{file} has a session token, which would expire.",
                 "Use a permanent access key. Or give each machine its own file, and run `strongroom backup region store`."
             )
-            : store with
+            : repository with
             {
                 Format = RegionRecord.FormatWithKey,
                 Credentials = null,

@@ -9,10 +9,10 @@ namespace Strongroom.Deployment.Disk.Backups;
 public sealed class SettingsInBackups(Layout layout, DeployedCluster cluster)
 {
     // An HSM restores the files of this folder even without the KMS.
-    private const string Name = $"{StoresInBackups.Folder}/hsm-settings.json";
+    private const string Name = $"{RepositoriesInBackups.Folder}/hsm-settings.json";
 
     private readonly string _saved = Path.Combine(layout.Clusters, cluster.Cluster, "hsm-settings.json");
-    private readonly string _restored = Path.Combine(new StoresInBackups(layout, cluster).Arrival, Name);
+    private readonly string _restored = Path.Combine(new RepositoriesInBackups(layout, cluster).Arrival, Name);
 
     /// <summary>Whether a backup of this deployment has contained settings.</summary>
     public bool AreSaved => File.Exists(_saved);

@@ -9,7 +9,7 @@ public sealed record StoredBackup(string Cluster, long Bytes, DateTimeOffset Wri
 {
     private const string Head = "strongroom-backup";
 
-    /// <summary>The backups that commands and the CloudHSM API made, including copies in other regions and in stores outside DIR.</summary>
+    /// <summary>The backups that commands and the CloudHSM API made, including copies in other regions and in repositories outside DIR.</summary>
     public static IEnumerable<StoredBackup> All(Layout layout)
     {
         ArgumentNullException.ThrowIfNull(layout);
@@ -27,7 +27,7 @@ public sealed record StoredBackup(string Cluster, long Bytes, DateTimeOffset Wri
             .Concat(
                 new ApiRecordFile(layout)
                     .Read()
-                    .Backups.Where(backup => !backup.IsForeign && regions.StoreOf(backup) is not null && !regions.HasFileOf(backup))
+                    .Backups.Where(backup => !backup.IsForeign && regions.RepositoryOf(backup) is not null && !regions.HasFileOf(backup))
                     .Select(backup => new StoredBackup(backup.Content, backup.Bytes, backup.Created))
             );
     }

@@ -67,7 +67,7 @@ public sealed class MachineJoin(
                     .Unless(() => _files.ReadOffer().Endpoint is null || new KmsFiles(layout).Read() is not null),
                 // In the background, EtcdMemberKeeper promotes the learner to a voter, and the KMS server fetches the users and the endpoint's CA.
                 Ensure("wait until this machine serves", AwaitServiceAsync, id: "await-service").Reporting(() => $"{name} has joined {token.Cluster}. It serves at {Address}"),
-                Ensure("copy the settings of the backup repository", () => new SharedSettings(layout).InheritStores(), id: "copy-repository"),
+                Ensure("copy the settings of the backup repository", () => new SharedSettings(layout).InheritRepositories(), id: "copy-repository"),
             ]
         )
         {

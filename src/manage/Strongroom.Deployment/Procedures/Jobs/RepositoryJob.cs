@@ -16,7 +16,7 @@ public static class RepositoryJob
 {
     private static readonly TimeSpan LogsCopiedWithin = TimeSpan.FromHours(1);
 
-    public static async Task RunAsync(JobRun run, string region, RegionRecord store, CancellationToken cancel)
+    public static async Task RunAsync(JobRun run, string region, RegionRecord repository, CancellationToken cancel)
     {
         var files = new RegionFiles(run.Layout);
         var former = files.Read(region)
@@ -24,34 +24,34 @@ public static class RepositoryJob
                 $"{region} has no backup repository that could be moved.",
                 $"{OwnCommand.In(run.Layout, "backup region store")} --store STORE --key FILE"
             );
-        if (store.Store.TrimEnd('/') == former.Store.TrimEnd('/'))
+        if (repository.Store.TrimEnd('/') == former.Store.TrimEnd('/'))
         {
-            store = store with { Store = former.Store };
+            repository = repository with { Store = former.Store };
         }
 
-        if ($"{store.Store}/".StartsWith($"{run.Layout.Root}/", StringComparison.Ordinal))
+        if ($"{repository.Store}/".StartsWith($"{run.Layout.Root}/", StringComparison.Ordinal))
         {
             throw new RefusalException(
-                $"{store.Store} is inside the deployment's folder, so its backups would be lost with the machine.",
+                $"{repository.Store} is inside the deployment's folder, so its backups would be lost with the machine.",
                 "Choose a folder on other storage."
             );
         }
 
-        var shared = store.Credentials is { } file ? S3CredentialsFile.Embed(store, file) : store;
+        var shared = repository.Credentials is { } file ? S3CredentialsFile.Embed(repository, file) : repository;
 
         // Admins should not be asked to approve a repository that does not work.
         await ProbeAsync(run.Layout, region, shared, cancel);
         var arguments = new JsonObject { ["region"] = region, ["store"] = JsonSerializer.SerializeToNode(shared, RegionJson.Default.RegionRecord) };
-        var isRepeated = former.Store == store.Store && run.IsDone(JobNames.Repository, arguments);
+        var isRepeated = former.Store == repository.Store && run.IsDone(JobNames.Repository, arguments);
         await (isRepeated ? Task.CompletedTask : run.RunAsync(JobNames.Repository, arguments, cancel));
-        run.Progress.Done($"every machine stores the backups of {region} in {store.Store}, and has copied its earlier ones");
+        run.Progress.Done($"every machine stores the backups of {region} in {repository.Store}, and has copied its earlier ones");
         await new ManualBackups(run.Layout).StoreAsync(run.Cluster, run.Progress, TimeProvider.System, cancel);
-        if (former.Store != store.Store)
+        if (former.Store != repository.Store)
         {
-            run.Progress.Line($"Correct your checklist: a restore now needs --from {store.Store}.");
+            run.Progress.Line($"Correct your checklist: a restore now needs --from {repository.Store}.");
         }
 
-        if (former.Store != store.Store && !IsSameFolder(run, former))
+        if (former.Store != repository.Store && !IsSameFolder(run, former))
         {
             run.Progress.Line($"{former.Store} gets no new backups. Those of lost or removed machines are not copied. Keep it while you need them.");
         }
@@ -59,18 +59,18 @@ public static class RepositoryJob
 
     internal static ProcedureStep[] Probe(JobTurn turn)
     {
-        var (region, store) = ArgumentsOf(turn);
-        return [RequireSameFolder(turn, store), Check("try the new repository", cancel => ProbeAsync(turn.Layout, region, store, cancel))];
+        var (region, repository) = ArgumentsOf(turn);
+        return [RequireSameFolder(turn, repository), Check("try the new repository", cancel => ProbeAsync(turn.Layout, region, repository, cancel))];
     }
 
     internal static ProcedureStep[] Move(JobTurn turn)
     {
-        var (region, store) = ArgumentsOf(turn);
+        var (region, repository) = ArgumentsOf(turn);
         var files = new RegionFiles(turn.Layout);
         return
         [
-            RequireSameFolder(turn, store),
-            Change("copy the backups", cancel => new RegionStoreChange(turn.Layout).ApplyAsync(region, store, files.ReadKeyText(region), cancel)).WithoutLock(),
+            RequireSameFolder(turn, repository),
+            Change("copy the backups", cancel => new RepositoryChange(turn.Layout).ApplyAsync(region, repository, files.ReadKeyText(region), cancel)).WithoutLock(),
             Ensure("wait until the servers have copied the logs", AwaitLogsAsync).WithoutLock(),
         ];
 
@@ -90,21 +90,21 @@ public static class RepositoryJob
     private static bool IsSameFolder(JobRun run, RegionRecord former) =>
         former.Bucket is null
         && JobRecords.Find(run.Records.Read(), Job.Kind, JobNames.Repository) is { } job
-        && new FolderRegionStore(former.Store).HasSign(job.Id);
+        && new FolderRepository(former.Store).HasSign(job.Id);
 
     // An empty mount point passes the probe. So the job's first machine leaves a sign, which each machine must find.
-    private static ProcedureStep RequireSameFolder(JobTurn turn, RegionRecord store) => Check("check that all machines have the same folder", _ =>
+    private static ProcedureStep RequireSameFolder(JobTurn turn, RegionRecord repository) => Check("check that all machines have the same folder", _ =>
         {
-            var folder = new FolderRegionStore(store.Store);
-            if (store.Bucket is null && turn.Hsm.Hsm == turn.Job.First)
+            var folder = new FolderRepository(repository.Store);
+            if (repository.Bucket is null && turn.Hsm.Hsm == turn.Job.First)
             {
                 folder.LeaveSign(turn.Job.Id);
             }
 
-            if (store.Bucket is null && !folder.HasSign(turn.Job.Id))
+            if (repository.Bucket is null && !folder.HasSign(turn.Job.Id))
             {
                 throw new RefusalException(
-                    $"{store.Store} is not the same folder here as on the machine that has begun the job, or that machine has not done its part yet.",
+                    $"{repository.Store} is not the same folder here as on the machine that has begun the job, or that machine has not done its part yet.",
                     "Mount the repository on both."
                 );
             }
@@ -118,10 +118,10 @@ public static class RepositoryJob
         return ((string)arguments["region"]!, arguments["store"].Deserialize(RegionJson.Default.RegionRecord)!);
     }
 
-    private static Task ProbeAsync(Layout layout, string region, RegionRecord store, CancellationToken cancel)
+    private static Task ProbeAsync(Layout layout, string region, RegionRecord repository, CancellationToken cancel)
     {
         var files = new RegionFiles(layout);
-        ServiceFolders.Require(layout, store);
-        return StoreProbe.RunAsync(store, files.ReadKey(region), files.KeyFile(region), cancel);
+        ServiceFolders.Require(layout, repository);
+        return RepositoryProbe.RunAsync(repository, files.ReadKey(region), files.KeyFile(region), cancel);
     }
 }

@@ -80,7 +80,7 @@ public sealed class DeploymentPlan(
         if (new RegionFiles(layout).Read(region) is not { } present || present with { IsMarked = record.IsMarked } != record)
         {
             yield return new PlannedStep($"keep the backups of {region} in {record.Store}", cancel =>
-                new RegionStoreChange(layout).RunAsync(region, record, Path.GetFullPath(wanted.Key, folder), cancel)
+                new RepositoryChange(layout).RunAsync(region, record, Path.GetFullPath(wanted.Key, folder), cancel)
             );
         }
     }

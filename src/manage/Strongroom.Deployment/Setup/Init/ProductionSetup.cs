@@ -292,7 +292,7 @@ public sealed class ProductionSetup(
         var present = new RegionFiles(Layout).Read(region);
         if (BackupAnswers.Read(answers, region, present, Layout.Root) is { } record && record != present)
         {
-            await new RegionStoreChange(Layout).RunAsync(region, record, BackupKeyFile(answers), cancel);
+            await new RepositoryChange(Layout).RunAsync(region, record, BackupKeyFile(answers), cancel);
             progress.Done($"daily backups will go to {record.Store}");
         }
     }

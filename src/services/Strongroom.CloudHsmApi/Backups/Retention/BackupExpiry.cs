@@ -90,7 +90,7 @@ internal sealed class BackupExpiry(ApiFile records, IBackupFiles files, RegionSt
         string? cause = null;
         if (backup is { IsDeleted: false, State: not BackupState.Creating })
         {
-            // Another machine may just have been told to keep the backup. So a machine that can't read the store and the cluster's settings keeps it too.
+            // Another machine may just have been told to keep the backup. So a machine that can't read the repository and the cluster's settings keeps it too.
             await files.UpdateNoticeAsync(backup.Backup, records, time.GetUtcNow(), cancel);
             records.ChangeSettings(backup.Content, Mark);
         }
@@ -142,7 +142,7 @@ internal sealed class BackupExpiry(ApiFile records, IBackupFiles files, RegionSt
             .Reverse()
             .Any(newer =>
                 newer is { State: BackupState.Ready, IsDeleted: false, IsMissing: false, Damage: null }
-                && (files.StoreOf(newer) is null || (files.IsWaiting(newer) ? files.IsWaiting(backup) : IsReadBack(newer)))
+                && (files.RepositoryOf(newer) is null || (files.IsWaiting(newer) ? files.IsWaiting(backup) : IsReadBack(newer)))
                 && !newer.HasMoreUnusableKeysThan(backup)
                 && (newer.HasKms == true || !(backup.HasKms ?? (newer.KmsFault is not null || files.HasKms(backup.Content))))
             );

@@ -29,11 +29,11 @@ internal sealed class BackupSteps(
     // The KMS may have been unreadable only for a moment, for example while it started.
     private static readonly TimeSpan RetryKmsAfter = TimeSpan.FromMinutes(1);
 
-    // With this pause and a check every minute, a change is in the store within 15 minutes.
+    // With this pause and a check every minute, a change is in the repository within 15 minutes.
     private static readonly TimeSpan ExtraAfter = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan CheckEvery = TimeSpan.FromMinutes(1);
 
-    // A store that damages every backup must not be filled with new ones.
+    // A repository that damages every backup must not be filled with new ones.
     private static readonly TimeSpan ReplaceDamagedAfter = TimeSpan.FromHours(1);
 
     private readonly BackupExpiry _expiry = new(records, files, regions, time, passed, log);
@@ -49,7 +49,8 @@ internal sealed class BackupSteps(
 
     /// <summary>
     /// Whether an active cluster needs a backup: it has none, its newest regular one is a day old, its newest one is damaged or lacks the KMS, or its HSMs,
-    /// their roots or its store have changed. A new automatic backup is the newest, whatever its date is. So a clock that was set forward and back causes only one backup.
+    /// their roots or its repository have changed. A new automatic backup is the newest, whatever its date is. So a
+    /// clock that was set forward and back causes only one backup.
     /// </summary>
     public bool IsDue(ClusterEntry cluster)
     {
@@ -68,7 +69,7 @@ internal sealed class BackupSteps(
             || (last.Damage is not null && IsPast(last.Created, ReplaceDamagedAfter))
             || last.Hsms?.Order().SequenceEqual(HsmsOf(cluster)) == false
             || HasNewRoot(cluster)
-            || HasNewStore(cluster)
+            || HasNewRepository(cluster)
             || NeedsKms(cluster, last)
             || MayHaveLostKms(cluster, last);
     }
@@ -81,7 +82,7 @@ internal sealed class BackupSteps(
             || (_checked.TryGetValue(cluster.Cluster, out var lastCheck) && time.GetElapsedTime(lastCheck) < CheckEvery)
             || records.Current.LastBackupOf(cluster) is not { } last
             || !IsPast(last.Created, ExtraAfter)
-            || files.StoreOf(last) is null
+            || files.RepositoryOf(last) is null
             || files.IsWaiting(last)
         )
         {
@@ -236,8 +237,8 @@ internal sealed class BackupSteps(
     private bool HasNewRoot(ClusterEntry cluster) =>
         files.RootVersions(HsmsOf(cluster)).Except(records.Current.BackupsOf(cluster).LastOrDefault(backup => !backup.IsFound)?.RootVersions ?? []).Any();
 
-    // A restored cluster uses the store and the key that its backup names. A found file can be older than those that were noted for it.
-    private bool HasNewStore(ClusterEntry cluster)
+    // A restored cluster uses the repository and the key that its backup names. A found file can be older than those that were noted for it.
+    private bool HasNewRepository(ClusterEntry cluster)
     {
         var known = records.Current.BackupsOf(cluster).Where(backup => backup.NamedStore is not null).ToArray();
         if ((known.LastOrDefault(backup => !backup.IsFound) ?? known.FirstOrDefault()) is not { } last)
@@ -248,7 +249,7 @@ internal sealed class BackupSteps(
         return last.NamedStore != files.TargetOf(cluster.Region) || (last.NamedKey is { } key && key != (files.KeyIdOf(cluster.Region) ?? key));
     }
 
-    // A failure is retried only once. Otherwise a damaged KMS would fill the store with incomplete backups.
+    // A failure is retried only once. Otherwise a damaged KMS would fill the repository with incomplete backups.
     private bool NeedsKms(ClusterEntry cluster, BackupEntry last) =>
         last.HasKms == false
         && (

@@ -15,22 +15,22 @@ internal sealed class RegionSteps(ApiFile records, IBackupFiles files, string ac
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
 
-    // When each region's store was last used, and its version at that time.
+    // When each region's repository was last used, and its version at that time.
     private readonly ConcurrentDictionary<string, long> _looked = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, string> _versions = new(StringComparer.Ordinal);
 
-    // Separate from the troubles of other steps, because a new backup or a new store ends the pause after a failure.
+    // Separate from the troubles of other steps, because a new backup or a new repository ends the pause after a failure.
     private readonly Troubles _troubles = new(time);
 
     /// <summary>The next step of a region; null if there is none.</summary>
     public Func<CancellationToken, Task>? Next(string region) => IsDue(region) ? cancel => StoreAsync(region, cancel) : null;
 
-    /// <summary>Makes the next step of a backup's store due now.</summary>
-    public void Hurry(BackupEntry backup) => _looked.TryRemove(files.StoreOf(backup) ?? "", out _);
+    /// <summary>Makes the next step of a backup's repository due now.</summary>
+    public void Hurry(BackupEntry backup) => _looked.TryRemove(files.RepositoryOf(backup) ?? "", out _);
 
     private bool IsDue(string region)
     {
-        if (!_looked.TryGetValue(region, out var last) || _versions.GetValueOrDefault(region) != files.StoreVersion(region))
+        if (!_looked.TryGetValue(region, out var last) || _versions.GetValueOrDefault(region) != files.RepositoryVersion(region))
         {
             return true;
         }
@@ -40,7 +40,7 @@ internal sealed class RegionSteps(ApiFile records, IBackupFiles files, string ac
 
     private async Task StoreAsync(string region, CancellationToken cancel)
     {
-        var version = files.StoreVersion(region);
+        var version = files.RepositoryVersion(region);
         if (_versions.GetOrAdd(region, version) != version)
         {
             ReadAgain(region);
@@ -48,7 +48,7 @@ internal sealed class RegionSteps(ApiFile records, IBackupFiles files, string ac
 
         _looked[region] = time.GetTimestamp();
         _versions[region] = version;
-        BackupEntry[] known = [.. records.Current.Backups.Where(backup => files.StoreOf(backup) == region)];
+        BackupEntry[] known = [.. records.Current.Backups.Where(backup => files.RepositoryOf(backup) == region)];
         RegionSnapshot snapshot;
         try
         {
@@ -58,7 +58,7 @@ internal sealed class RegionSteps(ApiFile records, IBackupFiles files, string ac
         {
             log.StepFailed(region, error.Message);
             _troubles.Add(region, error.Message);
-            Record(region, new StoreFault(region, error.Message, [.. known.Where(files.IsWaiting).Select(backup => backup.Backup)]));
+            Record(region, new RepositoryFault(region, error.Message, [.. known.Where(files.IsWaiting).Select(backup => backup.Backup)]));
             return;
         }
 
@@ -96,12 +96,12 @@ internal sealed class RegionSteps(ApiFile records, IBackupFiles files, string ac
     private void ReadAgain(string region) =>
         records.Change(record =>
             record
-                .Backups.Where(backup => backup is { IsForeign: false, Damage: null } && files.StoreOf(backup) == region)
+                .Backups.Where(backup => backup is { IsForeign: false, Damage: null } && files.RepositoryOf(backup) == region)
                 .Aggregate(record, (all, backup) => all.WithBackup(backup.Backup, entry => entry with { Checked = null }))
         );
 
     // Commands read the result of the last attempt from the API's record.
-    private void Record(string region, StoreFault? fault) =>
+    private void Record(string region, RepositoryFault? fault) =>
         records.Change(record =>
         {
             var others = (record.StoreFaults ?? []).Where(known => known.Region != region).ToArray();

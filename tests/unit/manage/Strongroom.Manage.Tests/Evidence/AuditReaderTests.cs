@@ -18,11 +18,11 @@ public sealed class AuditReaderTests : IDisposable
 {
     private readonly WrittenLog _log = new();
     private readonly TemporaryDirectory _folder = new();
-    private readonly LogStore _store;
+    private readonly LogRepository _repository;
 
     public AuditReaderTests()
     {
-        _store = new(new RegionRecord(1, Directory.CreateDirectory(_folder["store"]).FullName), new byte[32], "cluster");
+        _repository = new(new RegionRecord(1, Directory.CreateDirectory(_folder["store"]).FullName), new byte[32], "cluster");
         for (var number = 1; number <= 4; number++)
         {
             if (number > 1)
@@ -242,18 +242,18 @@ public sealed class AuditReaderTests : IDisposable
 
     private async Task StoreAsync(string source, string segments)
     {
-        await _store.AddFolderAsync([source], isListed: false, Cancel);
+        await _repository.AddFolderAsync([source], isListed: false, Cancel);
         foreach (var file in Directory.GetFiles(Place(source, segments)).Append(Path.Combine(_log.Folder, LogFiles.Certificates)))
         {
             var bytes = await File.ReadAllBytesAsync(file, Cancel);
-            await _store.PutAsync(source, new(Path.GetFileName(file), 0, bytes.Length, bytes.Length), bytes, Cancel);
+            await _repository.PutAsync(source, new(Path.GetFileName(file), 0, bytes.Length, bytes.Length), bytes, Cancel);
         }
     }
 
     private async Task<AuditArchive> ListAsync()
     {
         var archive = new AuditArchive();
-        await ArchivedAuditLogs.AddAsync(archive, _store, Cancel);
+        await ArchivedAuditLogs.AddAsync(archive, _repository, Cancel);
         return archive;
     }
 }

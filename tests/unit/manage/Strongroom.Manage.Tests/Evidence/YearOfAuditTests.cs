@@ -46,7 +46,7 @@ public sealed class YearOfAuditTests : IDisposable, IAuditSigner, IAuditHeadKeep
     [Fact]
     public async Task Each_use_is_found_and_verified_after_an_outage_and_a_removal()
     {
-        var store = new LogStore(new RegionRecord(1, Directory.CreateDirectory(_folder["store"]).FullName), new byte[32], "cluster");
+        var store = new LogRepository(new RegionRecord(1, Directory.CreateDirectory(_folder["store"]).FullName), new byte[32], "cluster");
         await LiveAsync(new(store, Id, _clock));
         Assert.True(LogFiles.Segments(Local)[0].Number > 1);
         await EndedAuditLogs.SendAsync(store, Id, Local, _ => false, Cancel);

@@ -62,7 +62,7 @@ public sealed class BackupCheckTests
         foreach (var step in steps.Split(", ", StringSplitOptions.RemoveEmptyEntries))
         {
             bucket.Fault = step.StartsWith("s3 ", StringComparison.Ordinal) ? step["s3 ".Length..] : bucket.Fault;
-            await (step == "s3" ? world.SetStoreAsync(world.InS3(s3.Url)) : DoAsync(world, step));
+            await (step == "s3" ? world.SetRepositoryAsync(world.InS3(s3.Url)) : DoAsync(world, step));
         }
 
         var status = world.Status;
@@ -79,17 +79,17 @@ public sealed class BackupCheckTests
         switch (step)
         {
             case "store" or "other store":
-                await world.SetStoreAsync(step);
+                await world.SetRepositoryAsync(step);
                 break;
             case "store in another region":
-                await world.SetStoreAsync(new RegionRecord(RegionRecord.CurrentFormat, world.Folder("store")), "xx-west-1");
+                await world.SetRepositoryAsync(new RegionRecord(RegionRecord.CurrentFormat, world.Folder("store")), "xx-west-1");
                 break;
             case "cut" or "overwritten" or "card overwritten":
                 var file = Directory.GetFiles(world.PathOf("store"), step == "card overwritten" ? "*.json" : "*.backup").Single();
                 await File.WriteAllBytesAsync(file, new byte[new FileInfo(file).Length / (step == "cut" ? 2 : 1)], TestContext.Current.CancellationToken);
                 break;
             case "store just now":
-                await world.SetStoreAsync("store");
+                await world.SetRepositoryAsync("store");
                 File.SetLastWriteTimeUtc(settings, world.Clock.Now.UtcDateTime);
                 break;
             case "wait" or "work at once" or "1 day" or "2 days":

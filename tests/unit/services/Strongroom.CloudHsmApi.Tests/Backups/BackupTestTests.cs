@@ -51,7 +51,7 @@ public sealed class BackupTestTests : IDisposable
     {
         var cancel = TestContext.Current.CancellationToken;
         _world.RootOfTrust = "file";
-        await _world.SetStoreAsync("store");
+        await _world.SetRepositoryAsync("store");
         var own = ownSequence is { } sequence ? _world.Make(change: backup => backup with { Position = new(1, sequence) }) : null;
         var other = _world.Make(otherHasKms, backup => backup with { Position = new(1, otherSequence) });
         await _world.SettleAsync();
@@ -87,7 +87,7 @@ public sealed class BackupTestTests : IDisposable
     [Fact]
     public async Task Test_does_not_take_an_older_backup_when_the_repository_has_lost_the_newest()
     {
-        await _world.SetStoreAsync("store");
+        await _world.SetRepositoryAsync("store");
         _world.Make(change: backup => backup with { Position = new(1, 5) });
         var newest = _world.Make(change: backup => backup with { Position = new(1, 6) });
         await _world.SettleAsync();

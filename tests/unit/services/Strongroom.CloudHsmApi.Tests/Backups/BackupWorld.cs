@@ -14,7 +14,7 @@ using Strongroom.Files;
 
 namespace Strongroom.CloudHsmApi.Tests.Backups;
 
-/// <summary>A deployment's real files, stores and background work. Its cluster has no HSM, so backups consist of their first line and a name.</summary>
+/// <summary>A deployment's real files, repositories and background work. Its cluster has no HSM, so backups consist of their first line and a name.</summary>
 internal sealed class BackupWorld : IDisposable
 {
     public const string Region = EndpointRecord.DefaultRegion;
@@ -63,10 +63,10 @@ internal sealed class BackupWorld : IDisposable
         return _api.SettleAsync(TestContext.Current.CancellationToken);
     }
 
-    public Task SetStoreAsync(string name) => SetStoreAsync(new RegionRecord(RegionRecord.CurrentFormat, Folder(name)));
+    public Task SetRepositoryAsync(string name) => SetRepositoryAsync(new RegionRecord(RegionRecord.CurrentFormat, Folder(name)));
 
-    public Task SetStoreAsync(RegionRecord store, string region = Region, string key = "region.key") =>
-        new RegionStoreChange(Layout).RunAsync(region, store, PathOf(key), TestContext.Current.CancellationToken);
+    public Task SetRepositoryAsync(RegionRecord repository, string region = Region, string key = "region.key") =>
+        new RepositoryChange(Layout).RunAsync(region, repository, PathOf(key), TestContext.Current.CancellationToken);
 
     public RegionRecord InS3(Uri url)
     {
@@ -99,7 +99,7 @@ internal sealed class BackupWorld : IDisposable
         return Path.GetFileNameWithoutExtension(file);
     }
 
-    /// <summary>Adds a backup as the background work does. It is not in the region's store yet.</summary>
+    /// <summary>Adds a backup as the background work does. It is not in the region's repository yet.</summary>
     /// <returns>Its id.</returns>
     public string Make(bool hasKms = true, Func<BackupEntry, BackupEntry>? change = null)
     {

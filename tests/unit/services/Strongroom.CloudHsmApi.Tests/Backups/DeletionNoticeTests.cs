@@ -23,8 +23,8 @@ public sealed class DeletionNoticeTests : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         _server = await ScriptedServer.StartAsync(_bucket.AnswerAsync);
-        await _owner.SetStoreAsync(_owner.InS3(_server.Url));
-        await _other.SetStoreAsync(_other.InS3(_server.Url));
+        await _owner.SetRepositoryAsync(_owner.InS3(_server.Url));
+        await _other.SetRepositoryAsync(_other.InS3(_server.Url));
         (_old, _new) = (_owner.Make(), _owner.Make());
         await SettleAsync(1);
     }
@@ -115,9 +115,9 @@ public sealed class DeletionNoticeTests : IAsyncLifetime
     [Theory]
     [InlineData("xx-central-1")]
     [InlineData("aa-west-1")]
-    public async Task Backup_of_the_same_cluster_keeps_its_region_whichever_region_has_the_store(string store)
+    public async Task Backup_of_the_same_cluster_keeps_its_region_whichever_region_has_the_store(string repository)
     {
-        await _other.SetStoreAsync(_other.InS3(_server.Url), store);
+        await _other.SetRepositoryAsync(_other.InS3(_server.Url), repository);
         var backup = _owner.Make(change: entry => entry with { Content = _other.Cluster.Cluster });
         var large = _owner.Make(change: entry => entry with { KmsFault = new string('x', 100_000) });
 

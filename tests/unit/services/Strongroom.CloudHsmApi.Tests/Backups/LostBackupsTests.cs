@@ -24,7 +24,7 @@ public sealed class LostBackupsTests : IAsyncLifetime, IProgress<ProgressReport>
 
     public async ValueTask InitializeAsync()
     {
-        await _first.SetStoreAsync("store");
+        await _first.SetRepositoryAsync("store");
         foreach (var name in new[] { "old", "complete", "newest" })
         {
             _ids[name] = _first.Make(hasKms: name != "newest");
@@ -32,7 +32,7 @@ public sealed class LostBackupsTests : IAsyncLifetime, IProgress<ProgressReport>
         }
 
         File.Copy(_first.PathOf("region.key"), _second.PathOf("region.key"));
-        await _second.SetStoreAsync(new RegionRecord(RegionRecord.CurrentFormat, _first.PathOf("store")));
+        await _second.SetRepositoryAsync(new RegionRecord(RegionRecord.CurrentFormat, _first.PathOf("store")));
         await _second.SettleAsync(Day);
     }
 

@@ -28,7 +28,7 @@ public sealed class RepositoryRestoreTests : IProgress<ProgressReport>
     public async Task Newest_whole_backup_is_restored_and_the_skipped_one_is_named(string newest, string expected, string? cause)
     {
         using var lost = new BackupWorld { RootOfTrust = "file" };
-        await lost.SetStoreAsync("store");
+        await lost.SetRepositoryAsync("store");
         var ids = new Dictionary<string, string>
         {
             ["oldest"] = lost.Make(change: backup => backup with { Position = new(1, 90, 90), Created = backup.Created.AddDays(300) }),
@@ -85,7 +85,7 @@ public sealed class RepositoryRestoreTests : IProgress<ProgressReport>
     public async Task Newer_KMS_decides_when_backups_overlap(ulong epoch, ulong sequence, ulong ofKms, int minutesLater, bool isChosen, bool warns)
     {
         using var lost = new BackupWorld();
-        await lost.SetStoreAsync("store");
+        await lost.SetRepositoryAsync("store");
         var first = lost.Make(change: backup => backup with { Position = new(2, 11, 5) });
         var second = lost.Make(change: backup =>
             backup with
@@ -97,8 +97,8 @@ public sealed class RepositoryRestoreTests : IProgress<ProgressReport>
         );
         await lost.SettleAsync();
 
-        var store = new RegionRecord(RegionRecord.CurrentFormat, lost.PathOf("store"));
-        await new RepositoryRestore(lost.Layout, store, null, new(null, null, false, false, false), this, lost.Clock).RunAsync(
+        var repository = new RegionRecord(RegionRecord.CurrentFormat, lost.PathOf("store"));
+        await new RepositoryRestore(lost.Layout, repository, null, new(null, null, false, false, false), this, lost.Clock).RunAsync(
             null,
             TestContext.Current.CancellationToken
         );
@@ -111,11 +111,11 @@ public sealed class RepositoryRestoreTests : IProgress<ProgressReport>
     public async Task Failed_restore_leaves_no_root_key()
     {
         using var lost = new BackupWorld { RootOfTrust = "file" };
-        await lost.SetStoreAsync("store");
+        await lost.SetRepositoryAsync("store");
         lost.Make();
         await lost.SettleAsync();
-        var (empty, store) = (new Layout(lost.PathOf("empty")), new RegionRecord(RegionRecord.CurrentFormat, lost.PathOf("store")));
-        var restore = new RepositoryRestore(empty, store, lost.PathOf("region.key"), new(null, null, false, false, false), this, lost.Clock);
+        var (empty, repository) = (new Layout(lost.PathOf("empty")), new RegionRecord(RegionRecord.CurrentFormat, lost.PathOf("store")));
+        var restore = new RepositoryRestore(empty, repository, lost.PathOf("region.key"), new(null, null, false, false, false), this, lost.Clock);
 
         await Assert.ThrowsAsync<TimeoutException>(() => restore.RunAsync((_, _, _) => throw new TimeoutException(), TestContext.Current.CancellationToken));
 
@@ -150,23 +150,23 @@ public sealed class RepositoryRestoreTests : IProgress<ProgressReport>
     {
         using var world = new BackupWorld();
         var cancel = TestContext.Current.CancellationToken;
-        var (store, regions) = (new RegionRecord(RegionRecord.CurrentFormat, world.Folder("store")), new RegionFiles(world.Layout));
+        var (repository, regions) = (new RegionRecord(RegionRecord.CurrentFormat, world.Folder("store")), new RegionFiles(world.Layout));
         foreach (var key in backups)
         {
-            regions.Replace(BackupWorld.Region, store, new(key, 64), hasLogs: true);
+            regions.Replace(BackupWorld.Region, repository, new(key, 64), hasLogs: true);
             world.Make();
             await world.SettleAsync();
         }
 
-        var stored = new LogStore(store, Convert.FromHexString(new string(logs, 64)), world.Cluster.Cluster);
+        var stored = new LogRepository(repository, Convert.FromHexString(new string(logs, 64)), world.Cluster.Cluster);
         await stored.AddFolderAsync(["hsm-a"], isListed: false, cancel);
         await stored.PutAsync("hsm-a", new("00000001.log.gz", 0, 1, 1), [0], cancel);
-        regions.Replace(BackupWorld.Region, store, new(restored, 64), hasLogs: true);
+        regions.Replace(BackupWorld.Region, repository, new(restored, 64), hasLogs: true);
 
         for (var run = 0; run < 2; run++)
         {
             var parts = new RestoredParts(world.Layout, world.Cluster, this, world.Clock);
-            await parts.InstallStoresAsync(!isTrial, cancel, (store, given is { } digit ? new string(digit, 64) : null));
+            await parts.InstallRepositoriesAsync(!isTrial, cancel, (repository, given is { } digit ? new string(digit, 64) : null));
 
             Assert.Equal(new string(used, 64), regions.ReadKeyText(BackupWorld.Region));
             Assert.Equal(fails, parts.Missing is not []);
@@ -183,11 +183,11 @@ public sealed class RepositoryRestoreTests : IProgress<ProgressReport>
     {
         using var world = new BackupWorld();
         var regions = new RegionFiles(world.Layout);
-        await world.SetStoreAsync("given");
+        await world.SetRepositoryAsync("given");
         var given = regions.Read(BackupWorld.Region)!;
         world.Make(change: backup => backup with { NamedStore = world.PathOf(named) });
         await world.SettleAsync();
-        await world.SetStoreAsync("restored");
+        await world.SetRepositoryAsync("restored");
 
         await new RestoredRepository(world.Layout, world.Cluster, this).ChoosePlaceAsync(given, null, isChosenHere, TestContext.Current.CancellationToken);
 

@@ -36,7 +36,7 @@ public sealed class RootKeyCopiesTests : IDisposable
         _world.Make();
         Assert.Empty(Regions.FindRegionsWith(Maker));
 
-        await _world.SetStoreAsync("store");
+        await _world.SetRepositoryAsync("store");
         Assert.Equal(BackupWorld.Region, Assert.Single(Regions.FindRegionsWith(Maker)));
         Assert.Empty(Regions.FindRegionsWith(Other));
     }

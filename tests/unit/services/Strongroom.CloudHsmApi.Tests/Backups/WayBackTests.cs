@@ -58,7 +58,7 @@ public sealed class WayBackTests : IDisposable
     public async Task Complete_backup_expires_only_when_a_newer_one_is_complete_and_stored(string newer, bool stays)
     {
         _world.CreateKms();
-        await _world.SetStoreAsync("store");
+        await _world.SetRepositoryAsync("store");
         var complete = _world.Make();
         await _world.SettleAsync();
         if (newer == "not in the store yet")
@@ -96,7 +96,7 @@ public sealed class WayBackTests : IDisposable
     [InlineData("another folder, while the first is away")]
     public async Task Backups_follow_their_region_to_a_second_store(string second)
     {
-        await _world.SetStoreAsync("first");
+        await _world.SetRepositoryAsync("first");
         var backup = _world.Make();
         await _world.SettleAsync();
         await File.WriteAllTextAsync(_world.PathOf("first/of-another-deployment"), "", TestContext.Current.CancellationToken);
@@ -110,7 +110,7 @@ public sealed class WayBackTests : IDisposable
                 break;
             case "another folder, while the first is away":
                 Directory.Move(_world.PathOf("first"), _world.PathOf("away"));
-                var refusal = await Assert.ThrowsAsync<RefusalException>(() => _world.SetStoreAsync("second"));
+                var refusal = await Assert.ThrowsAsync<RefusalException>(() => _world.SetRepositoryAsync("second"));
                 Assert.Contains(_world.PathOf("first"), refusal.Message, StringComparison.Ordinal);
                 await _world.SettleAsync();
                 Assert.True(_world.Status.IsFailing);
@@ -120,7 +120,7 @@ public sealed class WayBackTests : IDisposable
                 break;
         }
 
-        await _world.SetStoreAsync("second");
+        await _world.SetRepositoryAsync("second");
         await _world.SettleAsync(0);
 
         Assert.Equal([$"{backup}.backup", $"{backup}.json"], Names("second").Except(["of-another-deployment"]));
@@ -169,22 +169,22 @@ public sealed class WayBackTests : IDisposable
     public async Task Restore_brings_back_the_store_and_fails_when_it_is_unusable(string here, string? store, int exitCode)
     {
         using var lost = new BackupWorld();
-        await lost.SetStoreAsync(new RegionRecord(RegionRecord.CurrentFormat, _world.Folder("store")));
-        foreach (var file in new StoresInBackups(lost.Layout, lost.Cluster).Find())
+        await lost.SetRepositoryAsync(new RegionRecord(RegionRecord.CurrentFormat, _world.Folder("store")));
+        foreach (var file in new RepositoriesInBackups(lost.Layout, lost.Cluster).Find())
         {
-            var restored = Path.Combine(new StoresInBackups(_world.Layout, _world.Cluster).Arrival, file.Name);
+            var restored = Path.Combine(new RepositoriesInBackups(_world.Layout, _world.Cluster).Arrival, file.Name);
             Directory.CreateDirectory(Path.GetDirectoryName(restored)!);
             File.Copy(file.Path, restored);
         }
 
-        await (here == "a store of its own" ? _world.SetStoreAsync("own") : Task.CompletedTask);
+        await (here == "a store of its own" ? _world.SetRepositoryAsync("own") : Task.CompletedTask);
         if (here == "not mounted")
         {
             Directory.Delete(_world.PathOf("store"));
         }
 
         var parts = new RestoredParts(_world.Layout, _world.Cluster, ProgressReport.Ignored, TimeProvider.System);
-        await parts.InstallStoresAsync(takesStores: here != "a trial", TestContext.Current.CancellationToken);
+        await parts.InstallRepositoriesAsync(takesRepositories: here != "a trial", TestContext.Current.CancellationToken);
         _world.Make();
         await _world.SettleAsync();
 

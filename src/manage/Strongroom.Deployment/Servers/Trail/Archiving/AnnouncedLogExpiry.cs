@@ -37,10 +37,10 @@ public sealed class AnnouncedLogExpiry(RegionRecord repository, int keptDays, IP
     private async Task<bool> TryExpireAsync(LogNotice[] notices, bool isDryRun, CancellationToken cancel)
     {
         var (cluster, name, last) = notices[^1];
-        var store = new LogStore(repository, regionKey: [], cluster);
-        var stored = await store.ReadClockAsync(cancel);
+        var logs = new LogRepository(repository, regionKey: [], cluster);
+        var stored = await logs.ReadClockAsync(cancel);
         var now = stored < time.GetUtcNow() ? stored : time.GetUtcNow();
-        var source = await ExpiringSource.ListAsync(store, name, cancel);
+        var source = await ExpiringSource.ListAsync(logs, name, cancel);
         var announced = await source.FindExpiredAsync((part, _) => string.CompareOrdinal(part, last) <= 0, cancel);
         var due = await source.FindExpiredAsync((part, end) => string.CompareOrdinal(part, last) <= 0 && now - end >= _kept, cancel);
         var isEarly = due.Count < announced.Count;

@@ -14,13 +14,13 @@ internal sealed class EndedAuditLogs(Layout layout)
     private static readonly TimeSpan SendWithin = TimeSpan.FromSeconds(8);
 
     // The repository that has the whole log, by the log's folder.
-    private readonly Dictionary<string, LogStore> _sent = [];
+    private readonly Dictionary<string, LogRepository> _sent = [];
 
     /// <summary>Sends the log of an HSM that was just erased. The HSM signs and closes its log after it has answered.</summary>
     public Task TrySendErasedAsync(HsmRecord hsm, CancellationToken cancel) =>
         TryAsync(
             hsm.Cluster,
-            async (store, limit) =>
+            async (repository, limit) =>
             {
                 var folder = LocalLogs.AuditFolder(layout, hsm);
                 var poll = new PollTimer(ClosesWithin);
@@ -29,7 +29,7 @@ internal sealed class EndedAuditLogs(Layout layout)
                     await poll.PauseAsync(limit);
                 }
 
-                await SendAsync(store, hsm.Hsm, folder, _ => false, limit);
+                await SendAsync(repository, hsm.Hsm, folder, _ => false, limit);
             },
             cancel
         );
@@ -38,11 +38,11 @@ internal sealed class EndedAuditLogs(Layout layout)
     public Task TrySendKeptAsync(string cluster, string hsm, CancellationToken cancel) =>
         TryAsync(
             cluster,
-            async (store, limit) =>
+            async (repository, limit) =>
             {
                 if (KeptAuditLogs.ListFolders(layout, cluster).TryGetValue(hsm, out var folder))
                 {
-                    await SendAsync(store, hsm, folder, _ => false, limit);
+                    await SendAsync(repository, hsm, folder, _ => false, limit);
                 }
             },
             cancel
@@ -53,23 +53,23 @@ internal sealed class EndedAuditLogs(Layout layout)
     {
         foreach (var cluster in DeploymentFile.Read(layout).Clusters)
         {
-            if (LogStore.Of(layout, cluster) is not { } store)
+            if (LogRepository.Of(layout, cluster) is not { } repository)
             {
                 continue;
             }
 
             foreach (var (hsm, folder) in KeptAuditLogs.ListFolders(layout, cluster.Cluster))
             {
-                if (_sent.GetValueOrDefault(folder)?.IsSameAs(store) != true && new TrailRetention(layout).FindInRepository(cluster.Cluster) is { } ages)
+                if (_sent.GetValueOrDefault(folder)?.IsSameAs(repository) != true && new TrailRetention(layout).FindInRepository(cluster.Cluster) is { } ages)
                 {
-                    await SendAsync(store, hsm, folder, written => now - written >= ages.Audit, cancel);
-                    _sent[folder] = store;
+                    await SendAsync(repository, hsm, folder, written => now - written >= ages.Audit, cancel);
+                    _sent[folder] = repository;
                 }
             }
         }
     }
 
-    internal static async Task SendAsync(LogStore store, string hsm, string folder, Func<DateTimeOffset, bool> isExpired, CancellationToken cancel)
+    internal static async Task SendAsync(LogRepository repository, string hsm, string folder, Func<DateTimeOffset, bool> isExpired, CancellationToken cancel)
     {
         var files = LocalLogs.ListAuditFiles(folder);
         if (isExpired(LocalLogs.EndOf(files[^1].Item1)))
@@ -78,22 +78,22 @@ internal sealed class EndedAuditLogs(Layout layout)
         }
 
         // A new HSM can be given the id of a removed one. A new branch would hide the new HSM's log.
-        var newest = LogBranch.Newest(hsm, await store.ListSourcesAsync(cancel));
-        if (await LogBranch.ChooseAsync(store, hsm, files.Select(file => file.Item1), cancel) == newest)
+        var newest = LogBranch.Newest(hsm, await repository.ListSourcesAsync(cancel));
+        if (await LogBranch.ChooseAsync(repository, hsm, files.Select(file => file.Item1), cancel) == newest)
         {
-            await new LogShipper(store, hsm).RunAsync(files, isExpired, cancel);
+            await new LogShipper(repository, hsm).RunAsync(files, isExpired, cancel);
         }
     }
 
-    private async Task TryAsync(string cluster, Func<LogStore, CancellationToken, Task> send, CancellationToken cancel)
+    private async Task TryAsync(string cluster, Func<LogRepository, CancellationToken, Task> send, CancellationToken cancel)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         limit.CancelAfter(SendWithin);
         try
         {
-            if (LogStore.Of(layout, Array.Find(DeploymentFile.Read(layout).Clusters, known => known.Cluster == cluster)) is { } store)
+            if (LogRepository.Of(layout, Array.Find(DeploymentFile.Read(layout).Clusters, known => known.Cluster == cluster)) is { } repository)
             {
-                await send(store, limit.Token);
+                await send(repository, limit.Token);
             }
         }
         catch (Exception failed) when (failed is IOException or UnauthorizedAccessException or RefusalException or OperationCanceledException)

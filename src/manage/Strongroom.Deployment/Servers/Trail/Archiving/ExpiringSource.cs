@@ -3,7 +3,7 @@ using Strongroom.Trail;
 namespace Strongroom.Deployment.Servers.Trail.Archiving;
 
 /// <summary>One listed source of the repository, whose oldest parts can be deleted. This needs no key.</summary>
-internal sealed class ExpiringSource(LogStore store, string source, List<LogPiece> pieces, string[] growing)
+internal sealed class ExpiringSource(LogRepository repository, string source, List<LogPiece> pieces, string[] growing)
 {
     private readonly ILookup<string, LogPiece> _finished = pieces.ToLookup(piece => LogPiece.StemOf(piece.File));
     private readonly ILookup<string, string> _growing = growing.ToLookup(LogPiece.StemOf);
@@ -22,10 +22,10 @@ internal sealed class ExpiringSource(LogStore store, string source, List<LogPiec
     public (DateTimeOffset End, long Bytes)[] Sizes =>
         [.. pieces.Where(piece => LogPiece.HasAllRecords(piece.File)).Select(piece => (piece.Written, (long)piece.Length))];
 
-    public static async Task<ExpiringSource> ListAsync(LogStore store, string source, CancellationToken cancel)
+    public static async Task<ExpiringSource> ListAsync(LogRepository repository, string source, CancellationToken cancel)
     {
-        var (pieces, growing) = await store.ListFilesAsync(source, cancel);
-        return new(store, source, pieces, growing);
+        var (pieces, growing) = await repository.ListFilesAsync(source, cancel);
+        return new(repository, source, pieces, growing);
     }
 
     /// <summary>Returns the oldest parts, up to the first one that must stay. So no log gets a hole. Empty if there is nothing to delete.</summary>
@@ -68,7 +68,7 @@ internal sealed class ExpiringSource(LogStore store, string source, List<LogPiec
                 await DeleteFileAsync(name, cancel);
             }
 
-            await store.DeleteSourceAsync(source, cancel);
+            await repository.DeleteSourceAsync(source, cancel);
         }
     }
 
@@ -80,7 +80,7 @@ internal sealed class ExpiringSource(LogStore store, string source, List<LogPiec
         List<LogPiece> all = [.. _finished[part]];
         foreach (var name in _growing[part])
         {
-            all.AddRange(await store.ListPiecesAsync(source, name, cancel));
+            all.AddRange(await repository.ListPiecesAsync(source, name, cancel));
         }
 
         if (all is [] && _parts.Length == 1)
@@ -103,9 +103,9 @@ internal sealed class ExpiringSource(LogStore store, string source, List<LogPiec
     {
         if (_growing[LogPiece.StemOf(name)].Contains(name))
         {
-            await store.DeleteFolderAsync(source, name, cancel);
+            await repository.DeleteFolderAsync(source, name, cancel);
         }
 
-        await store.DeleteAsync(source, _finished[LogPiece.StemOf(name)].Where(piece => piece.File == name), cancel);
+        await repository.DeleteAsync(source, _finished[LogPiece.StemOf(name)].Where(piece => piece.File == name), cancel);
     }
 }

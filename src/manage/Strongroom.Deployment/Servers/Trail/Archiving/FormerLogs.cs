@@ -3,13 +3,13 @@ using Strongroom.Deployment.Disk.Backups;
 namespace Strongroom.Deployment.Servers.Trail.Archiving;
 
 /// <summary>Runs a <see cref="LogTransfer"/> for each former repository of this machine, and then forgets that repository's key. One loop calls it.</summary>
-/// <param name="listStores">Returns the present repository of each cluster.</param>
-internal sealed class FormerLogs(Layout layout, Func<LogStore[]> listStores)
+/// <param name="listRepositories">Returns the present repository of each cluster.</param>
+internal sealed class FormerLogs(Layout layout, Func<LogRepository[]> listRepositories)
 {
     private FormerLogFiles[] _seen = [];
 
     public FormerLogs(Layout layout)
-        : this(layout, () => [.. DeploymentFile.Read(layout).Clusters.Select(cluster => LogStore.Of(layout, cluster)).OfType<LogStore>()]) { }
+        : this(layout, () => [.. DeploymentFile.Read(layout).Clusters.Select(cluster => LogRepository.Of(layout, cluster)).OfType<LogRepository>()]) { }
 
     /// <summary>Copying starts at the second call that sees a change. At the first, the command may still be writing the new settings.</summary>
     /// <exception cref="IOException">Some logs were not copied.</exception>
@@ -38,7 +38,7 @@ internal sealed class FormerLogs(Layout layout, Func<LogStore[]> listStores)
 
     private async Task CopyFromAsync(FormerLogFiles files, CancellationToken cancel)
     {
-        foreach (var present in listStores().Where(store => store.Former.Contains(files)))
+        foreach (var present in listRepositories().Where(repository => repository.Former.Contains(files)))
         {
             var former = present.OpenFormer(files);
             if (!former.IsSameAs(present))

@@ -3,7 +3,7 @@ using Strongroom.Deployment.Disk.Servers;
 namespace Strongroom.Deployment.Servers.Trail.Archiving;
 
 /// <summary>Keeps one log in the repository, and knows which local parts the machine can free without a loss. Only one loop may send.</summary>
-internal sealed class LogArchive(LogStore store, string log, TimeProvider time)
+internal sealed class LogArchive(LogRepository repository, string log, TimeProvider time)
 {
     // New records wait while old ones are read back.
     private const long MaxBytesReadBack = 128 << 20;
@@ -26,7 +26,7 @@ internal sealed class LogArchive(LogStore store, string log, TimeProvider time)
     private DateTimeOffset _listed;
     private DateTimeOffset _used;
 
-    public LogStore Store => store;
+    public LogRepository Store => repository;
 
     public string Log => log;
 
@@ -101,7 +101,7 @@ internal sealed class LogArchive(LogStore store, string log, TimeProvider time)
         }
 
         _listed = now;
-        return new(store, log) { NoteMissing = name => _readBack.Remove(LogPiece.StemOf(name)) };
+        return new(repository, log) { NoteMissing = name => _readBack.Remove(LogPiece.StemOf(name)) };
     }
 
     // The newest bytes are left out. So a part is checked when its local copy will soon go, and a restart does not download the whole log.

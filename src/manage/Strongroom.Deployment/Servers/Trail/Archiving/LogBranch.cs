@@ -25,20 +25,20 @@ internal readonly record struct LogBranch(string Log, int Number)
         sources.Select(Parse).Where(branch => branch.Log == log).Append(new(log, 1)).MaxBy(branch => branch.Number);
 
     /// <summary>Returns the branch that the files of a log continue.</summary>
-    public static async Task<LogBranch> ChooseAsync(LogStore store, string log, IEnumerable<string> files, CancellationToken cancel)
+    public static async Task<LogBranch> ChooseAsync(LogRepository repository, string log, IEnumerable<string> files, CancellationToken cancel)
     {
-        var sources = await store.ListSourcesAsync(cancel);
+        var sources = await repository.ListSourcesAsync(cancel);
         var newest = Newest(log, sources);
         if (!sources.Contains(newest.Source))
         {
             // The earlier branches keep their numbers when they are copied here.
-            newest = Newest(log, await LogTransfer.ListFormerSourcesAsync(store, cancel));
+            newest = Newest(log, await LogTransfer.ListFormerSourcesAsync(repository, cancel));
         }
 
         var own = files.Where(HasRecords).ToDictionary(file => Path.GetFileName(file));
-        foreach (var piece in await newest.ListEndsAsync(store, cancel))
+        foreach (var piece in await newest.ListEndsAsync(repository, cancel))
         {
-            if (!await newest.IsInAsync(store, piece, own, cancel))
+            if (!await newest.IsInAsync(repository, piece, own, cancel))
             {
                 return new(log, newest.Number + 1);
             }
@@ -50,19 +50,19 @@ internal readonly record struct LogBranch(string Log, int Number)
     private static bool HasRecords(string file) => Path.GetExtension(file) is not (".crt" or ".index");
 
     // Both logs are hash chains, so the last pieces of the newest part stand for the whole branch.
-    private async Task<LogPiece[]> ListEndsAsync(LogStore store, CancellationToken cancel)
+    private async Task<LogPiece[]> ListEndsAsync(LogRepository repository, CancellationToken cancel)
     {
-        var (pieces, growing) = await store.ListFilesAsync(Source, cancel);
+        var (pieces, growing) = await repository.ListFilesAsync(Source, cancel);
         foreach (var name in growing)
         {
-            pieces.AddRange(await store.ListPiecesAsync(Source, name, cancel));
+            pieces.AddRange(await repository.ListPiecesAsync(Source, name, cancel));
         }
 
         var part = pieces.Where(piece => HasRecords(piece.File)).GroupBy(piece => LogPiece.StemOf(piece.File)).MaxBy(same => same.Key, StringComparer.Ordinal);
         return part is null ? [] : [.. part.GroupBy(piece => piece.File, (_, same) => same.MaxBy(piece => piece.Offset + piece.Length)!)];
     }
 
-    private async Task<bool> IsInAsync(LogStore store, LogPiece piece, Dictionary<string, string> own, CancellationToken cancel)
+    private async Task<bool> IsInAsync(LogRepository repository, LogPiece piece, Dictionary<string, string> own, CancellationToken cancel)
     {
         if ((own.GetValueOrDefault(piece.File) ?? own.GetValueOrDefault($"{piece.File}.gz")) is not { } path)
         {
@@ -72,7 +72,7 @@ internal readonly record struct LogBranch(string Log, int Number)
 
         try
         {
-            var stored = await store.TryGetWithAnyKeyAsync(Source, piece, cancel);
+            var stored = await repository.TryGetWithAnyKeyAsync(Source, piece, cancel);
             var local = await LocalLogs.ReadPieceAsync(path, decompresses: !own.ContainsKey(piece.File), piece, cancel);
             return stored is not null && stored.AsSpan().SequenceEqual(local);
         }

@@ -5,17 +5,17 @@ namespace Strongroom.Deployment.Servers.Trail.Archiving;
 
 /// <summary>Deletes a cluster's logs in the repository when their retention ends, also those of other and of lost machines.</summary>
 /// <param name="hasPassed">Whether this machine knows that a duration has passed since a date. The repository's clock must agree.</param>
-internal sealed class LogExpiry(LogStore store, Func<DateTimeOffset, TimeSpan, bool> hasPassed)
+internal sealed class LogExpiry(LogRepository repository, Func<DateTimeOffset, TimeSpan, bool> hasPassed)
 {
     /// <param name="auditAge">Null if the audit logs have no time limit.</param>
     /// <returns>The bytes by which the logs grow each day.</returns>
     public async Task<double> RunAsync(TimeSpan trailAge, TimeSpan? auditAge, CancellationToken cancel)
     {
-        var now = await store.ReadClockAsync(cancel);
+        var now = await repository.ReadClockAsync(cancel);
         var growth = 0.0;
-        foreach (var name in await store.ListSourcesAsync(cancel))
+        foreach (var name in await repository.ListSourcesAsync(cancel))
         {
-            var source = await ExpiringSource.ListAsync(store, name, cancel);
+            var source = await ExpiringSource.ListAsync(repository, name, cancel);
             var limit = TrailLink.IsLogId(LogBranch.Parse(name).Log) ? trailAge : auditAge;
             var sizes = source.Sizes;
             growth += LogForecast.GrowthOf(sizes, limit, sizes.Select(file => file.End).Append(now).Max());
@@ -31,7 +31,7 @@ internal sealed class LogExpiry(LogStore store, Func<DateTimeOffset, TimeSpan, b
             }
             catch (DeletionRefusedException)
             {
-                await new LogNotice(store.Cluster, name, expired[^1]).WriteAsync(store.Record, cancel);
+                await new LogNotice(repository.Cluster, name, expired[^1]).WriteAsync(repository.Record, cancel);
             }
         }
 

@@ -10,10 +10,10 @@ internal sealed record LogNotice(string Cluster, string Source, string Part)
 
     public static async Task<LogNotice[]> ListAsync(RegionRecord repository, CancellationToken cancel)
     {
-        using var store = Open(repository);
+        using var opened = Open(repository);
         try
         {
-            return [.. (await store.ListAsync(withVersions: false, cancel)).Select(file => Parse(file.Name.Split('~'))).OfType<LogNotice>()];
+            return [.. (await opened.ListAsync(withVersions: false, cancel)).Select(file => Parse(file.Name.Split('~'))).OfType<LogNotice>()];
         }
         catch (DirectoryNotFoundException)
         {
@@ -25,19 +25,19 @@ internal sealed record LogNotice(string Cluster, string Source, string Part)
     {
         if (!(await ListAsync(repository, cancel)).Contains(this))
         {
-            using var store = Open(repository);
-            await store.UploadAsync(Name, [], cancel);
+            using var opened = Open(repository);
+            await opened.UploadAsync(Name, [], cancel);
         }
     }
 
     public async Task DeleteAsync(RegionRecord repository, CancellationToken cancel)
     {
-        using var store = Open(repository);
-        await store.DeleteAsync(Name, cancel);
+        using var opened = Open(repository);
+        await opened.DeleteAsync(Name, cancel);
     }
 
     private static LogNotice? Parse(string[] words) =>
         words is [var cluster, var source, var part, "expired"] && words.All(LogPiece.IsName) ? new(cluster, source, part) : null;
 
-    private static IRegionStore Open(RegionRecord repository) => RegionStores.OpenBelow(repository, "logs");
+    private static IBackupRepository Open(RegionRecord repository) => BackupRepositories.OpenBelow(repository, "logs");
 }

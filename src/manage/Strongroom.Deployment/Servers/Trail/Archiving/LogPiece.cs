@@ -3,7 +3,7 @@ using Strongroom.Deployment.Backups.Repositories;
 
 namespace Strongroom.Deployment.Servers.Trail.Archiving;
 
-/// <summary>A piece of a log's file. Its name in the store is FILE~OFFSET~LENGTH~TOTAL.</summary>
+/// <summary>A piece of a log's file. Its name in the repository is FILE~OFFSET~LENGTH~TOTAL.</summary>
 /// <param name="Total">The length of a file that never changes; 0 for a file that can grow.</param>
 internal sealed record LogPiece(string File, long Offset, int Length, long Total)
 {

@@ -8,7 +8,7 @@ namespace Strongroom.Deployment.Servers.Trail.Archiving;
 /// Sends what is new in one log's files to the repository, and reads files back. It never replaces stored records by fewer or by other ones. After a
 /// failure, use a new object, which asks the repository what it has.
 /// </summary>
-internal sealed class LogShipper(LogStore store, string log)
+internal sealed class LogShipper(LogRepository repository, string log)
 {
     // Local files that contradict the repository. They are neither sent nor compared again.
     private readonly HashSet<string> _differing = [];
@@ -76,12 +76,12 @@ internal sealed class LogShipper(LogStore store, string log)
         foreach (var piece in pieces)
         {
             var local = await LocalLogs.ReadPieceAsync(path, decompresses: false, piece, cancel);
-            var stored = await store.TryGetAsync(_source, piece, cancel);
+            var stored = await repository.TryGetAsync(_source, piece, cancel);
             if (stored is null)
             {
-                var original = await store.TryGetWithAnyKeyAsync(_source, piece, cancel);
-                await store.PutAsync(_source, piece, original ?? local, cancel);
-                stored = await store.GetAsync(_source, piece, cancel);
+                var original = await repository.TryGetWithAnyKeyAsync(_source, piece, cancel);
+                await repository.PutAsync(_source, piece, original ?? local, cancel);
+                stored = await repository.GetAsync(_source, piece, cancel);
             }
 
             if (!stored.AsSpan().SequenceEqual(local))
@@ -103,9 +103,9 @@ internal sealed class LogShipper(LogStore store, string log)
 
     private async Task ListAsync(IEnumerable<string> files, CancellationToken cancel)
     {
-        _source = (await LogBranch.ChooseAsync(store, log, files, cancel)).Source;
-        await store.AddFolderAsync([_source], (await store.ListSourcesAsync(cancel)).Contains(_source), cancel);
-        var (pieces, growing) = await store.ListFilesAsync(_source, cancel);
+        _source = (await LogBranch.ChooseAsync(repository, log, files, cancel)).Source;
+        await repository.AddFolderAsync([_source], (await repository.ListSourcesAsync(cancel)).Contains(_source), cancel);
+        var (pieces, growing) = await repository.ListFilesAsync(_source, cancel);
         _finished = pieces.GroupBy(piece => piece.File).ToDictionary(same => same.Key, same => same.ToList());
         _growing = growing.ToDictionary(name => name, _ => (long?)null);
         _oldest = _finished.Keys.Concat(growing).Where(name => !LogPiece.IsCertificate(name)).Select(LogPiece.StemOf).Min(StringComparer.Ordinal) ?? "";
@@ -170,8 +170,8 @@ internal sealed class LogShipper(LogStore store, string log)
             return true;
         }
 
-        var last = LogPiece.From(0, await store.ListPiecesAsync(_source, growing, cancel)).LastOrDefault();
-        if (last is null || await store.TryGetWithAnyKeyAsync(_source, last, cancel) is not { } stored)
+        var last = LogPiece.From(0, await repository.ListPiecesAsync(_source, growing, cancel)).LastOrDefault();
+        if (last is null || await repository.TryGetWithAnyKeyAsync(_source, last, cancel) is not { } stored)
         {
             return false;
         }
@@ -185,8 +185,8 @@ internal sealed class LogShipper(LogStore store, string log)
         var name = Path.GetFileName(path);
         if (final > 0 && _growing.GetValueOrDefault(name) is null)
         {
-            await store.AddFolderAsync([_source, name], _growing.ContainsKey(name), cancel);
-            _growing[name] = LogPiece.EndOf(await store.ListPiecesAsync(_source, name, cancel)) ?? 0;
+            await repository.AddFolderAsync([_source, name], _growing.ContainsKey(name), cancel);
+            _growing[name] = LogPiece.EndOf(await repository.ListPiecesAsync(_source, name, cancel)) ?? 0;
         }
 
         if (_growing.GetValueOrDefault(name) is not { } sent)
@@ -211,7 +211,7 @@ internal sealed class LogShipper(LogStore store, string log)
             pieces.Add(new(Path.GetFileName(path), file.Position, (int)Math.Min(LogPiece.MaxLength, end - file.Position), total));
             var content = new byte[pieces[^1].Length];
             await file.ReadExactlyAsync(content, cancel);
-            await store.PutAsync(_source, pieces[^1], content, cancel);
+            await repository.PutAsync(_source, pieces[^1], content, cancel);
         } while (file.Position < end);
         return pieces;
     }
@@ -221,7 +221,7 @@ internal sealed class LogShipper(LogStore store, string log)
         var growing = GrowingFormOf(Path.GetFileName(finished));
         if (_growing.ContainsKey(growing) && await ReadBackAsync(finished, cancel))
         {
-            await store.DeleteFolderAsync(_source, growing, cancel);
+            await repository.DeleteFolderAsync(_source, growing, cancel);
             _growing.Remove(growing);
         }
     }

@@ -59,7 +59,7 @@ internal sealed class LogShipping(Layout layout, TimeProvider time)
             return false;
         }
 
-        return bytes > limit + (limit / 20) || StoredParts is not [] || LogStore.Of(layout, new TrailAnchoring(layout).Cluster) is null;
+        return bytes > limit + (limit / 20) || StoredParts is not [] || LogRepository.Of(layout, new TrailAnchoring(layout).Cluster) is null;
     }
 
     /// <summary>Updates <see cref="Forecasts"/>.</summary>
@@ -108,18 +108,18 @@ internal sealed class LogShipping(Layout layout, TimeProvider time)
     // Returns null if there is no repository.
     private LogArchive? Open(string subject, string log, DeployedCluster? cluster)
     {
-        if (LogStore.Of(layout, cluster) is not { } store)
+        if (LogRepository.Of(layout, cluster) is not { } repository)
         {
             _archives.TryRemove(subject, out _);
             return null;
         }
 
-        if (_archives.TryGetValue(subject, out var known) && known.Log == log && known.Store.IsSameAs(store))
+        if (_archives.TryGetValue(subject, out var known) && known.Log == log && known.Store.IsSameAs(repository))
         {
             return known;
         }
 
-        return _archives[subject] = new(store, log, time);
+        return _archives[subject] = new(repository, log, time);
     }
 
     private ReportedFinding? ForecastOf(string subject, string title, Func<IEnumerable<string>> list, LogLimits limits)

@@ -4,17 +4,17 @@ namespace Strongroom.Deployment.Servers.Trail.Archiving;
 /// Copies a cluster's logs from a former repository, and encrypts them with the present region key. Both can be the same place. It deletes nothing, and a
 /// piece's name determines its content. So it can be repeated, and all machines can run it while they send new records.
 /// </summary>
-internal sealed class LogTransfer(LogStore former, LogStore present)
+internal sealed class LogTransfer(LogRepository former, LogRepository present)
 {
     /// <summary>Returns the sources in the former repositories that answer.</summary>
-    public static async Task<List<string>> ListFormerSourcesAsync(LogStore store, CancellationToken cancel)
+    public static async Task<List<string>> ListFormerSourcesAsync(LogRepository repository, CancellationToken cancel)
     {
         List<string> sources = [];
-        foreach (var files in store.Former)
+        foreach (var files in repository.Former)
         {
             try
             {
-                sources.AddRange(await store.OpenFormer(files).ListSourcesAsync(cancel));
+                sources.AddRange(await repository.OpenFormer(files).ListSourcesAsync(cancel));
             }
             catch (Exception failed) when (failed is IOException or UnauthorizedAccessException or RefusalException)
             {

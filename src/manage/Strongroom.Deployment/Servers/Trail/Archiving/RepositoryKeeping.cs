@@ -16,13 +16,13 @@ internal sealed class RepositoryKeeping(Layout layout, TimeProvider time)
     public async Task RunAsync(CancellationToken cancel)
     {
         var passed = PassedTime.Read(layout.TimeFile);
-        List<(LogStore Store, double Growth)> measured = [];
+        List<(LogRepository Store, double Growth)> measured = [];
         foreach (var cluster in DeploymentFile.Read(layout).Clusters)
         {
-            if (LogStore.Of(layout, cluster) is { } store && new TrailRetention(layout).FindInRepository(cluster.Cluster) is { } ages)
+            if (LogRepository.Of(layout, cluster) is { } repository && new TrailRetention(layout).FindInRepository(cluster.Cluster) is { } ages)
             {
-                var expiry = new LogExpiry(store, (date, age) => time.GetUtcNow() - date >= age && HasPassed(passed, date, age));
-                measured.Add((store, await expiry.RunAsync(ages.Trail, ages.Audit, cancel)));
+                var expiry = new LogExpiry(repository, (date, age) => time.GetUtcNow() - date >= age && HasPassed(passed, date, age));
+                measured.Add((repository, await expiry.RunAsync(ages.Trail, ages.Audit, cancel)));
             }
         }
 
@@ -38,17 +38,17 @@ internal sealed class RepositoryKeeping(Layout layout, TimeProvider time)
     internal static bool HasPassed(TimeRecord? passed, DateTimeOffset date, TimeSpan age) =>
         passed is not null && passed.Counted - passed.Jumps[0].At >= MinMachineAge && passed.IsOver(date + age, age);
 
-    private static ReportedFinding? ForecastOf(LogStore store, double growth)
+    private static ReportedFinding? ForecastOf(LogRepository repository, double growth)
     {
-        if (store.FreeBytes is not { } free || LogForecast.DaysFor(free, growth) is not { } days)
+        if (repository.FreeBytes is not { } free || LogForecast.DaysFor(free, growth) is not { } days)
         {
             return null;
         }
 
         return new(
             FindingKind.RecordsAtRisk.Code,
-            store.Record.Store,
-            $"at the present rate, the logs fill the backup repository {store.Record.Store} {LogForecast.Describe(days)}"
+            repository.Record.Store,
+            $"at the present rate, the logs fill the backup repository {repository.Record.Store} {LogForecast.Describe(days)}"
         );
     }
 }

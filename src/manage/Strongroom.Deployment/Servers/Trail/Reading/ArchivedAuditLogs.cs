@@ -23,7 +23,7 @@ public static class ArchivedAuditLogs
 
         try
         {
-            var store = LogStore.Of(layout, Array.Find(DeploymentFile.Read(layout).Clusters, known => known.Cluster == cluster));
+            var store = LogRepository.Of(layout, Array.Find(DeploymentFile.Read(layout).Clusters, known => known.Cluster == cluster));
             archive.ExpiredBefore = TimeProvider.System.GetUtcNow() - FindRetention(layout, cluster, hasRepository: store is not null);
             if (store is not null)
             {
@@ -39,7 +39,7 @@ public static class ArchivedAuditLogs
         return archive;
     }
 
-    internal static async Task AddAsync(AuditArchive archive, LogStore store, CancellationToken cancel)
+    internal static async Task AddAsync(AuditArchive archive, LogRepository store, CancellationToken cancel)
     {
         if (store.Uncopied is { } uncopied)
         {
@@ -72,7 +72,7 @@ public static class ArchivedAuditLogs
         }
     }
 
-    private static IEnumerable<SegmentCopy> CopiesOf(LogStore store, LogBranch branch, ILookup<string, LogPiece> finished, string[] growing)
+    private static IEnumerable<SegmentCopy> CopiesOf(LogRepository store, LogBranch branch, ILookup<string, LogPiece> finished, string[] growing)
     {
         foreach (var file in finished)
         {
@@ -95,7 +95,7 @@ public static class ArchivedAuditLogs
 
     // A file can be stored in several lengths, and pieces can overlap.
     private static async Task DownloadAsync(
-        LogStore store,
+        LogRepository store,
         LogBranch branch,
         IEnumerable<LogPiece> pieces,
         Stream to,

@@ -6,7 +6,7 @@ namespace Strongroom.Deployment.Servers.Trail.Reading;
 /// <summary>One listing of a log's files in the repository. Its streams read them from there, and block meanwhile. Not thread-safe.</summary>
 internal sealed class ArchivedLog : ITrailArchive
 {
-    private readonly LogStore _store;
+    private readonly LogRepository _store;
     private readonly string _source;
     private readonly ReadAhead _pieces;
     private readonly CancellationToken _cancel;
@@ -14,7 +14,7 @@ internal sealed class ArchivedLog : ITrailArchive
     // After an outage has begun, each further file would wait for its own timeout.
     private IOException? _outage;
 
-    private ArchivedLog(LogStore store, string source, List<LogPiece> pieces, string[] growing, CancellationToken cancel)
+    private ArchivedLog(LogRepository store, string source, List<LogPiece> pieces, string[] growing, CancellationToken cancel)
     {
         _store = store;
         _source = source;
@@ -37,7 +37,7 @@ internal sealed class ArchivedLog : ITrailArchive
     public string Location => $"{_store.Record.Store.TrimEnd('/')}/logs/{_store.Cluster}/{_source}";
 
     /// <param name="cancel">Also ends the reads of its files.</param>
-    public static async Task<ArchivedLog> ListAsync(LogStore store, string source, CancellationToken cancel)
+    public static async Task<ArchivedLog> ListAsync(LogRepository store, string source, CancellationToken cancel)
     {
         var (pieces, growing) = await store.ListFilesAsync(source, cancel);
         return new(store, source, pieces, growing, cancel);

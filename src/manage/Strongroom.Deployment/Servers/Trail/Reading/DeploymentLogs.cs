@@ -148,7 +148,7 @@ public sealed class DeploymentLogs
     /// <summary>Finds the logs in a given repository, without asking an HSM.</summary>
     internal static async Task<DeploymentLogs> FetchAsync(
         Layout layout,
-        LogStore? store,
+        LogRepository? store,
         (WireTrailAnchor[] Anchors, WireFormerHsm[] Departures) cluster,
         TimeProvider time,
         CancellationToken cancel
@@ -192,7 +192,7 @@ public sealed class DeploymentLogs
     }
 
     private static Task<TrailListing> ListAsync(Layout layout, string? own, CancellationToken cancel) =>
-        TrailListing.FetchAsync(new(layout), () => LogStore.Of(layout, new TrailAnchoring(layout).Cluster), own, cancel);
+        TrailListing.FetchAsync(new(layout), () => LogRepository.Of(layout, new TrailAnchoring(layout).Cluster), own, cancel);
 
     private DateTimeOffset ExpiredBefore(DateTimeOffset now, TimeSpan? retention) => now - (retention ?? Retention) + ExpiryTolerance;
 

@@ -4,7 +4,7 @@ using Strongroom.Deployment.Servers.Trail.Archiving;
 namespace Strongroom.Deployment.Servers.Trail.Reading;
 
 /// <summary>Copies a log from the backup repository to this machine. It downloads only what is new.</summary>
-internal sealed class LogFetcher(LogStore store, string copies)
+internal sealed class LogFetcher(LogRepository store, string copies)
 {
     /// <summary>
     /// Whether to copy only the parts that still grow, and to complete them later. A growing part has thousands of pieces, so reading it from the store

@@ -35,7 +35,7 @@ internal sealed class TrailListing
 
     /// <summary>Lists the repository, and updates the cache of the other machines' newest parts.</summary>
     /// <param name="open">Returns the repository, or null if there is none.</param>
-    public static async Task<TrailListing> FetchAsync(TrailFolders folders, Func<LogStore?> open, string? own, CancellationToken cancel)
+    public static async Task<TrailListing> FetchAsync(TrailFolders folders, Func<LogRepository?> open, string? own, CancellationToken cancel)
     {
         var listing = new TrailListing(folders, own);
         try
@@ -69,7 +69,7 @@ internal sealed class TrailListing
         }
     }
 
-    private async Task ListAsync(LogStore? store, CancellationToken cancel)
+    private async Task ListAsync(LogRepository? store, CancellationToken cancel)
     {
         if (store is null)
         {
@@ -93,7 +93,7 @@ internal sealed class TrailListing
     }
 
     // A full disk or one damaged piece must not hide the finished parts and the other logs.
-    private async Task<ArchivedLog?> TryCacheAsync(LogStore store, string source, CancellationToken cancel)
+    private async Task<ArchivedLog?> TryCacheAsync(LogRepository store, string source, CancellationToken cancel)
     {
         try
         {

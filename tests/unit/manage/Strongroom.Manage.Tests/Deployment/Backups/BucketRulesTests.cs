@@ -9,7 +9,7 @@ public sealed class BucketRulesTests : IAsyncLifetime
     private readonly TemporaryDirectory _folder = new();
     private readonly TestBucket _bucket = new();
     private ScriptedServer _server = null!;
-    private IRegionStore _store = null!;
+    private IBackupRepository _repository = null!;
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
@@ -18,14 +18,14 @@ public sealed class BucketRulesTests : IAsyncLifetime
         var credentials = Path.Combine(_folder.Path, "credentials");
         await File.WriteAllTextAsync(credentials, "[default]\naws_access_key_id = id\naws_secret_access_key = secret\n", Cancel);
         _server = await ScriptedServer.StartAsync(_bucket.AnswerAsync);
-        _store = RegionStores.Open(
+        _repository = BackupRepositories.Open(
             new RegionRecord(RegionRecord.CurrentFormat, "s3://bucket/p") { S3Endpoint = _server.Url.ToString(), Credentials = credentials }
         );
     }
 
     public async ValueTask DisposeAsync()
     {
-        _store.Dispose();
+        _repository.Dispose();
         await _server.DisposeAsync();
         _folder.Dispose();
     }
@@ -41,14 +41,14 @@ public sealed class BucketRulesTests : IAsyncLifetime
         _bucket.Fault = fault;
         foreach (var announces in (bool[])[true, false, false, true, true, false, true])
         {
-            await (announces ? _store.AnnounceAsync("a" + ending, Cancel) : _store.WithdrawAsync("a" + ending, Cancel));
-            Assert.Equal(announces, (await _store.ListByNameAsync(Cancel)).HasNotice("a" + ending));
+            await (announces ? _repository.AnnounceAsync("a" + ending, Cancel) : _repository.WithdrawAsync("a" + ending, Cancel));
+            Assert.Equal(announces, (await _repository.ListByNameAsync(Cancel)).HasNotice("a" + ending));
         }
 
         // The lock has ended.
         _bucket.Fault = "";
-        await _store.WithdrawAsync("a" + ending, Cancel);
-        Assert.False((await _store.ListByNameAsync(Cancel)).HasNotice("a" + ending));
+        await _repository.WithdrawAsync("a" + ending, Cancel);
+        Assert.False((await _repository.ListByNameAsync(Cancel)).HasNotice("a" + ending));
     }
 
     [Theory]
@@ -60,10 +60,10 @@ public sealed class BucketRulesTests : IAsyncLifetime
     public async Task Locked_file_can_be_uploaded_again_but_not_changed_or_deleted()
     {
         _bucket.Fault = "locks";
-        await _store.UploadAsync("a", [1], Cancel);
-        await _store.UploadAsync("a", [1], Cancel);
-        await Assert.ThrowsAsync<OverwriteRefusedException>(() => _store.UploadAsync("a", [2], Cancel));
-        Assert.True((await Assert.ThrowsAsync<DeletionRefusedException>(() => _store.DeleteAsync("a", Cancel))).IsLocked);
+        await _repository.UploadAsync("a", [1], Cancel);
+        await _repository.UploadAsync("a", [1], Cancel);
+        await Assert.ThrowsAsync<OverwriteRefusedException>(() => _repository.UploadAsync("a", [2], Cancel));
+        Assert.True((await Assert.ThrowsAsync<DeletionRefusedException>(() => _repository.DeleteAsync("a", Cancel))).IsLocked);
     }
 
     [Theory]
@@ -76,7 +76,7 @@ public sealed class BucketRulesTests : IAsyncLifetime
     {
         _bucket.Fault = fault;
 
-        var refusal = await Record.ExceptionAsync(() => _store.DeleteAllAsync(Fill(files), Cancel));
+        var refusal = await Record.ExceptionAsync(() => _repository.DeleteAllAsync(Fill(files), Cancel));
 
         Assert.Equal(left > 0 ? typeof(DeletionRefusedException) : null, refusal?.GetType());
         Assert.Equal((left, requests), (_bucket.Objects.Count, _bucket.Requests));
@@ -86,7 +86,7 @@ public sealed class BucketRulesTests : IAsyncLifetime
     public async Task File_that_a_batch_keeps_is_deleted_alone()
     {
         _bucket.Withheld = "p/2";
-        await _store.DeleteAllAsync(Fill(5), Cancel);
+        await _repository.DeleteAllAsync(Fill(5), Cancel);
         Assert.Equal((0, 6), (_bucket.Objects.Count, _bucket.Requests));
     }
 

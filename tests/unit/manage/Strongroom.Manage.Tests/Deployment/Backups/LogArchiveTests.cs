@@ -18,7 +18,7 @@ public sealed class LogArchiveTests : IDisposable, IProgress<ProgressReport>
     private readonly TestClock _clock = new(new(2100, 1, 1, 12, 0, 0, TimeSpan.Zero));
     private readonly TrailLog _log;
     private readonly TrailMarker _marker;
-    private readonly LogStore _store;
+    private readonly LogRepository _repository;
     private readonly LogArchive _archive;
     private readonly PassedTime _passed;
     private string _reported = "";
@@ -28,8 +28,8 @@ public sealed class LogArchiveTests : IDisposable, IProgress<ProgressReport>
         var signature = new MarkSignature(default, "hsm-a", new AuditHead("cluster", Source, 0, 1, default, _clock.Now, new byte[1]));
         _log = new(_folder["own"], long.MaxValue, _clock);
         _marker = new(_log, (_, _) => Task.FromResult<MarkSignature?>(signature), _clock) { Writer = () => ("a", "") };
-        _store = new(new RegionRecord(1, Directory.CreateDirectory(_folder["store"]).FullName), new byte[32], "cluster");
-        _archive = new(_store, Source, _clock);
+        _repository = new(new RegionRecord(1, Directory.CreateDirectory(_folder["store"]).FullName), new byte[32], "cluster");
+        _archive = new(_repository, Source, _clock);
         _passed = new(null, _clock, _clock.Boot);
     }
 
@@ -60,14 +60,14 @@ public sealed class LogArchiveTests : IDisposable, IProgress<ProgressReport>
     [Fact]
     public async Task Log_that_is_put_back_between_two_runs_gets_a_new_branch()
     {
-        var (file, archive) = (_folder["segment-00000001.log"], new LogArchive(_store, "hsm-a", _clock));
+        var (file, archive) = (_folder["segment-00000001.log"], new LogArchive(_repository, "hsm-a", _clock));
         foreach (var content in new[] { "lost events", "new" })
         {
             await File.WriteAllTextAsync(file, content, None);
             await archive.SendAsync([(file, content.Length)], new(Age, long.MaxValue), None);
         }
 
-        Assert.Contains("hsm-a.2", await _store.ListSourcesAsync(None));
+        Assert.Contains("hsm-a.2", await _repository.ListSourcesAsync(None));
     }
 
     [Fact]
@@ -111,7 +111,7 @@ public sealed class LogArchiveTests : IDisposable, IProgress<ProgressReport>
         await SendAsync();
 
         Assert.Single(_archive.Confirmed);
-        Assert.NotNull(await _store.TryGetAsync(Source, LogPiece.Parse(new(Path.GetFileName(file), 0, default))!, None));
+        Assert.NotNull(await _repository.TryGetAsync(Source, LogPiece.Parse(new(Path.GetFileName(file), 0, default))!, None));
     }
 
     [Theory]
@@ -176,13 +176,13 @@ public sealed class LogArchiveTests : IDisposable, IProgress<ProgressReport>
     {
         string[] files = [_folder["hsm.crt"], _folder["segment-00000001.log.gz"]];
         Array.ForEach(files, file => File.WriteAllText(file, "content"));
-        var archive = new LogArchive(_store, "hsm-a", _clock);
+        var archive = new LogArchive(_repository, "hsm-a", _clock);
         await archive.SendAsync([.. files.Select(file => (file, (long?)null))], new(TimeSpan.MaxValue, 0), None);
         Assert.Equal(["segment-00000001.log"], archive.Confirmed);
         Array.ForEach(Stored("*"), file => File.SetLastWriteTimeUtc(file, _clock.Now.UtcDateTime));
 
         BackUp(_clock.Now.AddDays(500));
-        await new LogExpiry(_store, (_, _) => true).RunAsync(Age, days * TimeSpan.FromDays(1), None);
+        await new LogExpiry(_repository, (_, _) => true).RunAsync(Age, days * TimeSpan.FromDays(1), None);
         Assert.Equal(left, Stored("*~*").Length);
     }
 
@@ -196,9 +196,9 @@ public sealed class LogArchiveTests : IDisposable, IProgress<ProgressReport>
         await LiveAsync(days: 4);
         _clock.Advance(TimeSpan.FromDays(500));
         BackUp(_clock.Now);
-        await (announced is null ? Task.CompletedTask : new LogNotice("cluster", Source, announced).WriteAsync(_store.Record, None));
+        await (announced is null ? Task.CompletedTask : new LogNotice("cluster", Source, announced).WriteAsync(_repository.Record, None));
 
-        Assert.Equal(0, await new AnnouncedLogExpiry(_store.Record, keptDays, this, _clock).RunAsync(isDryRun, None));
+        Assert.Equal(0, await new AnnouncedLogExpiry(_repository.Record, keptDays, this, _clock).RunAsync(isDryRun, None));
         Assert.Equal(left, Stored("*.jsonl.gz~*").Length);
         Assert.Contains(text, _reported, StringComparison.Ordinal);
     }
@@ -210,9 +210,9 @@ public sealed class LogArchiveTests : IDisposable, IProgress<ProgressReport>
         BackUp(_clock.Now.AddDays(398));
         var piece = Assert.Single(Stored("2100-01-01.0001.jsonl.gz~*"));
 
-        await new LogExpiry(_store, (_, _) => Protect()).RunAsync(Age, auditAge: null, None);
+        await new LogExpiry(_repository, (_, _) => Protect()).RunAsync(Age, auditAge: null, None);
 
-        Assert.Equal(new LogNotice("cluster", Source, "2100-01-02.0001"), Assert.Single(await LogNotice.ListAsync(_store.Record, None)));
+        Assert.Equal(new LogNotice("cluster", Source, "2100-01-02.0001"), Assert.Single(await LogNotice.ListAsync(_repository.Record, None)));
 
         // This runs after the listing. Even root can't delete a folder as a file.
         bool Protect()
@@ -262,6 +262,6 @@ public sealed class LogArchiveTests : IDisposable, IProgress<ProgressReport>
     private async Task ExpireAsync(DateTimeOffset ofRepository, PassedTime? passed = null)
     {
         BackUp(ofRepository);
-        await new LogExpiry(_store, (date, age) => RepositoryKeeping.HasPassed((passed ?? _passed).Look(), date, age)).RunAsync(Age, auditAge: null, None);
+        await new LogExpiry(_repository, (date, age) => RepositoryKeeping.HasPassed((passed ?? _passed).Look(), date, age)).RunAsync(Age, auditAge: null, None);
     }
 }

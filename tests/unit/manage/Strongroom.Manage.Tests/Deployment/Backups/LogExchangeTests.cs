@@ -8,7 +8,7 @@ using Strongroom.Trail;
 
 namespace Strongroom.Manage.Tests.Deployment.Backups;
 
-/// <summary>A trail on its way through the store for backups to another machine.</summary>
+/// <summary>A trail on its way through the repository for backups to another machine.</summary>
 public sealed class LogExchangeTests : IDisposable
 {
     private const string Source = "trail-a";
@@ -16,14 +16,14 @@ public sealed class LogExchangeTests : IDisposable
     private readonly TemporaryDirectory _folder = new();
     private readonly TrailLog _log;
     private readonly TrailMarker _marker;
-    private readonly LogStore _store;
+    private readonly LogRepository _repository;
     private int _calls;
 
     public LogExchangeTests()
     {
         _log = new(_folder["own"], long.MaxValue, TimeProvider.System);
         _marker = MarkerOf(_log);
-        _store = new(new RegionRecord(1, Directory.CreateDirectory(_folder["store"]).FullName), new byte[32], "cluster");
+        _repository = new(new RegionRecord(1, Directory.CreateDirectory(_folder["store"]).FullName), new byte[32], "cluster");
     }
 
     private string Copy => Path.Combine(_folder["copies"], Source);
@@ -71,7 +71,7 @@ public sealed class LogExchangeTests : IDisposable
         await CallAsync();
         await ExchangeAsync();
         var part = TrailPart.In(_log.Folder)[0];
-        await _store.PutAsync(Source, new($"{part.Name}.jsonl.gz", 0, 3, 3), [1, 2, 3], CancellationToken.None);
+        await _repository.PutAsync(Source, new($"{part.Name}.jsonl.gz", 0, 3, 3), [1, 2, 3], CancellationToken.None);
         await FetchAsync();
         Directory.Delete(Stored, recursive: true);
         await FetchAsync();
@@ -122,12 +122,12 @@ public sealed class LogExchangeTests : IDisposable
 
         for (var restart = 0; restart < 2; restart++)
         {
-            await new LogShipper(_store, Source).RunAsync(LocalLogs.ListCallFiles(snapshot), _ => false, CancellationToken.None);
+            await new LogShipper(_repository, Source).RunAsync(LocalLogs.ListCallFiles(snapshot), _ => false, CancellationToken.None);
         }
 
         Assert.Equal(stored, Directory.GetFiles(Stored, "*", SearchOption.AllDirectories).ToDictionary(file => file, File.ReadAllBytes));
-        Assert.Equal([Source, $"{Source}.2"], (await _store.ListSourcesAsync(CancellationToken.None)).Order(StringComparer.Ordinal));
-        await new LogFetcher(_store, _folder["copies"]).FetchAsync($"{Source}.2", CancellationToken.None);
+        Assert.Equal([Source, $"{Source}.2"], (await _repository.ListSourcesAsync(CancellationToken.None)).Order(StringComparer.Ordinal));
+        await new LogFetcher(_repository, _folder["copies"]).FetchAsync($"{Source}.2", CancellationToken.None);
         Assert.Equal(TrailSearch.All.Read(snapshot), TrailSearch.All.Read($"{Copy}.2"));
     }
 
@@ -151,9 +151,9 @@ public sealed class LogExchangeTests : IDisposable
     // A new shipper each time stands for a restart.
     private async Task ExchangeAsync()
     {
-        await new LogShipper(_store, Source).RunAsync(LocalLogs.ListCallFiles(_log.Folder), _ => false, CancellationToken.None);
+        await new LogShipper(_repository, Source).RunAsync(LocalLogs.ListCallFiles(_log.Folder), _ => false, CancellationToken.None);
         await FetchAsync();
     }
 
-    private async Task FetchAsync() => await new LogFetcher(_store, _folder["copies"]).FetchAsync(Source, CancellationToken.None);
+    private async Task FetchAsync() => await new LogFetcher(_repository, _folder["copies"]).FetchAsync(Source, CancellationToken.None);
 }

@@ -15,16 +15,16 @@ internal sealed class LoggingMachine : IDisposable
     /// <summary>About a month of calls.</summary>
     public static readonly LogLimits Limits = new(TimeSpan.FromDays(TrailKeeping.DefaultDays), 7 << 10);
 
-    private readonly LogStore _store;
+    private readonly LogRepository _repository;
     private readonly TestClock _clock;
     private readonly ECDsa _key;
     private readonly TrailMarker _marker;
     private AuditHead? _anchor;
     private LogArchive? _archive;
 
-    public LoggingMachine(string folder, LogStore store, X509Certificate2 signer, TestClock clock)
+    public LoggingMachine(string folder, LogRepository repository, X509Certificate2 signer, TestClock clock)
     {
-        (Layout, _store, _key, _clock) = (new(folder), store, signer.GetECDsaPrivateKey()!, clock);
+        (Layout, _repository, _key, _clock) = (new(folder), repository, signer.GetECDsaPrivateKey()!, clock);
         Log = new(new TrailFolders(Layout).Present, long.MaxValue, clock);
         _marker = new(Log, (mark, _) => Task.FromResult<MarkSignature?>(Sign(mark)), clock) { Writer = () => (Path.GetFileName(folder), "") };
         File.WriteAllText(Path.Combine(Log.Folder, "hsm-a.crt"), signer.ExportCertificatePem());
@@ -74,7 +74,7 @@ internal sealed class LoggingMachine : IDisposable
 
     private MarkSignature Sign(TrailMark mark)
     {
-        _archive ??= new(_store, mark.Log, _clock);
+        _archive ??= new(_repository, mark.Log, _clock);
         var previous = _anchor?.Chain ?? default;
         var (sequence, chain) = ((_anchor?.Sequence ?? 0) + 1, TrailLink.Next(previous, mark.Hash()));
         var signature = _key.SignData(

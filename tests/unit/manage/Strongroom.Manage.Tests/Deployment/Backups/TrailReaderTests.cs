@@ -23,15 +23,15 @@ public sealed class TrailReaderTests : IDisposable
     private readonly TestClock _time = new(new DateTimeOffset(2026, 3, 1, 6, 0, 0, TimeSpan.Zero));
     private readonly ECDsa _key = ECDsa.Create(ECCurve.NamedCurves.nistP384);
     private readonly X509Certificate2 _hsm;
-    private readonly LogStore _store;
+    private readonly LogRepository _repository;
     private readonly List<DateTimeOffset> _written = [];
     private AuditHead? _head;
 
     public TrailReaderTests()
     {
         _hsm = new CertificateRequest("CN=hsm-a", _key, HashAlgorithmName.SHA384).CreateSelfSigned(_time.Start, _time.Start.AddDays(1));
-        _store = new(new RegionRecord(1, _folder["store"]) { IsMarked = true }, new byte[32], "cluster");
-        FolderRegionStore.Mark(_folder["store"]);
+        _repository = new(new RegionRecord(1, _folder["store"]) { IsMarked = true }, new byte[32], "cluster");
+        FolderRepository.Mark(_folder["store"]);
         File.WriteAllText(Path.Combine(Directory.CreateDirectory(Own).FullName, "hsm-a.crt"), _hsm.ExportCertificatePem());
     }
 
@@ -117,7 +117,7 @@ public sealed class TrailReaderTests : IDisposable
     public async Task Cache_frees_only_parts_that_the_repository_returns_whole()
     {
         await WriteAsync();
-        await new LogFetcher(_store, _folder["b/other-logs"]).FetchAsync(Id, CancellationToken.None);
+        await new LogFetcher(_repository, _folder["b/other-logs"]).FetchAsync(Id, CancellationToken.None);
         Harm(Stored, "damage *-02.0001.jsonl.gz*");
         Harm(Stored, "delete *-03.0001.marks*");
 
@@ -134,7 +134,7 @@ public sealed class TrailReaderTests : IDisposable
     {
         await WriteAsync();
         Harm(Own, "thin");
-        await _store.AddFolderAsync([$"{Id}.2"], isListed: false, CancellationToken.None);
+        await _repository.AddFolderAsync([$"{Id}.2"], isListed: false, CancellationToken.None);
 
         var log = (await ListAsync("a")).Logs[0];
 
@@ -243,8 +243,8 @@ public sealed class TrailReaderTests : IDisposable
         await former.CopyAsync(CancellationToken.None);
         Assert.Equal(place == "next" ? "backups" : null, regions.ListUncopied(region).SingleOrDefault());
 
-        var backups = new FormerStoreFiles(layout, region);
-        Array.ForEach(backups.Pending, file => backups.NoteCopied(file, _store.Record, []));
+        var backups = new FormerRepositoryFiles(layout, region);
+        Array.ForEach(backups.Pending, file => backups.NoteCopied(file, _repository.Record, []));
         Assert.Empty(regions.ListUncopied(region));
     }
 
@@ -256,7 +256,7 @@ public sealed class TrailReaderTests : IDisposable
     public async Task Loss_is_noted_if_a_part_goes_before_it_is_sent(string harms, bool isLost)
     {
         await WriteAsync();
-        var (archive, limits) = (new LogArchive(_store, Id, _time), LoggingMachine.Limits with { Bytes = long.MaxValue });
+        var (archive, limits) = (new LogArchive(_repository, Id, _time), LoggingMachine.Limits with { Bytes = long.MaxValue });
         var early = LocalLogs.ListCallFiles(Own).TakeWhile(file => !Path.GetFileName(file.Item1).StartsWith("2026-03-03", StringComparison.Ordinal));
         await archive.SendAsync([.. early], limits, CancellationToken.None);
         Array.ForEach(harms.Split(','), harm => Harm(Own, harm));
@@ -320,7 +320,7 @@ public sealed class TrailReaderTests : IDisposable
     public async Task Log_keeps_its_branch_in_a_new_repository()
     {
         await WriteAsync();
-        await _store.AddFolderAsync([$"{Id}.2"], isListed: false, CancellationToken.None);
+        await _repository.AddFolderAsync([$"{Id}.2"], isListed: false, CancellationToken.None);
 
         Assert.Equal(2, (await LogBranch.ChooseAsync(Change("next", 0)(), Id, [], CancellationToken.None)).Number);
     }
@@ -329,10 +329,10 @@ public sealed class TrailReaderTests : IDisposable
     public async Task Cache_keeps_the_last_whole_copy_of_a_part()
     {
         await WriteAsync();
-        await new LogFetcher(_store, _folder["b/other-logs"]).FetchAsync(Id, CancellationToken.None);
+        await new LogFetcher(_repository, _folder["b/other-logs"]).FetchAsync(Id, CancellationToken.None);
         Harm(Own, "thin");
         Harm(Stored, "delete *.jsonl.gz*");
-        await new LogShipper(_store, Id).RunAsync(LocalLogs.ListCallFiles(Own), _ => false, CancellationToken.None);
+        await new LogShipper(_repository, Id).RunAsync(LocalLogs.ListCallFiles(Own), _ => false, CancellationToken.None);
         File.Copy(Path.Combine(Own, "2026-03-02.0001.changes.gz"), Path.Combine(Cache, "2026-03-02.0001.changes.gz"));
 
         (await ListAsync("b")).Trim(maxBytes: 1);
@@ -348,8 +348,8 @@ public sealed class TrailReaderTests : IDisposable
         using var reader = new StreamReader(TrailPart.In(Own)[0].Open());
         var text = await reader.ReadToEndAsync(CancellationToken.None);
         var prefix = Encoding.UTF8.GetBytes(text[..(text.TrimEnd().LastIndexOf('\n') + 1)]);
-        await _store.AddFolderAsync([Id, Name], isListed: false, CancellationToken.None);
-        await _store.PutAsync(Id, new(Name, 0, prefix.Length, 0), prefix, CancellationToken.None);
+        await _repository.AddFolderAsync([Id, Name], isListed: false, CancellationToken.None);
+        await _repository.PutAsync(Id, new(Name, 0, prefix.Length, 0), prefix, CancellationToken.None);
         Harm(Own, "thin");
         Harm(Stored, $"delete {Name}.gz*");
 
@@ -426,7 +426,7 @@ public sealed class TrailReaderTests : IDisposable
             begun?.Dispose();
         }
 
-        await new LogShipper(_store, Id).RunAsync(LocalLogs.ListCallFiles(Own), _ => false, CancellationToken.None);
+        await new LogShipper(_repository, Id).RunAsync(LocalLogs.ListCallFiles(Own), _ => false, CancellationToken.None);
         var listing = await ListAsync("b");
         var anchor = new WireTrailAnchor(Id, "a", "hsm-a", false, _head!.Sequence, (ulong)_head.Time.ToUnixTimeSeconds(), _head.Chain.ToArray());
         var found = TrailSearch.All.Read(listing.Logs[1]).Count(line => line.Contains("\"Call\"", StringComparison.Ordinal));
@@ -441,7 +441,7 @@ public sealed class TrailReaderTests : IDisposable
         [.. log.FindGaps(DateTimeOffset.MinValue, DateTimeOffset.MaxValue, expired)];
 
     private Task<TrailListing> ListAsync(string machine) =>
-        TrailListing.FetchAsync(new(new Layout(_folder[machine])), () => _store, machine == "a" ? Id : null, CancellationToken.None);
+        TrailListing.FetchAsync(new(new Layout(_folder[machine])), () => _repository, machine == "a" ? Id : null, CancellationToken.None);
 
     private void Harm(string folder, string harm)
     {
@@ -485,7 +485,7 @@ public sealed class TrailReaderTests : IDisposable
         }
 
         new TrailKeeping(Own, _ => false, _ => { }).Run(long.MaxValue, CancellationToken.None);
-        await new LogShipper(_store, Id).RunAsync(LocalLogs.ListCallFiles(Own), _ => false, CancellationToken.None);
+        await new LogShipper(_repository, Id).RunAsync(LocalLogs.ListCallFiles(Own), _ => false, CancellationToken.None);
     }
 
     private MarkSignature Sign(TrailMark mark)
@@ -502,12 +502,12 @@ public sealed class TrailReaderTests : IDisposable
     }
 
     // Gives the machine a another repository or key. The result opens it.
-    private Func<LogStore> Change(string place, byte fill)
+    private Func<LogRepository> Change(string place, byte fill)
     {
         const string Region = "xx-west-1";
-        var (layout, record, key) = (new Layout(_folder["a"]), _store.Record with { Store = _folder[place] }, Enumerable.Repeat(fill, 32).ToArray());
-        FolderRegionStore.Mark(record.Store);
-        new RegionFiles(layout).Replace(Region, _store.Record, new string('0', 64));
+        var (layout, record, key) = (new Layout(_folder["a"]), _repository.Record with { Store = _folder[place] }, Enumerable.Repeat(fill, 32).ToArray());
+        FolderRepository.Mark(record.Store);
+        new RegionFiles(layout).Replace(Region, _repository.Record, new string('0', 64));
         new RegionFiles(layout).Replace(Region, record, Convert.ToHexString(key));
         return () => new(record, key, "cluster") { Former = FormerLogFiles.In(layout, Region) };
     }

@@ -27,7 +27,7 @@ public sealed class YearOfCallsTests : IDisposable
     private readonly TemporaryDirectory _folder = new();
     private readonly TestClock _clock = new(new DateTimeOffset(2100, 1, 1, 12, 0, 0, TimeSpan.Zero));
     private readonly X509Certificate2 _signer;
-    private readonly LogStore _store;
+    private readonly LogRepository _repository;
     private readonly LoggingMachine[] _machines;
 
     // All calls with the old key.
@@ -40,7 +40,7 @@ public sealed class YearOfCallsTests : IDisposable
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP384);
         _signer = new CertificateRequest("CN=hsm-a", key, HashAlgorithmName.SHA384).CreateSelfSigned(DateTimeOffset.UnixEpoch, _clock.Now.AddYears(2));
-        _store = new(new RegionRecord(1, Directory.CreateDirectory(_folder["store"]).FullName), new byte[32], "cluster");
+        _repository = new(new RegionRecord(1, Directory.CreateDirectory(_folder["store"]).FullName), new byte[32], "cluster");
         _machines = [NewMachine(0), NewMachine(1)];
     }
 
@@ -90,7 +90,7 @@ public sealed class YearOfCallsTests : IDisposable
         AssertFoundOrNamed(found, gaps);
     }
 
-    private LoggingMachine NewMachine(int place) => new(_folder[$"machine-{place}-{Day}"], _store, _signer, _clock);
+    private LoggingMachine NewMachine(int place) => new(_folder[$"machine-{place}-{Day}"], _repository, _signer, _clock);
 
     private void Replace(int place)
     {
@@ -123,7 +123,7 @@ public sealed class YearOfCallsTests : IDisposable
             var backup = Path.Combine(_folder["store"], "backup");
             await File.WriteAllTextAsync(backup, "", Cancel);
             File.SetLastWriteTimeUtc(backup, _clock.Now.UtcDateTime);
-            await new LogExpiry(_store, (written, age) => written + age <= _clock.Now).RunAsync(LoggingMachine.Limits.Age, auditAge: null, Cancel);
+            await new LogExpiry(_repository, (written, age) => written + age <= _clock.Now).RunAsync(LoggingMachine.Limits.Age, auditAge: null, Cancel);
         }
     }
 
@@ -142,7 +142,7 @@ public sealed class YearOfCallsTests : IDisposable
 
     private async Task<(List<string> Found, LogGap[] Gaps)> SearchAsync(string name)
     {
-        var logs = await DeploymentLogs.FetchAsync(_machines[0].Layout, _store, _cluster, _clock, Cancel);
+        var logs = await DeploymentLogs.FetchAsync(_machines[0].Layout, _repository, _cluster, _clock, Cancel);
         var filter = new CallFilter { Key = new KeySelection(name).WithHistory(logs.Read) };
         return (logs.ReadNewest(filter.ToSearch(), filter.Takes, int.MaxValue, Cancel), logs.GapsIn(filter.Since, filter.Until));
     }
@@ -161,9 +161,9 @@ public sealed class YearOfCallsTests : IDisposable
     private async Task<List<string>> ReadVerifiedCopiesAsync()
     {
         List<string> found = [];
-        foreach (var source in await _store.ListSourcesAsync(Cancel))
+        foreach (var source in await _repository.ListSourcesAsync(Cancel))
         {
-            await new LogFetcher(_store, _folder["copies"]).FetchAsync(source, Cancel);
+            await new LogFetcher(_repository, _folder["copies"]).FetchAsync(source, Cancel);
             var copy = Path.Combine(_folder["copies"], source);
             Assert.Null(TrailVerifier.Run(copy, new TrailTrust([_signer]) { ExpiredBefore = _clock.Now - LoggingMachine.Limits.Age }).Break);
             found.AddRange(TrailSearch.All.Read(copy).Where(line => line.Contains(OldKey, StringComparison.Ordinal)));

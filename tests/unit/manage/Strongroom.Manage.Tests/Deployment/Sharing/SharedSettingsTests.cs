@@ -24,14 +24,14 @@ public sealed class SharedSettingsTests(TestHsm hsm) : TwoMachines(hsm)
     [Fact]
     public async Task Store_and_key_of_one_machine_reach_the_other()
     {
-        await SetStoreAsync(A, "first");
+        await SetRepositoryAsync(A, "first");
         B.Update();
-        await SetStoreAsync(A, "second");
+        await SetRepositoryAsync(A, "second");
         File.Delete(new RegionFiles(A.Layout).RecordFile(Region));
 
         UpdateBoth();
 
-        Assert.All([A, B], machine => Assert.Equal(A["second"], StoreOf(machine)));
+        Assert.All([A, B], machine => Assert.Equal(A["second"], RepositoryOf(machine)));
         Assert.Equal(File.ReadAllText(A["second.key"]), File.ReadAllText(new RegionFiles(B.Layout).KeyFile(Region)));
         Assert.Single(Directory.GetFiles(B[$"regions/{Region}"], "former-*"));
         Assert.Equal(A["first"], Assert.Single(FormerLogFiles.In(B.Layout, Region)).Read().Record.Store);
@@ -48,9 +48,9 @@ public sealed class SharedSettingsTests(TestHsm hsm) : TwoMachines(hsm)
         Assert.Empty(A.Update().Concat(B.Update()).Concat(A.Update()));
         Assert.True(Assert.Single(B.Findings).IsFault);
 
-        await SetStoreAsync(B, "chosen");
+        await SetRepositoryAsync(B, "chosen");
         A.Update();
-        Assert.Equal(B["chosen"], StoreOf(A));
+        Assert.Equal(B["chosen"], RepositoryOf(A));
         Assert.Empty(A.Findings.Concat(B.Findings));
     }
 
@@ -59,23 +59,23 @@ public sealed class SharedSettingsTests(TestHsm hsm) : TwoMachines(hsm)
     {
         A.IsCutOff = true;
 
-        var refusal = await Assert.ThrowsAsync<RefusalException>(() => SetStoreAsync(A, "store"));
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => SetRepositoryAsync(A, "store"));
 
         Assert.Contains("several machines", refusal.Message, StringComparison.Ordinal);
-        Assert.Null(StoreOf(A));
+        Assert.Null(RepositoryOf(A));
     }
 
     [Fact]
     public async Task Stopped_single_machine_commits_its_new_store_later()
     {
-        await SetStoreAsync(A, "first");
+        await SetRepositoryAsync(A, "first");
         (A.IsAlone, A.IsCutOff) = (true, true);
 
-        await SetStoreAsync(A, "second");
+        await SetRepositoryAsync(A, "second");
         A.IsCutOff = false;
         UpdateBoth();
 
-        Assert.All([A, B], machine => Assert.Equal(A["second"], StoreOf(machine)));
+        Assert.All([A, B], machine => Assert.Equal(A["second"], RepositoryOf(machine)));
     }
 
     [Theory]
@@ -83,11 +83,11 @@ public sealed class SharedSettingsTests(TestHsm hsm) : TwoMachines(hsm)
     [InlineData(false)]
     public async Task Store_that_goes_back_gets_the_newer_settings_again(bool isEmpty)
     {
-        await SetStoreAsync(A, "first");
+        await SetRepositoryAsync(A, "first");
         A.Write(Rules, RulesOf(30));
         UpdateBoth();
         var older = isEmpty ? RecordSet.Empty : Stored;
-        await SetStoreAsync(A, "second");
+        await SetRepositoryAsync(A, "second");
         A.Write(Rules, RulesOf(60));
         A.Update();
 
@@ -95,7 +95,7 @@ public sealed class SharedSettingsTests(TestHsm hsm) : TwoMachines(hsm)
         B.Update();
         UpdateBoth();
 
-        Assert.All([A, B], machine => Assert.Equal((A["second"], 60), (StoreOf(machine), DaysAt(machine))));
+        Assert.All([A, B], machine => Assert.Equal((A["second"], 60), (RepositoryOf(machine), DaysAt(machine))));
     }
 
     [Fact]
@@ -130,7 +130,7 @@ public sealed class SharedSettingsTests(TestHsm hsm) : TwoMachines(hsm)
     [InlineData(false)]
     public async Task Restored_records_give_their_store_and_audit_settings_unless_the_restore_is_a_trial(bool isTrial)
     {
-        await SetStoreAsync(A, "store");
+        await SetRepositoryAsync(A, "store");
         A.EditHsm(""" "audit": {"keepDays": 400} """);
         A.StartHsm(Now);
         A.Update();
@@ -141,7 +141,7 @@ public sealed class SharedSettingsTests(TestHsm hsm) : TwoMachines(hsm)
         B.Update();
         B.StartHsm(Now);
 
-        Assert.Equal(isTrial ? null : A["store"], StoreOf(B));
+        Assert.Equal(isTrial ? null : A["store"], RepositoryOf(B));
         Assert.Equal(isTrial ? null : 400, (int?)SavedJson.ReadNode(B.HsmSettings)!["audit"]!["keepDays"]);
         Assert.Empty(B.Findings);
     }
@@ -149,15 +149,15 @@ public sealed class SharedSettingsTests(TestHsm hsm) : TwoMachines(hsm)
     [Fact]
     public async Task Store_that_is_chosen_before_a_restored_cluster_serves_replaces_the_restored_one()
     {
-        await SetStoreAsync(A, "lost");
+        await SetRepositoryAsync(A, "lost");
         B.Settings.PrepareRestore(TestHsm.Cluster, isTrial: false);
         B.IsCutOff = true;
 
-        await SetStoreAsync(B, "new");
+        await SetRepositoryAsync(B, "new");
         B.IsCutOff = false;
         B.Update();
 
-        Assert.Equal(B["new"], StoreOf(B));
+        Assert.Equal(B["new"], RepositoryOf(B));
         Assert.Empty(B.Findings);
     }
 
@@ -310,15 +310,15 @@ public sealed class SharedSettingsTests(TestHsm hsm) : TwoMachines(hsm)
         Assert.Null(new TrailRetention(B.Layout).FindInRepository(TestHsm.Cluster));
     }
 
-    private static Task SetStoreAsync(SharingMachine machine, string name) =>
-        new RegionStoreChange(machine.Layout).RunAsync(
+    private static Task SetRepositoryAsync(SharingMachine machine, string name) =>
+        new RepositoryChange(machine.Layout).RunAsync(
             Region,
             new(1, Directory.CreateDirectory(machine[name]).FullName),
             machine[name + ".key"],
             TestContext.Current.CancellationToken
         );
 
-    private static string? StoreOf(SharingMachine machine) => new RegionFiles(machine.Layout).Read(Region)?.Store;
+    private static string? RepositoryOf(SharingMachine machine) => new RegionFiles(machine.Layout).Read(Region)?.Store;
 
     private static string RulesOf(int days) => $$"""{"accounts": {"*": {"{{KeyRule.RotationName}}": {{days}} } } }""";
 

@@ -2,9 +2,9 @@ using Strongroom.Deployment.Backups.Repositories;
 
 namespace Strongroom.Deployment.Disk.Backups;
 
-/// <summary>A store in a folder, for example on a disk that other machines have mounted too.</summary>
+/// <summary>A repository in a folder, for example on a disk that other machines have mounted too.</summary>
 /// <param name="isMarked">See <see cref="RegionRecord.IsMarked"/>.</param>
-internal sealed class FolderRegionStore(string folder, bool isMarked = false) : IRegionStore
+internal sealed class FolderRepository(string folder, bool isMarked = false) : IBackupRepository
 {
     private const string MarkName = ".strongroom-store";
 
@@ -15,7 +15,7 @@ internal sealed class FolderRegionStore(string folder, bool isMarked = false) : 
     // No upload lasts that long. The draft is from a process that was killed.
     private static readonly TimeSpan DraftIsLeftAfter = TimeSpan.FromDays(2);
 
-    public static bool Exists(RegionRecord store) => Directory.Exists(store.Store);
+    public static bool Exists(RegionRecord repository) => Directory.Exists(repository.Store);
 
     public static void Mark(string folder)
     {
@@ -38,7 +38,7 @@ internal sealed class FolderRegionStore(string folder, bool isMarked = false) : 
 
     public bool HasSign(string id) => Directory.Exists(Path.Combine(folder, SignPrefix + id));
 
-    /// <summary>Creates a folder in the store, with its parents. They get the store's mode, so that the same machines can use them.</summary>
+    /// <summary>Creates a folder in the repository, with its parents. They get the repository's mode, so that the same machines can use them.</summary>
     public void CreateFolders(params string[] names)
     {
         var path = RequireMounted();

@@ -7,17 +7,17 @@ using Amazon.S3.Model;
 
 namespace Strongroom.Deployment.Backups.Repositories.S3;
 
-/// <summary>A store in an S3 bucket: all objects whose names begin with the same prefix.</summary>
-internal sealed class S3RegionStore(RegionRecord store) : IRegionStore
+/// <summary>A repository in an S3 bucket: all objects whose names begin with the same prefix.</summary>
+internal sealed class S3Repository(RegionRecord repository) : IBackupRepository
 {
     private const int MaxListed = 1_000_000;
 
     // R2's code for a bucket lock, with the status 409. Amazon uses that status for passing conflicts.
     private const string BucketLock = "ObjectLockedByBucketPolicy";
 
-    private readonly S3Connection _connection = new(store);
-    private readonly string _bucket = store.Bucket!.Value.Name;
-    private readonly string _prefix = store.Bucket!.Value.Prefix;
+    private readonly S3Connection _connection = new(repository);
+    private readonly string _bucket = repository.Bucket!.Value.Name;
+    private readonly string _prefix = repository.Bucket!.Value.Prefix;
 
     private AmazonS3Client Client => _connection.Client;
 
@@ -64,8 +64,8 @@ internal sealed class S3RegionStore(RegionRecord store) : IRegionStore
                 MD5Digest = Convert.ToBase64String(checksum),
                 DisableDefaultChecksumValidation = true,
                 UseChunkEncoding = false, // R2 refuses streaming signatures.
-                ServerSideEncryptionMethod = store.S3Encryption is { } method ? new(method) : null,
-                ServerSideEncryptionKeyManagementServiceKeyId = store.S3KmsKey,
+                ServerSideEncryptionMethod = repository.S3Encryption is { } method ? new(method) : null,
+                ServerSideEncryptionKeyManagementServiceKeyId = repository.S3KmsKey,
             };
             try
             {

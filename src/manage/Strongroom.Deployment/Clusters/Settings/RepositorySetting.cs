@@ -10,8 +10,8 @@ using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Deployment.Clusters.Settings;
 
-/// <summary>A region's store and its key. It has either the path of each machine's file with S3's access key, or that key itself.</summary>
-internal sealed class RegionStoreSetting(Layout layout, string region) : SharedSetting(Prefix + region, new RegionFiles(layout).RecordFile(region))
+/// <summary>A region's repository and its key. It has either the path of each machine's file with S3's access key, or that key itself.</summary>
+internal sealed class RepositorySetting(Layout layout, string region) : SharedSetting(Prefix + region, new RegionFiles(layout).RecordFile(region))
 {
     private const string Prefix = "regions/";
 
@@ -33,7 +33,7 @@ internal sealed class RegionStoreSetting(Layout layout, string region) : SharedS
             .Select(value => value.Name[Prefix.Length..])
             .Where(name => RegionName.IsValid(name))
             .Union(new RegionFiles(layout).Stored)
-            .Select(name => new RegionStoreSetting(layout, name));
+            .Select(name => new RepositorySetting(layout, name));
 
     public static JsonNode ValueOf(RegionRecord record, string key) =>
         new JsonObject { ["store"] = JsonSerializer.SerializeToNode(record, RegionJson.Default.RegionRecord), ["key"] = key.ToLowerInvariant() };

@@ -6,7 +6,7 @@ using Strongroom.Deployment.Backups.Uploads;
 namespace Strongroom.Manage.Tests.Deployment.Backups;
 
 /// <summary>Backups in S3, against a server that keeps versions as S3's API reference describes it.</summary>
-public sealed class S3StoreTests : IDisposable
+public sealed class S3RepositoryTests : IDisposable
 {
     private readonly TemporaryDirectory _folder = new();
     private readonly List<(string Key, string Id, bool IsMarker)> _versions = [("p/a", "1", false), ("p/a", "2", false), ("p/a.json", "3", false)];
@@ -66,7 +66,7 @@ public sealed class S3StoreTests : IDisposable
     public async Task Batch_leaves_no_version_of_its_files()
     {
         _versions.AddRange([("p/b", "4", false), ("p/c", "5", false), ("p/c", "6", false), ("p/d", "7", false), ("p/e", "8", false)]);
-        await UseStoreAsync("", store => store.DeleteAllAsync(["a", "b", "c", "d"], TestContext.Current.CancellationToken));
+        await UseRepositoryAsync("", repository => repository.DeleteAllAsync(["a", "b", "c", "d"], TestContext.Current.CancellationToken));
         Assert.Equal(["p/a.json", "p/e"], _versions.Select(version => version.Key));
         Assert.Equal(["4", "7"], _batched);
     }
@@ -74,9 +74,9 @@ public sealed class S3StoreTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     private Task DeleteAsync(string moreCredentials = "") =>
-        UseStoreAsync(moreCredentials, store => store.DeleteAsync("a", TestContext.Current.CancellationToken));
+        UseRepositoryAsync(moreCredentials, repository => repository.DeleteAsync("a", TestContext.Current.CancellationToken));
 
-    private async Task UseStoreAsync(string moreCredentials, Func<IRegionStore, Task> use)
+    private async Task UseRepositoryAsync(string moreCredentials, Func<IBackupRepository, Task> use)
     {
         var credentials = Path.Combine(_folder.Path, "credentials");
         await File.WriteAllTextAsync(
@@ -85,10 +85,10 @@ public sealed class S3StoreTests : IDisposable
             TestContext.Current.CancellationToken
         );
         await using var server = await ScriptedServer.StartAsync(AnswerAsync);
-        using var store = RegionStores.Open(
+        using var repository = BackupRepositories.Open(
             new RegionRecord(RegionRecord.CurrentFormat, "s3://bucket/p") { S3Endpoint = server.Url.ToString(), Credentials = credentials }
         );
-        await use(store);
+        await use(repository);
     }
 
     private async Task DeleteBatchAsync(HttpContext http)

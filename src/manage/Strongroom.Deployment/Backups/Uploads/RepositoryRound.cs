@@ -5,13 +5,13 @@ using Strongroom.Deployment.Disk.Backups;
 namespace Strongroom.Deployment.Backups.Uploads;
 
 /// <summary>Every minute, the servers upload new backups, check the stored ones, and find those of other machines.</summary>
-/// <param name="name">The region that has the store.</param>
-internal sealed class StoreRound(Layout layout, ApiFile records, string name, IRegionStore store, DateTimeOffset now)
+/// <param name="name">The region that has the repository.</param>
+internal sealed class RepositoryRound(Layout layout, ApiFile records, string name, IBackupRepository repository, DateTimeOffset now)
 {
     // cloudhsm-api.json stores this text, and it also serves as the code of this damage. So it must not change.
     private const string WrongSize = "its size has changed";
 
-    // Anybody who can write to the store can add manifests. With these limits, they can't make cloudhsm-api.json too large to read.
+    // Anybody who can write to the repository can add manifests. With these limits, they can't make cloudhsm-api.json too large to read.
     private const int MaxForeign = 5000;
     private const int MaxEntryBytes = 8 << 10;
 
@@ -21,9 +21,9 @@ internal sealed class StoreRound(Layout layout, ApiFile records, string name, IR
     private readonly RegionFiles _regions = new(layout);
     private readonly byte[] _key = new RegionFiles(layout).ReadKey(name);
 
-    private BackupEntry[] Known => [.. records.Current.Backups.Where(backup => _regions.StoreOf(backup) == name)];
+    private BackupEntry[] Known => [.. records.Current.Backups.Where(backup => _regions.RepositoryOf(backup) == name)];
 
-    /// <param name="settings">Those with which the store was opened.</param>
+    /// <param name="settings">Those with which the repository was opened.</param>
     public async Task<RegionSnapshot> RunAsync(RegionRecord settings, CancellationToken cancel)
     {
         foreach (var backup in Known.Where(backup => backup is { State: BackupState.Ready, IsDeleted: false } && _regions.IsWaiting(backup)).Reverse())
@@ -31,22 +31,22 @@ internal sealed class StoreRound(Layout layout, ApiFile records, string name, IR
             await UploadAsync(settings, backup, cancel);
         }
 
-        var uncopied = await CopyFromFormerStoresAsync(settings, cancel);
+        var uncopied = await CopyFromFormerRepositoriesAsync(settings, cancel);
         var known = Known.Where(backup => backup.State != BackupState.Creating && !_regions.HasFileOf(backup)).ToArray();
-        var files = await store.ListByNameAsync(cancel);
+        var files = await repository.ListByNameAsync(cancel);
         records.Change(record =>
             known.Where(backup => !backup.IsForeign).Aggregate(record, (all, backup) => all.WithBackup(backup.Backup, entry => Compare(entry, files)))
         );
-        await LostBackups.ObjectAsync(store, files, known, cancel);
+        await LostBackups.ObjectAsync(repository, files, known, cancel);
         foreach (var backup in known)
         {
-            await DeletionNotices.UpdateAsync(records, store, files, backup, now, cancel);
+            await DeletionNotices.UpdateAsync(records, repository, files, backup, now, cancel);
         }
 
         await ReadNewestAsync(cancel);
         RetryRefusedDeletions(known, files);
         var (found, unreadable) = await FindOthersAsync(settings, files, cancel);
-        await new FormerStores(layout, name).ExpireAsync(
+        await new FormerRepositories(layout, name).ExpireAsync(
             id => files.ContainsKey(id + RegionUpload.Ending) || records.Current.Backups.Any(backup => backup.Backup == id),
             now,
             cancel
@@ -75,9 +75,9 @@ internal sealed class StoreRound(Layout layout, ApiFile records, string name, IR
 
     private async Task UploadAsync(RegionRecord settings, BackupEntry backup, CancellationToken cancel)
     {
-        var stored = await RegionUpload.PutAsync(layout, store, _key, backup, _regions.FileOf(backup), cancel);
+        var stored = await RegionUpload.PutAsync(layout, repository, _key, backup, _regions.FileOf(backup), cancel);
 
-        // If the region has got another store meanwhile, the next round puts the file there.
+        // If the region has got another repository meanwhile, the next round puts the file there.
         if (_regions.Read(name) == settings)
         {
             records.ChangeBackup(backup.Backup, entry =>
@@ -96,13 +96,13 @@ internal sealed class StoreRound(Layout layout, ApiFile records, string name, IR
     }
 
     // Returns why some were not copied. That must not hold up the rest of the round, and the status reports it.
-    private async Task<string?> CopyFromFormerStoresAsync(RegionRecord settings, CancellationToken cancel)
+    private async Task<string?> CopyFromFormerRepositoriesAsync(RegionRecord settings, CancellationToken cancel)
     {
         try
         {
-            if (new FormerStoreFiles(layout, name).Pending is not [])
+            if (new FormerRepositoryFiles(layout, name).Pending is not [])
             {
-                await new FormerStores(layout, name).CopyToAsync(settings, cancel);
+                await new FormerRepositories(layout, name).CopyToAsync(settings, cancel);
             }
 
             return null;
@@ -118,12 +118,12 @@ internal sealed class StoreRound(Layout layout, ApiFile records, string name, IR
     {
         while (ReadBack.Newest(records.Current, _regions).FirstOrDefault(IsDue) is { } backup)
         {
-            var damage = await ReadBack.FindDamageAsync(store, backup, _key, cancel);
+            var damage = await ReadBack.FindDamageAsync(repository, backup, _key, cancel);
             records.ChangeBackup(backup.Backup, entry => entry with { Checked = now, Damage = damage });
         }
 
         bool IsDue(BackupEntry backup) =>
-            _regions.StoreOf(backup) == name
+            _regions.RepositoryOf(backup) == name
             && backup.Damage != WrongSize
             && !((now - backup.Checked)?.Duration() < (backup.Damage is null ? ReadBack.Every : ReadDamagedEvery));
     }
@@ -172,10 +172,10 @@ internal sealed class StoreRound(Layout layout, ApiFile records, string name, IR
         return ([.. found], unreadable);
     }
 
-    // A backup of this deployment's cluster keeps its region if that region uses this store. Other backups are listed in the store's region.
+    // A backup of this deployment's cluster keeps its region if that region uses this repository. Other backups are listed in the repository's region.
     private async Task<BackupEntry> TakeUpAsync(RegionRecord settings, string id, bool isAnnounced, CancellationToken cancel)
     {
-        var manifest = BackupManifest.Parse(await store.ReadSmallAsync(id + BackupManifest.Ending, null, cancel), id);
+        var manifest = BackupManifest.Parse(await repository.ReadSmallAsync(id + BackupManifest.Ending, null, cancel), id);
         var backup = manifest.Backup with { Policy = null, PolicyIds = null };
         backup = SizeOf(backup) > MaxEntryBytes ? backup with { Tags = [] } : backup;
         if (SizeOf(backup) > MaxEntryBytes)

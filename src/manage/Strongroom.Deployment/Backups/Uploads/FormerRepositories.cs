@@ -5,19 +5,19 @@ using Strongroom.Deployment.Disk.Backups;
 namespace Strongroom.Deployment.Backups.Uploads;
 
 /// <summary>
-/// The stores that a region had before its present one. A change of the store copies this machine's backups, and deletes nothing. Each original is deleted
-/// when its backup expires.
+/// The repositories that a region had before its present one. A change of the repository copies this machine's backups,
+/// and deletes nothing. Each original is deleted when its backup expires.
 /// </summary>
-internal sealed class FormerStores(Layout layout, string region)
+internal sealed class FormerRepositories(Layout layout, string region)
 {
-    // A store that is switched off would hold up each round.
+    // A repository that is switched off would hold up each round.
     private static readonly TimeSpan RetryAfter = TimeSpan.FromHours(1);
 
-    private readonly FormerStoreFiles _files = new(layout, region);
+    private readonly FormerRepositoryFiles _files = new(layout, region);
     private readonly RegionFiles _regions = new(layout);
 
-    /// <summary>Tests replace this to get a store that fails.</summary>
-    public Func<RegionRecord, IRegionStore> Open { get; init; } = RegionStores.Open;
+    /// <summary>Tests replace this to get a repository that fails.</summary>
+    public Func<RegionRecord, IBackupRepository> Open { get; init; } = BackupRepositories.Open;
 
     /// <exception cref="RefusalException">Some backups were not copied.</exception>
     public async Task CopyToAsync(RegionRecord present, CancellationToken cancel)
@@ -48,7 +48,7 @@ internal sealed class FormerStores(Layout layout, string region)
     }
 
     /// <summary>Deletes the originals of backups that no longer exist. <c>strongroom doctor</c> reports failures.</summary>
-    /// <param name="exists">Whether the API lists a backup, or the present store has it.</param>
+    /// <param name="exists">Whether the API lists a backup, or the present repository has it.</param>
     public async Task ExpireAsync(Func<string, bool> exists, DateTimeOffset now, CancellationToken cancel)
     {
         foreach (var (file, left) in _files.WithOriginals.Where(one => !((now - one.Left.Failed)?.Duration() < RetryAfter) && !one.Left.Backups.All(exists)))
@@ -57,12 +57,12 @@ internal sealed class FormerStores(Layout layout, string region)
             var cause = (string?)null;
             try
             {
-                using var store = Open(left.Store);
+                using var repository = Open(left.Store);
                 foreach (var backup in left.Backups.Where(backup => !exists(backup)))
                 {
                     try
                     {
-                        await RegionUpload.DeleteAsync(store, backup, cancel);
+                        await RegionUpload.DeleteAsync(repository, backup, cancel);
                         kept.Remove(backup);
                     }
                     catch (DeletionRefusedException refusal)
@@ -76,7 +76,7 @@ internal sealed class FormerStores(Layout layout, string region)
                 cause = error.Message;
             }
 
-            FormerStoreFiles.Write(file, new(left.Store, [.. kept], cause is null ? null : now, cause));
+            FormerRepositoryFiles.Write(file, new(left.Store, [.. kept], cause is null ? null : now, cause));
         }
     }
 
@@ -88,7 +88,7 @@ internal sealed class FormerStores(Layout layout, string region)
             .. ApiFile
                 .ReadFrom(layout)
                 .Backups.Where(backup =>
-                    backup is { IsForeign: false, State: not BackupState.Creating } && _regions.StoreOf(backup) == region && !_regions.IsWaiting(backup)
+                    backup is { IsForeign: false, State: not BackupState.Creating } && _regions.RepositoryOf(backup) == region && !_regions.IsWaiting(backup)
                 )
                 .Reverse(),
         ];
@@ -99,7 +99,7 @@ internal sealed class FormerStores(Layout layout, string region)
 
         using var to = Open(present);
         var arrived = await to.ListByNameAsync(cancel);
-        if (former.Bucket is null && !FolderRegionStore.Exists(former) && own.All(backup => backup.IsDeleted || RegionUpload.IsListed(arrived, backup)))
+        if (former.Bucket is null && !FolderRepository.Exists(former) && own.All(backup => backup.IsDeleted || RegionUpload.IsListed(arrived, backup)))
         {
             return []; // The folder was renamed, or is mounted elsewhere now.
         }
@@ -121,7 +121,7 @@ internal sealed class FormerStores(Layout layout, string region)
     }
 
     // A damaged original is left out, so that it does not hold up the others. The servers then report its backup as missing.
-    private async Task CopyAsync(IRegionStore from, IRegionStore to, BackupEntry backup, CancellationToken cancel)
+    private async Task CopyAsync(IBackupRepository from, IBackupRepository to, BackupEntry backup, CancellationToken cancel)
     {
         var copy = _files.DownloadOf(backup);
         try

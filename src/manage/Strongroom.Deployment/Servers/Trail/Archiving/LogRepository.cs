@@ -13,7 +13,7 @@ namespace Strongroom.Deployment.Servers.Trail.Archiving;
 /// pieces of a growing file are in a folder below, so that listings stay short. Each folder has an empty file FOLDER.folder beside it. A piece is a nonce,
 /// its compressed content under AES-256-GCM, and the tag. The key comes from the region's key. Failures are IOExceptions.
 /// </summary>
-internal sealed class LogStore(RegionRecord record, byte[] regionKey, string cluster)
+internal sealed class LogRepository(RegionRecord record, byte[] regionKey, string cluster)
 {
     private const string FolderEnding = ".folder";
     private const int NonceSize = 12;
@@ -37,8 +37,8 @@ internal sealed class LogStore(RegionRecord record, byte[] regionKey, string clu
 
     private ShippedLogFolders Folders => new(record.Store, cluster);
 
-    /// <returns>Null if the deployment has no store.</returns>
-    public static LogStore? Of(Layout layout, DeployedCluster? cluster)
+    /// <returns>Null if the deployment has no repository.</returns>
+    public static LogRepository? Of(Layout layout, DeployedCluster? cluster)
     {
         var regions = new RegionFiles(layout);
         if (cluster is null || regions.TargetOf(regions.RegionOf(cluster)) is not { } region)
@@ -49,10 +49,10 @@ internal sealed class LogStore(RegionRecord record, byte[] regionKey, string clu
         return new(regions.Read(region)!, regions.ReadKey(region), cluster.Cluster) { Former = FormerLogFiles.In(layout, region) };
     }
 
-    public bool IsSameAs(LogStore other) => record == other.Record && cluster == other.Cluster && regionKey.AsSpan().SequenceEqual(other.RegionKey);
+    public bool IsSameAs(LogRepository other) => record == other.Record && cluster == other.Cluster && regionKey.AsSpan().SequenceEqual(other.RegionKey);
 
     /// <summary>Returns this cluster's logs in one of the <see cref="Former"/> repositories.</summary>
-    public LogStore OpenFormer(FormerLogFiles files)
+    public LogRepository OpenFormer(FormerLogFiles files)
     {
         var former = files.Read();
         return new(former.Record, former.Key, cluster);
@@ -61,8 +61,8 @@ internal sealed class LogStore(RegionRecord record, byte[] regionKey, string clu
     /// <summary>Returns the date of the newest backup or notice. The repository's own clock has certainly reached it.</summary>
     public async Task<DateTimeOffset> ReadClockAsync(CancellationToken cancel)
     {
-        using var store = RegionStores.Open(record);
-        return (await store.ListAsync(withVersions: false, cancel)).Select(file => file.Written).DefaultIfEmpty().Max();
+        using var repository = BackupRepositories.Open(record);
+        return (await repository.ListAsync(withVersions: false, cancel)).Select(file => file.Written).DefaultIfEmpty().Max();
     }
 
     public async Task<string[]> ListSourcesAsync(CancellationToken cancel) => FoldersIn(await ListAsync("", cancel));
@@ -82,19 +82,19 @@ internal sealed class LogStore(RegionRecord record, byte[] regionKey, string clu
     {
         if (record.Bucket is null)
         {
-            await Task.Run(() => new FolderRegionStore(record.Store, record.IsMarked).CreateFolders(["logs", cluster, .. path]), cancel).WaitAsync(cancel);
+            await Task.Run(() => new FolderRepository(record.Store, record.IsMarked).CreateFolders(["logs", cluster, .. path]), cancel).WaitAsync(cancel);
         }
 
-        using var store = Open(string.Join('/', path[..^1]));
-        await (isListed ? Task.CompletedTask : store.UploadAsync(path[^1] + FolderEnding, [], cancel));
+        using var repository = Open(string.Join('/', path[..^1]));
+        await (isListed ? Task.CompletedTask : repository.UploadAsync(path[^1] + FolderEnding, [], cancel));
     }
 
     /// <summary>Deletes the pieces of a growing file, and then its folder.</summary>
     public async Task DeleteFolderAsync(string source, string growing, CancellationToken cancel)
     {
         await DeleteAsync(source, await ListPiecesAsync(source, growing, cancel), cancel);
-        using var store = Open(source);
-        await store.DeleteAsync(growing + FolderEnding, cancel);
+        using var repository = Open(source);
+        await repository.DeleteAsync(growing + FolderEnding, cancel);
         if (record.Bucket is null)
         {
             Folders.DeleteGrowing(source, growing);
@@ -104,8 +104,8 @@ internal sealed class LogStore(RegionRecord record, byte[] regionKey, string clu
     /// <summary>Unlists a source whose files are deleted.</summary>
     public async Task DeleteSourceAsync(string source, CancellationToken cancel)
     {
-        using var store = Open("");
-        await store.DeleteAsync(source + FolderEnding, cancel);
+        using var repository = Open("");
+        await repository.DeleteAsync(source + FolderEnding, cancel);
         if (record.Bucket is null)
         {
             Folders.DeleteIfEmpty(source);
@@ -124,8 +124,8 @@ internal sealed class LogStore(RegionRecord record, byte[] regionKey, string clu
         RandomNumberGenerator.Fill(stored.AsSpan(..NonceSize));
         using var cipher = CipherOf(source, piece);
         cipher.Encrypt(stored.AsSpan(..NonceSize), packed.ToArray(), stored.AsSpan(NonceSize..^TagSize), stored.AsSpan(^TagSize..));
-        using var store = Open(source, piece);
-        await store.PutAsync(piece.Name, new MemoryStream(stored), cancel);
+        using var repository = Open(source, piece);
+        await repository.PutAsync(piece.Name, new MemoryStream(stored), cancel);
     }
 
     public async Task<byte[]> GetAsync(string source, LogPiece piece, CancellationToken cancel)
@@ -133,11 +133,11 @@ internal sealed class LogStore(RegionRecord record, byte[] regionKey, string clu
         var stored = new byte[(2 * piece.Length) + 1024];
         var content = new byte[piece.Length];
         using var target = new MemoryStream(stored);
-        using var store = Open(source, piece);
+        using var repository = Open(source, piece);
         using var cipher = CipherOf(source, piece);
         try
         {
-            await store.GetAsync(piece.Name, version: null, target, cancel);
+            await repository.GetAsync(piece.Name, version: null, target, cancel);
             var packed = new byte[target.Position - NonceSize - TagSize];
             cipher.Decrypt(stored.AsSpan(..NonceSize), stored.AsSpan(NonceSize, packed.Length), stored.AsSpan(NonceSize + packed.Length, TagSize), packed);
             await using var gzip = new GZipStream(new MemoryStream(packed), CompressionMode.Decompress);
@@ -170,7 +170,7 @@ internal sealed class LogStore(RegionRecord record, byte[] regionKey, string clu
         // The present key is last, because a transfer can encrypt the piece with it meanwhile.
         foreach (var key in Former.Select(files => files.TryReadKey()).OfType<byte[]>())
         {
-            if (await new LogStore(record, key, cluster).TryGetAsync(source, piece, cancel) is { } content)
+            if (await new LogRepository(record, key, cluster).TryGetAsync(source, piece, cancel) is { } content)
             {
                 return content;
             }
@@ -183,8 +183,8 @@ internal sealed class LogStore(RegionRecord record, byte[] regionKey, string clu
     {
         foreach (var folder in pieces.GroupBy(piece => FolderOf(source, piece), piece => piece.Name))
         {
-            using var store = Open(folder.Key);
-            await store.DeleteAllAsync(folder, cancel);
+            using var repository = Open(folder.Key);
+            await repository.DeleteAllAsync(folder, cancel);
         }
     }
 
@@ -202,7 +202,7 @@ internal sealed class LogStore(RegionRecord record, byte[] regionKey, string clu
 
     private static string FolderOf(string source, LogPiece piece) => piece.IsOfGrowingFile ? $"{source}/{piece.File}" : source;
 
-    private IRegionStore Open(string source, LogPiece piece) => Open(FolderOf(source, piece));
+    private IBackupRepository Open(string source, LogPiece piece) => Open(FolderOf(source, piece));
 
     // Each piece has a key of its own, which also binds it to its place.
     private AesGcm CipherOf(string source, LogPiece piece) =>
@@ -211,14 +211,14 @@ internal sealed class LogStore(RegionRecord record, byte[] regionKey, string clu
             TagSize
         );
 
-    private IRegionStore Open(string source) => RegionStores.OpenBelow(record, $"logs/{cluster}/{source}", hasManyFiles: source.Length > 0);
+    private IBackupRepository Open(string source) => BackupRepositories.OpenBelow(record, $"logs/{cluster}/{source}", hasManyFiles: source.Length > 0);
 
     private async Task<IReadOnlyList<StoredFile>> ListAsync(string source, CancellationToken cancel)
     {
-        using var store = Open(source);
+        using var repository = Open(source);
         try
         {
-            return await store.ListAsync(withVersions: false, cancel);
+            return await repository.ListAsync(withVersions: false, cancel);
         }
         catch (DirectoryNotFoundException) when (Folders.HasRepository)
         {

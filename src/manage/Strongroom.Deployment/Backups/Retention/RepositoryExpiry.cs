@@ -7,10 +7,10 @@ namespace Strongroom.Deployment.Backups.Retention;
 /// <summary>
 /// Deletes the backups that a deployment may not delete itself. This runs elsewhere, with other credentials. A thief on one of the deployment's machines can
 /// write any manifest and any notice, even a manifest that makes junk look like the newest backup. The thief can't
-/// change the store's own dates, so every rule that protects a backup uses these.
+/// change the repository's own dates, so every rule that protects a backup uses these.
 /// </summary>
 /// <param name="keptDays">No regular backup that is younger is deleted.</param>
-public sealed class StoreExpiry(RegionRecord settings, int keptDays, IProgress<ProgressReport> progress, TimeProvider time)
+public sealed class RepositoryExpiry(RegionRecord settings, int keptDays, IProgress<ProgressReport> progress, TimeProvider time)
 {
     /// <summary>The cluster whose last backups may be deleted too; null if there is none.</summary>
     public string? IncludingLastOf { get; init; }
@@ -28,8 +28,8 @@ public sealed class StoreExpiry(RegionRecord settings, int keptDays, IProgress<P
 
         try
         {
-            using var store = RegionStores.Open(settings);
-            return await RunAsync(store, isDryRun, cancel);
+            using var repository = BackupRepositories.Open(settings);
+            return await RunAsync(repository, isDryRun, cancel);
         }
         catch (IOException failed)
         {
@@ -37,10 +37,10 @@ public sealed class StoreExpiry(RegionRecord settings, int keptDays, IProgress<P
         }
     }
 
-    private async Task<int> RunAsync(IRegionStore store, bool isDryRun, CancellationToken cancel)
+    private async Task<int> RunAsync(IBackupRepository repository, bool isDryRun, CancellationToken cancel)
     {
-        var files = await store.ListAsync(withVersions: true, cancel);
-        var listed = await ListedBackup.ListAsync(store, files, cancel);
+        var files = await repository.ListAsync(withVersions: true, cancel);
+        var listed = await ListedBackup.ListAsync(repository, files, cancel);
         var versions = Notices.Resolve(files).ToLookup(file => file.Name);
 
         if (IncludingLastOf is { } cluster && listed is not [] && !listed.Any(backup => backup.IsUnread || backup.Entry?.Content == cluster))
@@ -48,7 +48,7 @@ public sealed class StoreExpiry(RegionRecord settings, int keptDays, IProgress<P
             throw new RefusalException($"{settings.Store} has no backup of {cluster}.", "`strongroom backup list` shows the clusters.");
         }
 
-        // If this machine's clock is ahead, the store's newest file limits it.
+        // If this machine's clock is ahead, the repository's newest file limits it.
         var newest = files.Select(file => file.Written).DefaultIfEmpty().Max();
         var now = newest < time.GetUtcNow() ? newest : time.GetUtcNow();
         var due = listed.Where(backup => !backup.IsUnread && IsDue(backup)).ToArray();
@@ -60,7 +60,7 @@ public sealed class StoreExpiry(RegionRecord settings, int keptDays, IProgress<P
             );
         }
 
-        var last = await FindLastAsync(store, listed.Where(backup => due.Any(one => one.Entry?.Content == backup.Entry?.Content)), cancel);
+        var last = await FindLastAsync(repository, listed.Where(backup => due.Any(one => one.Entry?.Content == backup.Entry?.Content)), cancel);
         var deleted = 0;
         var refused = 0;
         foreach (var backup in due)
@@ -93,7 +93,7 @@ public sealed class StoreExpiry(RegionRecord settings, int keptDays, IProgress<P
                         .Select(file => file.Name)
                         .Distinct(),
                 ];
-                var refusal = await TryDeleteAsync(store, names, cancel);
+                var refusal = await TryDeleteAsync(repository, names, cancel);
                 if (refusal is null)
                 {
                     progress.Line($"{backup.Id} is deleted.");
@@ -119,7 +119,7 @@ public sealed class StoreExpiry(RegionRecord settings, int keptDays, IProgress<P
                 .Where(all => !isDryRun && IsLeftOver(Notices.OriginalOf(all.Key), ids) && all.All(file => now - file.Written >= ExtraKept))
         )
         {
-            await TryDeleteAsync(store, [left.Key], cancel);
+            await TryDeleteAsync(repository, [left.Key], cancel);
         }
 
         ListedBackup.RequireComplete(listed, settings.Store);
@@ -166,7 +166,7 @@ public sealed class StoreExpiry(RegionRecord settings, int keptDays, IProgress<P
 
     // For each cluster: the newest backup that is whole, and the newest whole one with the KMS. A manifest can claim any position, so no backup replaces
     // one that arrived after it.
-    private static async Task<HashSet<ListedBackup>> FindLastAsync(IRegionStore store, IEnumerable<ListedBackup> listed, CancellationToken cancel)
+    private static async Task<HashSet<ListedBackup>> FindLastAsync(IBackupRepository repository, IEnumerable<ListedBackup> listed, CancellationToken cancel)
     {
         var last = new HashSet<ListedBackup>();
         foreach (var backup in listed.Where(backup => backup.Fault is null))
@@ -182,7 +182,7 @@ public sealed class StoreExpiry(RegionRecord settings, int keptDays, IProgress<P
                 continue;
             }
 
-            var hash = await store.HashAsync(backup.Files[0].Name, backup.Files[0].Version, Stream.Null, cancel);
+            var hash = await repository.HashAsync(backup.Files[0].Name, backup.Files[0].Version, Stream.Null, cancel);
             if (hash == (backup.Entry!.Sha256 ?? hash))
             {
                 last.Add(backup);
@@ -192,13 +192,13 @@ public sealed class StoreExpiry(RegionRecord settings, int keptDays, IProgress<P
         return last;
     }
 
-    private static async Task<DeletionRefusedException?> TryDeleteAsync(IRegionStore store, string[] names, CancellationToken cancel)
+    private static async Task<DeletionRefusedException?> TryDeleteAsync(IBackupRepository repository, string[] names, CancellationToken cancel)
     {
         try
         {
             foreach (var name in names)
             {
-                await store.DeleteAsync(name, cancel);
+                await repository.DeleteAsync(name, cancel);
             }
 
             return null;

@@ -7,8 +7,11 @@ using Strongroom.Deployment.Backups.Uploads;
 
 namespace Strongroom.Deployment.Disk.Backups;
 
-/// <summary>Lists a region's former stores. Each has a file former-….json until its backups are copied, and then copied-….json until it has no originals.</summary>
-internal sealed class FormerStoreFiles(Layout layout, string region)
+/// <summary>
+/// Lists a region's former repositories. Each has a file former-….json until its backups are copied, and then
+/// copied-….json until it has no originals.
+/// </summary>
+internal sealed class FormerRepositoryFiles(Layout layout, string region)
 {
     private const string Uncopied = "former-";
     private const string Copied = "copied-";
@@ -20,10 +23,10 @@ internal sealed class FormerStoreFiles(Layout layout, string region)
     /// <param name="Failed">When the last deletion failed; null if it did not.</param>
     internal sealed record Originals(RegionRecord Store, string[] Backups, DateTimeOffset? Failed = null, string? Cause = null);
 
-    /// <summary>The files of the former stores from which backups must still be copied.</summary>
+    /// <summary>The files of the former repositories from which backups must still be copied.</summary>
     public string[] Pending => Directory.GetFiles(_folder, Uncopied + "*.json");
 
-    /// <summary>The former stores that still have originals, and the file that lists them.</summary>
+    /// <summary>The former repositories that still have originals, and the file that lists them.</summary>
     public IEnumerable<(string File, Originals Left)> WithOriginals =>
         Directory.GetFiles(_folder, Copied + "*.json").Select(file => (file, ReadOriginals(file)));
 
@@ -33,7 +36,7 @@ internal sealed class FormerStoreFiles(Layout layout, string region)
     /// <summary>Lets only one process copy. Both commands and the servers do that.</summary>
     public IDisposable Lock() => FileLock.Take(Path.Combine(_folder, "moving.lock"));
 
-    /// <summary>Replaces one of the <see cref="Pending"/> files by the list of its store's originals.</summary>
+    /// <summary>Replaces one of the <see cref="Pending"/> files by the list of its repository's originals.</summary>
     public void NoteCopied(string pending, RegionRecord former, string[] originals)
     {
         var list = FileOf(Copied, former);
@@ -41,7 +44,7 @@ internal sealed class FormerStoreFiles(Layout layout, string region)
         File.Delete(pending);
     }
 
-    /// <summary>The path of a backup on its way between two stores.</summary>
+    /// <summary>The path of a backup on its way between two repositories.</summary>
     public string DownloadOf(BackupEntry backup) => Path.Combine(_folder, backup.Backup + Download);
 
     public void DeleteDownloads() => Array.ForEach(Directory.GetFiles(_folder, "*" + Download), File.Delete);
@@ -76,9 +79,9 @@ internal sealed class FormerStoreFiles(Layout layout, string region)
         }
     }
 
-    private string FileOf(string state, RegionRecord store)
+    private string FileOf(string state, RegionRecord repository)
     {
-        var hash = SHA256.HashData(Encoding.UTF8.GetBytes(JsonSerializer.Serialize(store, RegionJson.Default.RegionRecord) + "\n"));
+        var hash = SHA256.HashData(Encoding.UTF8.GetBytes(JsonSerializer.Serialize(repository, RegionJson.Default.RegionRecord) + "\n"));
         return Path.Combine(_folder, $"{state}{Convert.ToHexStringLower(hash)[..8]}.json");
     }
 }

@@ -8,8 +8,8 @@ using Strongroom.Deployment.Disk.Backups;
 
 namespace Strongroom.CloudHsmApi.Tests.Backups;
 
-/// <summary>A store is tried when it is chosen, and each request to it ends.</summary>
-public sealed class StoreCheckTests : IAsyncLifetime
+/// <summary>A repository is tried when it is chosen, and each request to it ends.</summary>
+public sealed class RepositoryCheckTests : IAsyncLifetime
 {
     private readonly BackupWorld _world = new();
     private readonly TestBucket _bucket = new();
@@ -37,7 +37,7 @@ public sealed class StoreCheckTests : IAsyncLifetime
     {
         _bucket.Fault = fault;
 
-        var refusal = await Record.ExceptionAsync(() => _world.SetStoreAsync(_world.InS3(_server.Url).WithS3Options(null, null, kmsKey)));
+        var refusal = await Record.ExceptionAsync(() => _world.SetRepositoryAsync(_world.InS3(_server.Url).WithS3Options(null, null, kmsKey)));
 
         Assert.Contains(cause ?? "", refusal?.Message ?? "", StringComparison.Ordinal);
         Assert.Equal((cause is null, cause is null), (_world.Status.Store is not null, File.Exists(_world.PathOf("region.key"))));
@@ -52,10 +52,10 @@ public sealed class StoreCheckTests : IAsyncLifetime
     [InlineData("[default]\nrole_arn = arn\ncredential_source = Ec2InstanceMetadata")]
     public async Task Malformed_credentials_are_refused_without_quoting_them(string text)
     {
-        var store = _world.InS3(_server.Url);
-        await File.WriteAllTextAsync(store.Credentials!, text, Cancel);
+        var repository = _world.InS3(_server.Url);
+        await File.WriteAllTextAsync(repository.Credentials!, text, Cancel);
 
-        var refusal = await Assert.ThrowsAsync<RefusalException>(() => _world.SetStoreAsync(store));
+        var refusal = await Assert.ThrowsAsync<RefusalException>(() => _world.SetRepositoryAsync(repository));
 
         Assert.Contains("has no valid access key", refusal.Message, StringComparison.Ordinal);
         Assert.DoesNotContain("without-a-name", refusal.Message, StringComparison.Ordinal);
@@ -69,12 +69,12 @@ public sealed class StoreCheckTests : IAsyncLifetime
     public async Task Key_must_fit_the_backups_that_need_it(string root, string key, bool isAccepted)
     {
         _world.RootOfTrust = root;
-        await _world.SetStoreAsync("store");
+        await _world.SetRepositoryAsync("store");
         _world.Make();
         await _world.SettleAsync();
         await File.WriteAllTextAsync(_world.PathOf("other.key"), new string('a', 64), Cancel);
 
-        var refusal = await Record.ExceptionAsync(() => _world.SetStoreAsync(new(RegionRecord.CurrentFormat, _world.PathOf("store")), key: key));
+        var refusal = await Record.ExceptionAsync(() => _world.SetRepositoryAsync(new(RegionRecord.CurrentFormat, _world.PathOf("store")), key: key));
 
         Assert.Equal((isAccepted, false), (refusal is null, File.Exists(_world.PathOf("missing.key"))));
     }
@@ -87,18 +87,18 @@ public sealed class StoreCheckTests : IAsyncLifetime
     public async Task Request_without_an_answer_ends_and_says_so(string request)
     {
         _bucket.Fault = "stalls";
-        using var store = new TimedRegionStore(new S3RegionStore(_world.InS3(_server.Url)), "the bucket", _world.Clock);
+        using var repository = new TimedRepository(new S3Repository(_world.InS3(_server.Url)), "the bucket", _world.Clock);
         var asked = request switch
         {
-            "list" => store.ListAsync(withVersions: false, Cancel),
-            "write" => store.PutAsync("name", Stream.Null, Cancel),
-            "read" => store.GetAsync("name", null, Stream.Null, Cancel),
-            _ => store.DeleteAsync("name", Cancel),
+            "list" => repository.ListAsync(withVersions: false, Cancel),
+            "write" => repository.PutAsync("name", Stream.Null, Cancel),
+            "read" => repository.GetAsync("name", null, Stream.Null, Cancel),
+            _ => repository.DeleteAsync("name", Cancel),
         };
 
         await Waiting.UntilAsync(() =>
         {
-            _world.Clock.Advance(TimedRegionStore.MaxSilence);
+            _world.Clock.Advance(TimedRepository.MaxSilence);
             return asked.IsCompleted;
         });
 
@@ -111,7 +111,7 @@ public sealed class StoreCheckTests : IAsyncLifetime
     public async Task Files_can_be_read_by_the_group_that_shares_the_folder(string ofFolder, string ofFiles)
     {
         File.SetUnixFileMode(_world.Folder("store"), (UnixFileMode)Convert.ToInt32(ofFolder, 8));
-        await _world.SetStoreAsync("store");
+        await _world.SetRepositoryAsync("store");
         _world.Make();
         await _world.SettleAsync();
 
@@ -121,7 +121,7 @@ public sealed class StoreCheckTests : IAsyncLifetime
     [Fact]
     public async Task Empty_mount_point_gets_no_backup()
     {
-        await _world.SetStoreAsync(RegionRecord.Parse(BackupWorld.Region, _world.Folder("store"), null, "", null, "/"));
+        await _world.SetRepositoryAsync(RegionRecord.Parse(BackupWorld.Region, _world.Folder("store"), null, "", null, "/"));
         Directory.Move(_world.PathOf("store"), _world.PathOf("mounted"));
         _world.Folder("store");
         _world.Make();
@@ -135,7 +135,7 @@ public sealed class StoreCheckTests : IAsyncLifetime
     [Fact]
     public async Task Request_for_a_check_does_not_use_the_date_of_the_settings()
     {
-        await _world.SetStoreAsync("store");
+        await _world.SetRepositoryAsync("store");
         var regions = new RegionFiles(_world.Layout);
         var before = regions.ReadVersion(BackupWorld.Region);
         File.SetLastWriteTimeUtc(regions.RecordFile(BackupWorld.Region), DateTime.UnixEpoch);
@@ -144,13 +144,13 @@ public sealed class StoreCheckTests : IAsyncLifetime
         regions.RequestCheck(BackupWorld.Region);
 
         Assert.NotEqual(before, regions.ReadVersion(BackupWorld.Region));
-        Assert.Equal(DateTime.UnixEpoch, regions.StoreChosen(BackupWorld.Region));
+        Assert.Equal(DateTime.UnixEpoch, regions.RepositoryChosen(BackupWorld.Region));
     }
 
     [Fact]
     public async Task Doctor_reads_the_newest_backup_at_once()
     {
-        await _world.SetStoreAsync(_world.InS3(_server.Url));
+        await _world.SetRepositoryAsync(_world.InS3(_server.Url));
         var name = $"p/{_world.Make()}.backup";
         await _world.SettleAsync();
         Assert.False(Assert.Single(await StoredBackupCheck.RunAsync(_world.Layout, Cancel)).IsFault);
@@ -171,18 +171,18 @@ public sealed class StoreCheckTests : IAsyncLifetime
     [InlineData("expire", "-typo", "has no backups")]
     public async Task Manifest_that_the_repository_withholds_is_not_taken_for_damage(string operation, string suffix, string cause)
     {
-        var (store, progress) = (_world.InS3(_server.Url), new Progress<Deployment.Procedures.Reporting.ProgressReport>());
-        await _world.SetStoreAsync(store);
+        var (repository, progress) = (_world.InS3(_server.Url), new Progress<Deployment.Procedures.Reporting.ProgressReport>());
+        await _world.SetRepositoryAsync(repository);
         var (_, newest) = (_world.Make(), _world.Make());
         await _world.SettleAsync();
-        (_bucket.Withheld, store) = ($"p/{newest}.json", store with { Store = store.Store + suffix });
+        (_bucket.Withheld, repository) = ($"p/{newest}.json", repository with { Store = repository.Store + suffix });
 
         var refusal = await Record.ExceptionAsync(() =>
             operation switch
             {
-                "expire" => new StoreExpiry(store, 0, progress, _world.Clock).RunAsync(isDryRun: false, Cancel),
-                "choose" => _world.SetStoreAsync(store, key: "other.key"),
-                _ => new RepositoryRestore(new(_world.PathOf("empty")), store, null, new(null, null, false, false, false), progress, _world.Clock)
+                "expire" => new RepositoryExpiry(repository, 0, progress, _world.Clock).RunAsync(isDryRun: false, Cancel),
+                "choose" => _world.SetRepositoryAsync(repository, key: "other.key"),
+                _ => new RepositoryRestore(new(_world.PathOf("empty")), repository, null, new(null, null, false, false, false), progress, _world.Clock)
                 {
                     Backup = operation == "restore" ? null : newest,
                 }.RunAsync(null, Cancel),
@@ -205,7 +205,7 @@ public sealed class StoreCheckTests : IAsyncLifetime
         bool isNamed
     )
     {
-        await _world.SetStoreAsync("store");
+        await _world.SetRepositoryAsync("store");
         _world.Make(change: backup => backup with { Position = new(oldEpoch, oldSequence) });
         _world.Make(change: backup => backup with { Position = new(epoch, sequence) });
 

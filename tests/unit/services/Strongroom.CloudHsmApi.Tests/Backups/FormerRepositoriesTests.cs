@@ -6,7 +6,7 @@ using Strongroom.Deployment.Disk.Backups;
 
 namespace Strongroom.CloudHsmApi.Tests.Backups;
 
-public sealed class FormerStoresTests
+public sealed class FormerRepositoriesTests
 {
     // The fault hits the older backup, which is copied last.
     [Theory]
@@ -19,23 +19,23 @@ public sealed class FormerStoresTests
     public async Task Change_of_the_store_fails_until_all_copies_are_whole_and_keeps_the_originals(string ending, string fault)
     {
         using var world = new BackupWorld();
-        await world.SetStoreAsync("first");
+        await world.SetRepositoryAsync("first");
         string[] backups = [world.Make(), world.Make()];
         await world.SettleAsync();
         var originals = Contents(world.PathOf("first"));
         Assert.Equal(2 * backups.Length, originals.Count);
         var second = new RegionRecord(RegionRecord.CurrentFormat, world.Folder("second"));
-        var stores = new FormerStores(world.Layout, BackupWorld.Region)
+        var repositories = new FormerRepositories(world.Layout, BackupWorld.Region)
         {
-            Open = record => record == second ? new FaultyStore(record.Store, backups[0] + ending, fault) : RegionStores.Open(record),
+            Open = record => record == second ? new FaultyRepository(record.Store, backups[0] + ending, fault) : BackupRepositories.Open(record),
         };
-        new FormerStoreFiles(world.Layout, BackupWorld.Region).Add(new RegionFiles(world.Layout).Read(BackupWorld.Region)!);
+        new FormerRepositoryFiles(world.Layout, BackupWorld.Region).Add(new RegionFiles(world.Layout).Read(BackupWorld.Region)!);
 
-        await Assert.ThrowsAsync<RefusalException>(() => stores.CopyToAsync(second, TestContext.Current.CancellationToken));
+        await Assert.ThrowsAsync<RefusalException>(() => repositories.CopyToAsync(second, TestContext.Current.CancellationToken));
         Assert.Equal(originals, Contents(world.PathOf("first")));
         Assert.Empty(Directory.GetFiles(world.Layout.RegionBackups(BackupWorld.Region)));
 
-        await world.SetStoreAsync(second);
+        await world.SetRepositoryAsync(second);
         Assert.Equal(originals, Contents(world.PathOf("first")));
         Assert.All(backups, backup => Assert.Equal(originals[backup + ".backup"], Contents(second.Store)[backup + ".backup"]));
     }
@@ -46,10 +46,10 @@ public sealed class FormerStoresTests
     public async Task Original_is_deleted_when_its_backup_expires(bool isMounted)
     {
         using var world = new BackupWorld();
-        await world.SetStoreAsync("first");
+        await world.SetRepositoryAsync("first");
         string[] backups = [world.Make(), world.Make()];
         await world.SettleAsync();
-        await world.SetStoreAsync("second");
+        await world.SetRepositoryAsync("second");
         Directory.Move(world.PathOf("first"), world.PathOf("mounted"));
         if (isMounted)
         {
@@ -72,11 +72,11 @@ public sealed class FormerStoresTests
         Directory.GetFiles(folder).ToDictionary(file => Path.GetFileName(file), File.ReadAllText);
 
     // Confirms every upload, but damages one file.
-    private sealed class FaultyStore(string folder, string damaged, string fault) : IRegionStore
+    private sealed class FaultyRepository(string folder, string damaged, string fault) : IBackupRepository
     {
-        private readonly FolderRegionStore _store = new(folder);
+        private readonly FolderRepository _repository = new(folder);
 
-        public Task<IReadOnlyList<StoredFile>> ListAsync(bool withVersions, CancellationToken cancel) => _store.ListAsync(withVersions, cancel);
+        public Task<IReadOnlyList<StoredFile>> ListAsync(bool withVersions, CancellationToken cancel) => _repository.ListAsync(withVersions, cancel);
 
         public async Task PutAsync(string name, Stream source, CancellationToken cancel)
         {
@@ -93,10 +93,10 @@ public sealed class FormerStoresTests
             }
         }
 
-        public Task GetAsync(string name, string? version, Stream target, CancellationToken cancel) => _store.GetAsync(name, version, target, cancel);
+        public Task GetAsync(string name, string? version, Stream target, CancellationToken cancel) => _repository.GetAsync(name, version, target, cancel);
 
-        public Task DeleteAsync(string name, CancellationToken cancel) => _store.DeleteAsync(name, cancel);
+        public Task DeleteAsync(string name, CancellationToken cancel) => _repository.DeleteAsync(name, cancel);
 
-        public void Dispose() => _store.Dispose();
+        public void Dispose() => _repository.Dispose();
     }
 }

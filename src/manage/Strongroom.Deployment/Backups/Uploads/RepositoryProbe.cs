@@ -6,21 +6,21 @@ using Strongroom.Deployment.Servers.Endpoint;
 
 namespace Strongroom.Deployment.Backups.Uploads;
 
-/// <summary>Tries a store and a region key before they are chosen.</summary>
-internal static class StoreProbe
+/// <summary>Tries a repository and a region key before they are chosen.</summary>
+internal static class RepositoryProbe
 {
     // Some gateways damage only files that exceed a block.
     private const int ProbeBytes = 64 << 10;
 
-    /// <summary>Checks that the key fits the backups in the store. Then writes, reads and opens a probe.</summary>
+    /// <summary>Checks that the key fits the backups in the repository. Then writes, reads and opens a probe.</summary>
     /// <param name="keyFile">For messages.</param>
-    /// <exception cref="RefusalException">The store or the key can't be used.</exception>
+    /// <exception cref="RefusalException">The repository or the key can't be used.</exception>
     public static async Task RunAsync(RegionRecord record, byte[] key, string keyFile, CancellationToken cancel)
     {
         try
         {
-            using var store = RegionStores.Open(record with { IsMarked = false });
-            if (await FindMisfitAsync(store, key, cancel) is { } misfit)
+            using var repository = BackupRepositories.Open(record with { IsMarked = false });
+            if (await FindMisfitAsync(repository, key, cancel) is { } misfit)
             {
                 throw new RefusalException(
                     $"{(new RegionKeyFile(keyFile).Exists ? $"The key in {keyFile}" : $"{keyFile} does not exist, and a new key")} opens no backup in {record.Store}, such as {misfit}. "
@@ -28,10 +28,10 @@ internal static class StoreProbe
                 );
             }
 
-            await TryAsync(store, key, cancel);
+            await TryAsync(repository, key, cancel);
             if (record.IsMarked)
             {
-                FolderRegionStore.Mark(record.Store);
+                FolderRepository.Mark(record.Store);
             }
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
@@ -41,17 +41,17 @@ internal static class StoreProbe
     }
 
     // The key matters only for backups whose root of trust is a file. It may fit only some of them, because earlier releases let people change it.
-    private static async Task<string?> FindMisfitAsync(IRegionStore store, byte[] key, CancellationToken cancel)
+    private static async Task<string?> FindMisfitAsync(IBackupRepository repository, byte[] key, CancellationToken cancel)
     {
         string? misfit = null;
         IOException? unread = null;
-        var files = await store.ListAsync(withVersions: false, cancel);
+        var files = await repository.ListAsync(withVersions: false, cancel);
         foreach (var id in RegionUpload.IdsIn(files.OrderByDescending(file => file.Written), BackupManifest.Ending))
         {
             BackupManifest? manifest = null;
             try
             {
-                manifest = BackupManifest.Parse(await store.ReadSmallAsync(id + BackupManifest.Ending, null, cancel), id);
+                manifest = BackupManifest.Parse(await repository.ReadSmallAsync(id + BackupManifest.Ending, null, cancel), id);
                 if (manifest.OpenRootKey(key) is not null || manifest.RegionKeyId == BackupManifest.IdOf(key))
                 {
                     return null;
@@ -75,7 +75,7 @@ internal static class StoreProbe
         return misfit;
     }
 
-    private static async Task TryAsync(IRegionStore store, byte[] key, CancellationToken cancel)
+    private static async Task TryAsync(IBackupRepository repository, byte[] key, CancellationToken cancel)
     {
         var id = $"backup-{ResourceName.Draw()}";
         var secret = RandomNumberGenerator.GetBytes(ProbeBytes);
@@ -86,13 +86,13 @@ internal static class StoreProbe
         var name = $"probe-{ResourceName.Draw()}";
         try
         {
-            await store.UploadAsync(name, BackupManifest.Of(entry, secret, key).Write(), cancel);
-            BackupManifest.Parse(await store.ReadSmallAsync(name, null, cancel), id).OpenRootKey(key);
+            await repository.UploadAsync(name, BackupManifest.Of(entry, secret, key).Write(), cancel);
+            BackupManifest.Parse(await repository.ReadSmallAsync(name, null, cancel), id).OpenRootKey(key);
         }
         finally
         {
-            // If the store keeps the probe, `strongroom backup expire` deletes it.
-            await store.DeleteAsync(name, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            // If the repository keeps the probe, `strongroom backup expire` deletes it.
+            await repository.DeleteAsync(name, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 }

@@ -2,8 +2,8 @@ using Strongroom.Wire;
 
 namespace Strongroom.Deployment.Disk.Backups;
 
-/// <summary>Backups contain the location and the key of each region's store, so that the backups of a restored cluster leave its machine again.</summary>
-public sealed class StoresInBackups(Layout layout, DeployedCluster cluster)
+/// <summary>Backups contain the location and the key of each region's repository, so that the backups of a restored cluster leave its machine again.</summary>
+public sealed class RepositoriesInBackups(Layout layout, DeployedCluster cluster)
 {
     /// <summary>The folder of these files in a backup. The HSM's program knows it too.</summary>
     internal const string Folder = "regions";
@@ -38,7 +38,7 @@ public sealed class StoresInBackups(Layout layout, DeployedCluster cluster)
         }
     }
 
-    /// <summary>Sets the restored stores for the regions that have none. This can be repeated after an interruption.</summary>
+    /// <summary>Sets the restored repositories for the regions that have none. This can be repeated after an interruption.</summary>
     public void Install()
     {
         foreach (var restored in Directory.Exists(Path.Combine(Arrival, Folder)) ? Directory.GetDirectories(Path.Combine(Arrival, Folder)) : [])

@@ -4,8 +4,8 @@ using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.CloudHsmApi.Tests.Backups;
 
-/// <summary>A store has an old backup and a newer one. The dates of its files stand for the store's clock.</summary>
-public sealed class StoreExpiryTests
+/// <summary>A repository has an old backup and a newer one. The dates of its files stand for the repository's clock.</summary>
+public sealed class RepositoryExpiryTests
 {
     [Theory]
     [InlineData("", 100, 8, "new")]
@@ -28,7 +28,7 @@ public sealed class StoreExpiryTests
     public async Task Backup_is_deleted_only_if_it_is_announced_old_and_not_the_last(string situation, int backupDays, int noticeDays, string left)
     {
         using var world = new BackupWorld();
-        await world.SetStoreAsync("store");
+        await world.SetRepositoryAsync("store");
         var ids = new Dictionary<string, string>
         {
             ["old"] = world.Make(change: backup => backup with { Position = new(1, 1), IsExtra = situation.EndsWith("extra", StringComparison.Ordinal) }),
@@ -63,7 +63,7 @@ public sealed class StoreExpiryTests
 
         world.Clock.Advance(TimeSpan.FromDays(36_500));
 
-        var expiry = new StoreExpiry(
+        var expiry = new RepositoryExpiry(
             new(RegionRecord.CurrentFormat, world.PathOf("store")),
             90,
             ProgressReport.Ignored,

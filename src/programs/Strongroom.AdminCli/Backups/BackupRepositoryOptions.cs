@@ -5,7 +5,7 @@ using Strongroom.Deployment.Servers.Endpoint;
 namespace Strongroom.AdminCli.Backups;
 
 /// <summary>The options that name a backup repository.</summary>
-internal static class StoreOptions
+internal static class BackupRepositoryOptions
 {
     public static readonly Option<string?> From = new("--from")
     {

@@ -3,11 +3,11 @@ using System.Globalization;
 namespace Strongroom.Deployment.Backups.Repositories;
 
 /// <summary>
-/// Gives up a request when the store has moved no data for some time. A large file can take as long as it needs. A call to a mounted folder can't be
+/// Gives up a request when the repository has moved no data for some time. A large file can take as long as it needs. A call to a mounted folder can't be
 /// cancelled, so each request runs on a thread of the pool, and is left behind.
 /// </summary>
-/// <param name="place">Names the store in messages.</param>
-internal sealed class TimedRegionStore(IRegionStore store, string place, TimeProvider time) : IRegionStore
+/// <param name="place">Names the repository in messages.</param>
+internal sealed class TimedRepository(IBackupRepository repository, string place, TimeProvider time) : IBackupRepository
 {
     public static readonly TimeSpan MaxSilence = TimeSpan.FromSeconds(30);
 
@@ -25,29 +25,29 @@ internal sealed class TimedRegionStore(IRegionStore store, string place, TimePro
         await RunAsync(
             "list its files",
             withVersions || HasManyFiles ? ListWithin : MaxSilence,
-            async (_, limit) => files = await store.ListAsync(withVersions, limit),
+            async (_, limit) => files = await repository.ListAsync(withVersions, limit),
             cancel
         );
         return files;
     }
 
     public Task PutAsync(string name, Stream content, CancellationToken cancel) =>
-        RunAsync($"write {name}", MaxSilence, (moved, limit) => store.PutAsync(name, new WatchedStream(content, moved), limit), cancel);
+        RunAsync($"write {name}", MaxSilence, (moved, limit) => repository.PutAsync(name, new WatchedStream(content, moved), limit), cancel);
 
     public Task GetAsync(string name, string? version, Stream target, CancellationToken cancel) =>
-        RunAsync($"read {name}", MaxSilence, (moved, limit) => store.GetAsync(name, version, new WatchedStream(target, moved), limit), cancel);
+        RunAsync($"read {name}", MaxSilence, (moved, limit) => repository.GetAsync(name, version, new WatchedStream(target, moved), limit), cancel);
 
     public Task DeleteAsync(string name, CancellationToken cancel) =>
-        RunAsync($"delete {name}", MaxSilence, (_, limit) => store.DeleteAsync(name, limit), cancel);
+        RunAsync($"delete {name}", MaxSilence, (_, limit) => repository.DeleteAsync(name, limit), cancel);
 
     public async Task<string[]> DeleteBatchAsync(string[] names, CancellationToken cancel)
     {
         var left = names;
-        await RunAsync($"delete {names.Length} files", ListWithin, async (_, limit) => left = await store.DeleteBatchAsync(names, limit), cancel);
+        await RunAsync($"delete {names.Length} files", ListWithin, async (_, limit) => left = await repository.DeleteBatchAsync(names, limit), cancel);
         return left;
     }
 
-    public void Dispose() => store.Dispose();
+    public void Dispose() => repository.Dispose();
 
     private async Task RunAsync(string request, TimeSpan within, Func<Action, CancellationToken, Task> run, CancellationToken cancel)
     {

@@ -8,17 +8,20 @@ using Strongroom.Deployment.Procedures.Reporting;
 
 namespace Strongroom.Deployment.Clusters.Settings;
 
-/// <summary>Sets a region's store for all machines, and copies the backups in its former store. The servers move the backups that are in DIR.</summary>
-public sealed class RegionStoreChange(Layout layout)
+/// <summary>
+/// Sets a region's repository for all machines, and copies the backups in its former repository. The servers move the
+/// backups that are in DIR.
+/// </summary>
+public sealed class RepositoryChange(Layout layout)
 {
     private readonly RegionFiles _files = new(layout);
 
     /// <summary>Returns the cluster whose admins approve the change. Null if this machine has none.</summary>
     public string? FindApprovingCluster() => new SharedSettings(layout).FindMainCluster()?.Cluster;
 
-    /// <param name="keyFile">The file with the region key: 64 hexadecimal digits, which must be the same in all deployments that share the store. Created if it
-    /// does not exist.</param>
-    /// <exception cref="RefusalException">The store can't be used, the file does not contain a region key, or backups were not copied.</exception>
+    /// <param name="keyFile">The file with the region key: 64 hexadecimal digits, which must be the same in all
+    /// deployments that share the repository. Created if it does not exist.</param>
+    /// <exception cref="RefusalException">The repository can't be used, the file does not contain a region key, or backups were not copied.</exception>
     public async Task RunAsync(string region, RegionRecord record, string keyFile, CancellationToken cancel)
     {
         ArgumentNullException.ThrowIfNull(record);
@@ -31,7 +34,7 @@ public sealed class RegionStoreChange(Layout layout)
         }
 
         var key = isNew ? Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(RegionKeyFile.KeyBytes)) : file.Read();
-        await StoreProbe.RunAsync(record, Convert.FromHexString(key), keyFile, cancel);
+        await RepositoryProbe.RunAsync(record, Convert.FromHexString(key), keyFile, cancel);
         if (isNew)
         {
             file.Write(key);
@@ -41,15 +44,15 @@ public sealed class RegionStoreChange(Layout layout)
         await ApplyAsync(region, record, key, cancel);
     }
 
-    /// <summary>Commits a store that has passed its probe, and copies this machine's backups into it.</summary>
+    /// <summary>Commits a repository that has passed its probe, and copies this machine's backups into it.</summary>
     internal async Task ApplyAsync(string region, RegionRecord record, string key, CancellationToken cancel)
     {
-        new SharedSettings(layout).Set(new RegionStoreSetting(layout, region), RegionStoreSetting.ValueOf(record, key), () =>
+        new SharedSettings(layout).Set(new RepositorySetting(layout, region), RepositorySetting.ValueOf(record, key), () =>
             _files.Replace(region, record, key)
         );
-        await new FormerStores(layout, region).CopyToAsync(record, cancel);
+        await new FormerRepositories(layout, region).CopyToAsync(record, cancel);
 
-        // The store has changed since the servers saw the new record.
+        // The repository has changed since the servers saw the new record.
         _files.RequestCheck(region);
     }
 
@@ -65,7 +68,7 @@ public sealed class RegionStoreChange(Layout layout)
         }
     }
 
-    // A single machine otherwise uses the new store at once, and commits it later. During a restore, the admins' acceptance covers that.
+    // A single machine otherwise uses the new repository at once, and commits it later. During a restore, the admins' acceptance covers that.
     private void RequireAnsweringHsm()
     {
         if (

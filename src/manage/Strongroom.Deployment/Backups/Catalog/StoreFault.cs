@@ -1,5 +1,0 @@
-namespace Strongroom.Deployment.Backups.Catalog;
-
-/// <summary>The last attempt to use a region's store has failed.</summary>
-/// <param name="Waiting">The ids of the backups that are still in DIR after this attempt.</param>
-public sealed record StoreFault(string Region, string Cause, string[] Waiting);
