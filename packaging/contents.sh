@@ -3,7 +3,7 @@
 lib=/usr/lib/strongroom
 texts=$work/texts
 client_names=(cloudhsm-cli configure-cli configure-pkcs11 configure-dyn configure-openssl-provider configure-jce)
-mapfile -t manual < <(find C*.md docs bench/*.md examples/*/README.md -type f ! -path docs/site)
+mapfile -t manual < <(find ARCHITECTURE.md C*.md docs bench/*.md examples/*/README.md -type f ! -path docs/site)
 
 # begin NAME: starts an empty package
 begin() { tree=$work/$1 && rm -rf "$tree" && mkdir "$tree"; }

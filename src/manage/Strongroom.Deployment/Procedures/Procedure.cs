@@ -1,6 +1,8 @@
 namespace Strongroom.Deployment.Procedures;
 
-/// <summary>A named list of steps, which <see cref="ProcedureRunner"/> runs. CONTRIBUTING.md lists all procedures.</summary>
+/// <summary>
+/// A named list of steps, which <see cref="ProcedureRunner"/> runs. docs/internals/procedures.md lists all procedures.
+/// </summary>
 /// <param name="Command">The name of its command, such as "store move".</param>
 public sealed record Procedure(string Command, ProcedureStep[] Steps)
 {
