@@ -15,7 +15,7 @@ public sealed partial class FileWriterTests
         "EtcdCertificates RootOfTrustFiles HsmSettings KmsFiles RefusedPassword HsmApplicant SealedFile ServerRoot PodVolume",
         "FolderMove LentFiles ClusterFolder ErasureReceiptFile FipsFiles HsmClusterFiles HsmStateFolders JoinFiles PoolFile MemberFiles NextIdentity ServersFolders",
         // This machine's logs, counters and processes.
-        "AccessKeyUses ChangeTurn ChildLog FileLog InstalledPrograms PidFile TrailExcerpt TrailKeeping ForwardingFiles ReceiverJob Journal LogCopy TrailCertificates TrailLog",
+        "AccessKeyUses ChangeLock ChildLog FileLog InstalledPrograms PidFile TrailExcerpt TrailKeeping ForwardingFiles ReceiverJob Journal LogCopy TrailCertificates TrailLog",
         "AuditReceiptFile CommandEvents MarkFile TrailMarker TrailVerification UsageFile UsageMeter",
         // Copies of records, and anchors.
         "EarlierFiles HsmSetting InheritedSettings KmipCertificateDates KmsSetting RecordFile RecordOpening RegionFiles SettingFile",
@@ -23,8 +23,8 @@ public sealed partial class FileWriterTests
         // This machine's copies of the store, and what it knows of a fork.
         "MemberData MemberVolume MachineNotes SyncProbe SideBackupFiles Withdrawals",
         // Backups, and the steps of a restore.
-        "BackupPosition ExpiryRequest BackupFile DownloadFolder FormerLogFiles FormerStoreFiles IdentityCaInBackups RecoveryFiles RegionKeyFile FailedBackupTest FolderRegionStore",
-        "RootKeyCopies RestoredKmsFolder ServerFolders TrialHsmFolder SettingsInBackups StoresInBackups Transfers",
+        "BackupPosition ExpiryRequest BackupFile DownloadFolder FormerLogFiles FormerRepositoryFiles IdentityCaInBackups RecoveryFiles RegionKeyFile FailedBackupTest FolderRepository",
+        "RootKeyCopies RestoredKmsFolder ServerFolders TrialHsmFolder SettingsInBackups RepositoriesInBackups Transfers",
         // Files for people and for clients.
         "AdminApprovals ApplicationEnvironment Applications ApprovalKeyFile CeremonyRoots ClientConfiguration ClusterAdmins",
         "CustomerAuthority EndpointEnvironment InitAnswers KmipClientFolder MachineDefault NewAdminFiles SentFile ShellEnvironment UnfinishedRoots",

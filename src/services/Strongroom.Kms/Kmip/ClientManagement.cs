@@ -11,7 +11,7 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
 {
     private const int MaxClientsOfAccount = 10_000;
     private const int MaxCertificates = 4;
-    public const string Turn = "kmip-clients";
+    public const string LockName = "kmip-clients";
 
     public async Task<JsonObject> CreateAsync(AwsCall call, CancellationToken cancel)
     {
@@ -35,8 +35,8 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
             return Show(call, present);
         }
 
-        var act = KmipActs.CreateClient(wanted, call.Input.Blob("Certificate")!);
-        return Show(call, await rights.RunAsync(act, () => records.ChangeInTurnAsync(Turn, Create, cancel), cancel));
+        var operation = KmipOperationTexts.CreateClient(wanted, call.Input.Blob("Certificate")!);
+        return Show(call, await rights.RunAsync(operation, () => records.ChangeUnderLockAsync(LockName, Create, cancel), cancel));
 
         KmipClient Create(ChangeSet set)
         {
@@ -79,8 +79,8 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
             return Show(call, present);
         }
 
-        var act = KmipActs.RenewClient(present, call.Input.Blob("Certificate")!);
-        return Show(call, await rights.RunAsync(act, () => records.ChangeInTurnAsync(Turn, Renew, cancel), cancel));
+        var operation = KmipOperationTexts.RenewClient(present, call.Input.Blob("Certificate")!);
+        return Show(call, await rights.RunAsync(operation, () => records.ChangeUnderLockAsync(LockName, Renew, cancel), cancel));
 
         KmipClient Renew(ChangeSet set)
         {
@@ -116,8 +116,8 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
     public Task<JsonObject> RevokeAsync(AwsCall call, CancellationToken cancel)
     {
         var fingerprint = call.Input.OptionalText("Fingerprint");
-        return records.ChangeInTurnAsync(
-            Turn,
+        return records.ChangeUnderLockAsync(
+            LockName,
             set =>
             {
                 var old = Find(call, set.KmipClient);

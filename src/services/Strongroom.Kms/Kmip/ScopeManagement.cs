@@ -46,8 +46,8 @@ internal sealed class ScopeManagement(
             await encryption.TryKeyAsync(call, scope, key.Id, newId, cancel);
 
             // The old key's policy no longer restricts the clients afterwards.
-            await rights.RequireAsync(KmipActs.MoveScope(scope.Name, key.Arn), cancel);
-            while (await records.ChangeInTurnAsync(ClientManagement.Turn, set => MoveClients(call, set, scope, key), cancel)) { }
+            await rights.RequireAsync(KmipOperationTexts.MoveScope(scope.Name, key.Arn), cancel);
+            while (await records.ChangeUnderLockAsync(ClientManagement.LockName, set => MoveClients(call, set, scope, key), cancel)) { }
         }
 
         KmipObject[] page = [.. Index.In(scope, after).Where(one => one.Key != key.Id).Take(ObjectsOfCall)];

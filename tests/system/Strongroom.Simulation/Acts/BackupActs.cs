@@ -18,7 +18,7 @@ internal static class BackupActs
             new("unmount-region", 3, 0, (site, _) =>
                 site.IsRegionAway
                     ? null
-                    : Plan.Event("the region's store is unreachable", () => Task.Run(() => Directory.Move(Site.RegionStore, Site.UnmountedRegionStore)))
+                    : Plan.Event("the region's store is unreachable", () => Task.Run(() => Directory.Move(Site.BackupRepository, Site.UnmountedRepository)))
             ),
             new("mount-region", 20, 0, (site, _) => site.IsRegionAway ? Plan.Event("the region's store is back", () => Task.Run(() => Mount(site))) : null),
             new("damage-backup", 2, 30, (site, _) => site.IsRegionAway || site.Backups.Last is not { } last ? null : Damage(site, last)),
@@ -42,7 +42,7 @@ internal static class BackupActs
     {
         if (site.IsRegionAway)
         {
-            Directory.Move(Site.UnmountedRegionStore, Site.RegionStore);
+            Directory.Move(Site.UnmountedRepository, Site.BackupRepository);
         }
     }
 
@@ -61,16 +61,16 @@ internal static class BackupActs
     // Opening a named pipe blocks, as a file on a dead mount does.
     private static Plan Stall(Site site) => Plan.Event("a request to the region's store gets no answer", async () =>
         {
-            var card = Path.Combine(Site.RegionStore, $"backup-{ResourceName.Draw()}{StoredBackupCard.Ending}");
-            using (var pipe = Process.Start("mkfifo", [card]))
+            var manifest = Path.Combine(Site.BackupRepository, $"backup-{ResourceName.Draw()}{BackupManifest.Ending}");
+            using (var pipe = Process.Start("mkfifo", [manifest]))
             {
                 await pipe.WaitForExitAsync();
             }
 
             await site.Machine.PassAsync(TimeSpan.FromMinutes(2));
             await BackUpAsync(site, CancellationToken.None);
-            using var released = new FileStream(card, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
-            File.Delete(card);
+            using var released = new FileStream(manifest, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite);
+            File.Delete(manifest);
         });
 
     private static Plan ExpireLost(Site site) =>

@@ -66,7 +66,7 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
                 // The choice is doubtful if the repository has a later upload that claims to be older. A person must compare the two first.
                 Change("let the admins accept the cluster, and apply its shared settings", AcceptAsync, id: AcceptanceStepId)
                     .Unless(() => !Accepts || _options.IsDoubtful)
-                    .WithoutTurn(),
+                    .WithoutLock(),
             ]
         )
         {
@@ -233,14 +233,14 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
 
     private async Task InstallRepositoryAsync(CancellationToken cancel)
     {
-        // Without a card, only the opened backup names its CAs.
+        // Without a manifest, only the opened backup names its CAs.
         if (_originalCa is null)
         {
             _originalCa = new IdentityCaInBackups(layout, Cluster).ReadRestored();
             RestoreChecks.CompareIdentityCas(_wanted.Ceremony, _originalCa, progress);
         }
 
-        await _parts!.InstallStoresAsync(takesStores: !IsTrial, cancel, _options.Source);
+        await _parts!.InstallRepositoriesAsync(takesRepositories: !IsTrial, cancel, _options.Source);
         if (!Accepts)
         {
             progress.Line("It serves once an admin of the cluster has accepted it:");

@@ -11,8 +11,9 @@ using Strongroom.Deployment.Procedures.Reporting;
 namespace Strongroom.Deployment.Backups.Restore;
 
 /// <summary>
-/// Chooses and fetches the newest whole backup of a store. The cards only give the order. The HSM compares each card with the opened backup before it
-/// restores anything, so a card can't claim too much. It can claim too little: the store's dates reveal that.
+/// Chooses and fetches the newest whole backup of a repository. The manifests only give the order. The HSM compares
+/// each manifest with the opened backup before it restores anything, so a manifest can't claim too much. It can claim
+/// too little: the repository's dates reveal that.
 /// </summary>
 /// <param name="keyFile">The file with the region key. Null if none was given.</param>
 public sealed class RepositoryRestore(
@@ -26,7 +27,7 @@ public sealed class RepositoryRestore(
 {
     private static readonly PosixSignal[] Signals = [PosixSignal.SIGINT, PosixSignal.SIGTERM, PosixSignal.SIGHUP, PosixSignal.SIGQUIT];
 
-    // Several machines upload at the same time, and a change of the store copies in any order.
+    // Several machines upload at the same time, and a change of the repository copies in any order.
     private static readonly TimeSpan MaxDelay = TimeSpan.FromHours(1);
 
     private readonly DownloadFolder _folder = DownloadFolder.OfRestore(layout);
@@ -34,7 +35,7 @@ public sealed class RepositoryRestore(
     /// <summary>Restores a backup's file with these options, and returns the parts that are missing.</summary>
     public delegate Task<IReadOnlyList<RefusalException>> Restore(string path, BackupFile backup, RestoreOptions options);
 
-    /// <summary>The cluster to restore. Null: the only one in the store.</summary>
+    /// <summary>The cluster to restore. Null: the only one in the repository.</summary>
     public string? Cluster { get; init; }
 
     /// <summary>The folder of the identity CAs that a dry run compares with the backup's. Null: none.</summary>
@@ -179,7 +180,7 @@ public sealed class RepositoryRestore(
     {
         var path = _folder.FileOf(backup.Id);
         await FetchAsync(backup, restore is null ? null : path, cancel);
-        var rootKey = options.RootKey is null && backup.Card?.RootKey is not null && key is not null ? OpenRootKey(backup, key) : null;
+        var rootKey = options.RootKey is null && backup.Manifest?.RootKey is not null && key is not null ? OpenRootKey(backup, key) : null;
         ShowPlan(backup);
         IsDoubtful = later is not null;
         if (later is not null)
@@ -195,7 +196,7 @@ public sealed class RepositoryRestore(
             CryptographicOperations.ZeroMemory(rootKey);
             if (PlannedCeremony is not null)
             {
-                RestoreChecks.CompareIdentityCas(PlannedCeremony, backup.Card?.IdentityCa, progress);
+                RestoreChecks.CompareIdentityCas(PlannedCeremony, backup.Manifest?.IdentityCa, progress);
             }
 
             return [];
@@ -215,7 +216,7 @@ public sealed class RepositoryRestore(
                 AtLeast = Backup is null ? backup.Entry?.Position ?? new(0, 0) : new(0, 0),
                 Source = (settings, key),
                 IsDoubtful = IsDoubtful,
-                IdentityCa = backup.Card?.IdentityCa,
+                IdentityCa = backup.Manifest?.IdentityCa,
                 WhenLoaded = _folder.ShredRootKey,
             };
             return await restore(path, file, given);
@@ -227,12 +228,12 @@ public sealed class RepositoryRestore(
         }
     }
 
-    // A store that fails ends the command, because the backup may be whole.
+    // A repository that fails ends the command, because the backup may be whole.
     private async Task FetchAsync(ListedBackup backup, string? path, CancellationToken cancel)
     {
         try
         {
-            using var store = RegionStores.Open(settings);
+            using var repository = BackupRepositories.Open(settings);
             foreach (var version in backup.Files)
             {
                 if (path is not null)
@@ -242,8 +243,8 @@ public sealed class RepositoryRestore(
 
                 var hash = await (
                     path is null
-                        ? store.HashAsync(version.Name, version.Version, Stream.Null, cancel)
-                        : store.DownloadAsync(version.Name, version.Version, path, cancel)
+                        ? repository.HashAsync(version.Name, version.Version, Stream.Null, cancel)
+                        : repository.DownloadAsync(version.Name, version.Version, path, cancel)
                 );
                 if (hash == (backup.Entry?.Sha256 ?? hash))
                 {
@@ -293,7 +294,7 @@ public sealed class RepositoryRestore(
             )
         );
         progress.Line($"You need {backup.OpensWith}, the identity CAs of the ceremony, and the admins' passwords of that time.");
-        if (backup.Card?.Shares is not null && options.HasExternalKey)
+        if (backup.Manifest?.Shares is not null && options.HasExternalKey)
         {
             progress.Line($"You need no shares if {entry.Hsm} had the same external key, and that key works.");
         }
@@ -317,7 +318,7 @@ public sealed class RepositoryRestore(
         {
             throw new RefusalException(
                 $"The root of trust of {backup.Id} is a file.",
-                backup.Card?.RootKey is null
+                backup.Manifest?.RootKey is null
                     ? "Give a copy of its HSM's root.key with --root-key, or choose another backup with --backup."
                     : "Give the region key with --key."
             );
@@ -330,9 +331,9 @@ public sealed class RepositoryRestore(
     {
         try
         {
-            return backup.Card!.OpenRootKey(Convert.FromHexString(key));
+            return backup.Manifest!.OpenRootKey(Convert.FromHexString(key));
         }
-        catch (IOException) when (backup.Card!.RegionKeyId == StoredBackupCard.IdOf(Convert.FromHexString(key)))
+        catch (IOException) when (backup.Manifest!.RegionKeyId == BackupManifest.IdOf(Convert.FromHexString(key)))
         {
             throw new UnusableBackupException("its card was changed");
         }

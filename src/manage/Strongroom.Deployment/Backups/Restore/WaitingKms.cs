@@ -14,7 +14,7 @@ public sealed class WaitingKms(Layout layout, IProgress<ProgressReport> progress
     /// <returns>The parts that could not be restored.</returns>
     public async Task<IReadOnlyList<RefusalException>> ReplaceEndpointAsync(CancellationToken cancel)
     {
-        using var turn = await HsmChanges.BeginAsync(layout, progress, time, cancel);
+        using var heldLock = await HsmChanges.BeginAsync(layout, progress, time, cancel);
         if (new KmsInBackups(layout).WaitingCluster is not { } waiting)
         {
             var kms = new KmsFiles(layout).Read()
@@ -28,7 +28,7 @@ public sealed class WaitingKms(Layout layout, IProgress<ProgressReport> progress
         var parts = new RestoredParts(layout, new ClusterControl(layout).Find(waiting), progress, time) { IsTrial = isTrial };
         new SharedSettings(layout).PrepareRestoreOfKms();
         await parts.InstallKmsAsync(options.Address, replacesEndpoint: true, cancel);
-        await parts.InstallStoresAsync(!isTrial, cancel);
+        await parts.InstallRepositoriesAsync(!isTrial, cancel);
         if (new Journal(layout).Find(LoadedBackup.Command, waiting) is { IsPaused: false } interrupted)
         {
             // At most the acceptance is left, and the HSM's state shows that.

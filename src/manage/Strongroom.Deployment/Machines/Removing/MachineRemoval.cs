@@ -56,9 +56,9 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
         new(
             Command,
             [
-                Check("find the machines", FindAsync).WithoutTurn(),
-                Check("check that the others have a majority", RequireMajorityAsync).Unless(AreOut).WithoutTurn(),
-                Check("get the admins' approvals", AwaitApprovalsAsync).Unless(AreOut).WithoutTurn(),
+                Check("find the machines", FindAsync).WithoutLock(),
+                Check("check that the others have a majority", RequireMajorityAsync).Unless(AreOut).WithoutLock(),
+                Check("get the admins' approvals", AwaitApprovalsAsync).Unless(AreOut).WithoutLock(),
                 Check("check the majority again", RequireMajorityAsync).Unless(AreOut),
                 Change("mark the machines", MarkAsync).Unless(AreOut),
                 // The HSMs go first. Without them, a machine can't read the list of machines, so it does not add its member again.
@@ -68,12 +68,12 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
                     )
                     .Unless(AreOut),
                 Change("remove their members of etcd", RemoveMembersAsync).Unless(AreOut),
-                Ensure("wait until etcd refuses their certificates", AwaitRestartsAsync).WithoutTurn(),
+                Ensure("wait until etcd refuses their certificates", AwaitRestartsAsync).WithoutLock(),
                 Change("replace the KMS's keys", cancel => KmsKeys.RunAsync(_leaving.Select(machine => machine.KmsServer), PendingRequests.Credentials, cancel))
-                    .WithoutTurn(),
-                Ensure("make a backup", BackUpAsync).WithoutTurn(),
+                    .WithoutLock(),
+                Ensure("make a backup", BackUpAsync).WithoutLock(),
                 // This is last, because only the list shows that the removal is unfinished.
-                Change("take them off the list of machines", Forget).WithoutTurn(),
+                Change("take them off the list of machines", Forget).WithoutLock(),
             ]
         );
 
@@ -119,14 +119,14 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
     }
 
     /// <summary>What admins approve.</summary>
-    internal static string ActsOf(Machine machine, DeployedCluster cluster, bool isStolen) =>
+    internal static string OperationsOf(Machine machine, DeployedCluster cluster, bool isStolen) =>
         string.Join(
             '\n',
             [
-                MachineActs.Remove(machine.Name, machine.Address, MachinePort.PinOf(machine.Certificate)),
-                .. machine.Hsms.Select(hsm => ApprovalActs.WithdrawHsm(hsm, cluster.Cluster)),
-                .. machine.KmsServer is { } server ? [ApprovalActs.WithdrawKmsServer(server)] : Array.Empty<string>(),
-                .. isStolen ? [MachineActs.TreatAsStolen(machine.Name)] : Array.Empty<string>(),
+                MachineOperationTexts.Remove(machine.Name, machine.Address, MachinePort.PinOf(machine.Certificate)),
+                .. machine.Hsms.Select(hsm => OperationTexts.WithdrawHsm(hsm, cluster.Cluster)),
+                .. machine.KmsServer is { } server ? [OperationTexts.WithdrawKmsServer(server)] : Array.Empty<string>(),
+                .. isStolen ? [MachineOperationTexts.TreatAsStolen(machine.Name)] : Array.Empty<string>(),
             ]
         );
 
@@ -206,7 +206,7 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
         // Until the machine is marked, only the request records the theft.
         foreach (var machine in StillIn.Where(machine => !CountsAsStolen(machine) && HasHsm(machine, hsms)))
         {
-            if (await requests.FindAsync(ActsOf(machine, _list.Cluster, isStolen: true), cancel) is { } open)
+            if (await requests.FindAsync(OperationsOf(machine, _list.Cluster, isStolen: true), cancel) is { } open)
             {
                 throw new RefusalException(
                     $"Request {open.Number} already asks to remove {machine.Name} as stolen.",
@@ -238,10 +238,10 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
         }
 
         // If a plain removal has withdrawn the HSMs, its request still applies, because this run can't end the tickets.
-        var acts = Array.ConvertAll(StillIn, machine =>
-            ActsOf(machine, _list.Cluster, machine.IsStolen || (IsStolen && (!machine.IsBeingRemoved || HasHsm(machine, hsms))))
+        var operations = Array.ConvertAll(StillIn, machine =>
+            OperationsOf(machine, _list.Cluster, machine.IsStolen || (IsStolen && (!machine.IsBeingRemoved || HasHsm(machine, hsms))))
         );
-        foreach (var later in acts[1..])
+        foreach (var later in operations[1..])
         {
             if (PendingRequests.WaitOf(await requests.OpenAsync(later, "", QuorumService.Cluster, cancel)) is { } text)
             {
@@ -249,9 +249,9 @@ public sealed class MachineRemoval(Layout layout, IReadOnlyCollection<string> na
             }
         }
 
-        foreach (var act in acts)
+        foreach (var operation in operations)
         {
-            await requests.AwaitAsync(act, Waits, progress, time, cancel);
+            await requests.AwaitAsync(operation, Waits, progress, time, cancel);
         }
     }
 

@@ -171,7 +171,7 @@ public sealed class ProductionSetup(
         }
     }
 
-    public override async Task ApproveAsync(Func<Task> act, CancellationToken cancel) => await Admins.ChangeAsync(await AsAdminAsync(cancel), act, cancel);
+    public override async Task ApproveAsync(Func<Task> operation, CancellationToken cancel) => await Admins.ChangeAsync(await AsAdminAsync(cancel), operation, cancel);
 
     public override async Task<WireAdminWord[]> PermitJoiningAsync(CancellationToken cancel) =>
         await Admins.CredentialsAsync(await AsAdminAsync(cancel), cancel);
@@ -292,7 +292,7 @@ public sealed class ProductionSetup(
         var present = new RegionFiles(Layout).Read(region);
         if (BackupAnswers.Read(answers, region, present, Layout.Root) is { } record && record != present)
         {
-            await new RegionStoreChange(Layout).RunAsync(region, record, BackupKeyFile(answers), cancel);
+            await new RepositoryChange(Layout).RunAsync(region, record, BackupKeyFile(answers), cancel);
             progress.Done($"daily backups will go to {record.Store}");
         }
     }

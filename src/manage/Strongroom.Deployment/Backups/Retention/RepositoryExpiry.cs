@@ -1,0 +1,211 @@
+using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Backups.Uploads;
+using Strongroom.Deployment.Procedures.Reporting;
+
+namespace Strongroom.Deployment.Backups.Retention;
+
+/// <summary>
+/// Deletes the backups that a deployment may not delete itself. This runs elsewhere, with other credentials. A thief on one of the deployment's machines can
+/// write any manifest and any notice, even a manifest that makes junk look like the newest backup. The thief can't
+/// change the repository's own dates, so every rule that protects a backup uses these.
+/// </summary>
+/// <param name="keptDays">No regular backup that is younger is deleted.</param>
+public sealed class RepositoryExpiry(RegionRecord settings, int keptDays, IProgress<ProgressReport> progress, TimeProvider time)
+{
+    /// <summary>The cluster whose last backups may be deleted too; null if there is none.</summary>
+    public string? IncludingLastOf { get; init; }
+
+    private static readonly TimeSpan ExtraKept = TimeSpan.FromDays(1);
+
+    /// <param name="isDryRun">Whether only to report what would be deleted.</param>
+    /// <returns>The number of backups that are due, but that the credentials may not delete. Locked backups do not count.</returns>
+    public async Task<int> RunAsync(bool isDryRun, CancellationToken cancel)
+    {
+        if (keptDays is < 0 or > 3650)
+        {
+            throw new RefusalException($"Backups can be kept for 0 to 3650 days, not for {keptDays}.");
+        }
+
+        try
+        {
+            using var repository = BackupRepositories.Open(settings);
+            return await RunAsync(repository, isDryRun, cancel);
+        }
+        catch (IOException failed)
+        {
+            throw new RefusalException($"The backup repository can't be used: {failed.Message}", inner: failed);
+        }
+    }
+
+    private async Task<int> RunAsync(IBackupRepository repository, bool isDryRun, CancellationToken cancel)
+    {
+        var files = await repository.ListAsync(withVersions: true, cancel);
+        var listed = await ListedBackup.ListAsync(repository, files, cancel);
+        var versions = Notices.Resolve(files).ToLookup(file => file.Name);
+
+        if (IncludingLastOf is { } cluster && listed is not [] && !listed.Any(backup => backup.IsUnread || backup.Entry?.Content == cluster))
+        {
+            throw new RefusalException($"{settings.Store} has no backup of {cluster}.", "`strongroom backup list` shows the clusters.");
+        }
+
+        // If this machine's clock is ahead, the repository's newest file limits it.
+        var newest = files.Select(file => file.Written).DefaultIfEmpty().Max();
+        var now = newest < time.GetUtcNow() ? newest : time.GetUtcNow();
+        var due = listed.Where(backup => !backup.IsUnread && IsDue(backup)).ToArray();
+        var early = listed.Count(backup => AgeOfNotice(backup, Notices.Deleting) is not null && AgeOf(backup).TotalDays < keptDays);
+        if (early > 0)
+        {
+            progress.Warning(
+                $"The deletion of {early} of the backups is announced, but they stay until they are {keptDays} days old. If nobody has asked for that, a machine may be compromised."
+            );
+        }
+
+        var last = await FindLastAsync(repository, listed.Where(backup => due.Any(one => one.Entry?.Content == backup.Entry?.Content)), cancel);
+        var deleted = 0;
+        var refused = 0;
+        foreach (var backup in due)
+        {
+            if (last.Contains(backup) && backup.Entry!.Content != IncludingLastOf)
+            {
+                progress.Line(
+                    $"{backup.Id} stays, because it is the last whole backup of {backup.Entry!.Content} with these parts. To give it up, add --including-last {backup.Entry.Content}."
+                );
+            }
+            else if (MayBeReplacedByJunk(backup))
+            {
+                progress.Line(
+                    $"{backup.Id} stays, because its deletion was announced early, and no backup of its cluster has arrived {keptDays} days after it. To give it up, add --including-last {backup.Entry!.Content}."
+                );
+            }
+            else if (isDryRun)
+            {
+                progress.Line($"{backup.Id} would be deleted.");
+            }
+            else
+            {
+                // The notices go last, so that an interrupted run continues.
+                string[] names =
+                [
+                    .. Notices
+                        .Endings.Prepend(RegionUpload.Ending)
+                        .Prepend(BackupManifest.Ending)
+                        .SelectMany(ending => files.Where(file => Notices.OriginalOf(file.Name) == backup.Id + ending).OrderBy(file => file.Written))
+                        .Select(file => file.Name)
+                        .Distinct(),
+                ];
+                var refusal = await TryDeleteAsync(repository, names, cancel);
+                if (refusal is null)
+                {
+                    progress.Line($"{backup.Id} is deleted.");
+                    deleted++;
+                }
+                else if (refusal.IsLocked)
+                {
+                    progress.Line($"{backup.Id} stays until its object lock ends.");
+                }
+                else
+                {
+                    progress.Line($"{backup.Id} stays: {refusal.Message.TrimEnd('.')}.");
+                    refused++;
+                }
+            }
+        }
+
+        // These are left by probes, and by deployments whose deletion was interrupted or has nothing left to delete.
+        var ids = listed.Select(backup => backup.Id).ToHashSet();
+        foreach (
+            var left in files
+                .GroupBy(file => file.Name)
+                .Where(all => !isDryRun && IsLeftOver(Notices.OriginalOf(all.Key), ids) && all.All(file => now - file.Written >= ExtraKept))
+        )
+        {
+            await TryDeleteAsync(repository, [left.Key], cancel);
+        }
+
+        ListedBackup.RequireComplete(listed, settings.Store);
+        var summary = isDryRun ? "nothing was deleted" : $"deleted {deleted} of {listed.Length} backups in {settings.Store}";
+        if (refused == 0)
+        {
+            progress.Done(summary);
+        }
+        else
+        {
+            progress.Line(summary);
+        }
+
+        return refused;
+
+        bool IsDue(ListedBackup backup) =>
+            (AgeOf(backup).TotalDays >= keptDays && AgeOfNotice(backup, Notices.Deleting)?.TotalDays >= Math.Min(keptDays, DeletionNotices.Period.Days))
+            || (
+                (backup.Entry?.IsExtra ?? AgeOf(backup).TotalDays >= keptDays)
+                && AgeOfNotice(backup, Notices.Replaced)?.TotalDays >= Math.Min(keptDays, ExtraKept.Days)
+            );
+
+        // A thief can leave notices and a forged newest backup, and then destroy the site. But the thief can't add files once the credentials are replaced.
+        bool MayBeReplacedByJunk(ListedBackup backup) =>
+            backup is { Entry: { } entry, Arrived: { } arrived }
+            && entry.Content != IncludingLastOf
+            && !entry.IsExtra
+            && keptDays > 0
+            && (AgeOf(backup) - AgeOfNotice(backup, Notices.Deleting))?.TotalDays < keptDays
+            && !listed.Any(later => later.Entry?.Content == entry.Content && later.Arrived >= arrived.AddDays(keptDays));
+
+        TimeSpan AgeOf(ListedBackup backup) => now - versions[backup.Id + RegionUpload.Ending].Select(file => file.Written).DefaultIfEmpty().Min();
+
+        TimeSpan? AgeOfNotice(ListedBackup backup, string ending) =>
+            now - versions[backup.Id + ending].FirstOrDefault(file => file is { Version: null, Bytes: 0 })?.Written;
+    }
+
+    private static bool IsLeftOver(string name, HashSet<string> backups)
+    {
+        var id = Path.GetFileNameWithoutExtension(name);
+        var isNotice = Notices.Endings.Contains(Path.GetExtension(name)) && ResourceName.IsOf(id, "backup-");
+        return ResourceName.IsOf(name, "probe-") || (isNotice && !backups.Contains(id));
+    }
+
+    // For each cluster: the newest backup that is whole, and the newest whole one with the KMS. A manifest can claim any position, so no backup replaces
+    // one that arrived after it.
+    private static async Task<HashSet<ListedBackup>> FindLastAsync(IBackupRepository repository, IEnumerable<ListedBackup> listed, CancellationToken cancel)
+    {
+        var last = new HashSet<ListedBackup>();
+        foreach (var backup in listed.Where(backup => backup.Fault is null))
+        {
+            var isReplaced = last.Any(newer =>
+                newer.Entry!.Content == backup.Entry!.Content
+                && newer.Arrived >= backup.Arrived
+                && (newer.Entry.HasKms == true || backup.Entry.HasKms == false)
+                && !newer.Entry.HasMoreUnusableKeysThan(backup.Entry)
+            );
+            if (isReplaced)
+            {
+                continue;
+            }
+
+            var hash = await repository.HashAsync(backup.Files[0].Name, backup.Files[0].Version, Stream.Null, cancel);
+            if (hash == (backup.Entry!.Sha256 ?? hash))
+            {
+                last.Add(backup);
+            }
+        }
+
+        return last;
+    }
+
+    private static async Task<DeletionRefusedException?> TryDeleteAsync(IBackupRepository repository, string[] names, CancellationToken cancel)
+    {
+        try
+        {
+            foreach (var name in names)
+            {
+                await repository.DeleteAsync(name, cancel);
+            }
+
+            return null;
+        }
+        catch (DeletionRefusedException refusal)
+        {
+            return refusal;
+        }
+    }
+}

@@ -1,0 +1,145 @@
+using Strongroom.Deployment.Backups.Catalog;
+using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Disk.Backups;
+
+namespace Strongroom.Deployment.Backups.Uploads;
+
+/// <summary>
+/// The repositories that a region had before its present one. A change of the repository copies this machine's backups,
+/// and deletes nothing. Each original is deleted when its backup expires.
+/// </summary>
+internal sealed class FormerRepositories(Layout layout, string region)
+{
+    // A repository that is switched off would hold up each round.
+    private static readonly TimeSpan RetryAfter = TimeSpan.FromHours(1);
+
+    private readonly FormerRepositoryFiles _files = new(layout, region);
+    private readonly RegionFiles _regions = new(layout);
+
+    /// <summary>Tests replace this to get a repository that fails.</summary>
+    public Func<RegionRecord, IBackupRepository> Open { get; init; } = BackupRepositories.Open;
+
+    /// <exception cref="RefusalException">Some backups were not copied.</exception>
+    public async Task CopyToAsync(RegionRecord present, CancellationToken cancel)
+    {
+        using var held = _files.Lock();
+
+        // A killed copy leaves its download, which would keep deleted keys for ever.
+        _files.DeleteDownloads();
+        string? failure = null;
+        foreach (var file in _files.Pending)
+        {
+            var former = RegionFiles.ReadFile(file)!;
+            try
+            {
+                _files.NoteCopied(file, former, await CopyAsync(former, present, cancel));
+            }
+            catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+            {
+                failure =
+                    $"New backups go to {present.Store}, but older ones were not copied there from {former.Store}: {error.Message}\nRepair that. The servers keep trying. If {former.Store} is permanently lost, delete {file}.";
+            }
+        }
+
+        if (failure is not null)
+        {
+            throw new RefusalException(failure);
+        }
+    }
+
+    /// <summary>Deletes the originals of backups that no longer exist. <c>strongroom doctor</c> reports failures.</summary>
+    /// <param name="exists">Whether the API lists a backup, or the present repository has it.</param>
+    public async Task ExpireAsync(Func<string, bool> exists, DateTimeOffset now, CancellationToken cancel)
+    {
+        foreach (var (file, left) in _files.WithOriginals.Where(one => !((now - one.Left.Failed)?.Duration() < RetryAfter) && !one.Left.Backups.All(exists)))
+        {
+            var kept = left.Backups.ToList();
+            var cause = (string?)null;
+            try
+            {
+                using var repository = Open(left.Store);
+                foreach (var backup in left.Backups.Where(backup => !exists(backup)))
+                {
+                    try
+                    {
+                        await RegionUpload.DeleteAsync(repository, backup, cancel);
+                        kept.Remove(backup);
+                    }
+                    catch (DeletionRefusedException refusal)
+                    {
+                        cause = refusal.Message;
+                    }
+                }
+            }
+            catch (IOException error)
+            {
+                cause = error.Message;
+            }
+
+            FormerRepositoryFiles.Write(file, new(left.Store, [.. kept], cause is null ? null : now, cause));
+        }
+    }
+
+    // Returns the ids of the originals.
+    private async Task<string[]> CopyAsync(RegionRecord former, RegionRecord present, CancellationToken cancel)
+    {
+        BackupEntry[] own =
+        [
+            .. ApiFile
+                .ReadFrom(layout)
+                .Backups.Where(backup =>
+                    backup is { IsForeign: false, State: not BackupState.Creating } && _regions.RepositoryOf(backup) == region && !_regions.IsWaiting(backup)
+                )
+                .Reverse(),
+        ];
+        if (own.Length == 0 || (former.Store, former.S3Endpoint) == (present.Store, present.S3Endpoint))
+        {
+            return [];
+        }
+
+        using var to = Open(present);
+        var arrived = await to.ListByNameAsync(cancel);
+        if (former.Bucket is null && !FolderRepository.Exists(former) && own.All(backup => backup.IsDeleted || RegionUpload.IsListed(arrived, backup)))
+        {
+            return []; // The folder was renamed, or is mounted elsewhere now.
+        }
+
+        using var from = Open(former);
+        var left = await from.ListByNameAsync(cancel);
+        own = [.. own.Where(backup => left.ContainsKey(backup.Backup + RegionUpload.Ending))];
+
+        foreach (var backup in own.Where(backup => !backup.IsDeleted))
+        {
+            // An earlier run may have made the copy. Two names can also lead to one place.
+            if (!RegionUpload.IsListed(arrived, backup) || await ReadBack.FindDamageAsync(to, backup, _regions.ReadKey(region), cancel) is not null)
+            {
+                await CopyAsync(from, to, backup, cancel);
+            }
+        }
+
+        return [.. own.Select(backup => backup.Backup)];
+    }
+
+    // A damaged original is left out, so that it does not hold up the others. The servers then report its backup as missing.
+    private async Task CopyAsync(IBackupRepository from, IBackupRepository to, BackupEntry backup, CancellationToken cancel)
+    {
+        var copy = _files.DownloadOf(backup);
+        try
+        {
+            var hash = await from.DownloadAsync(backup.Backup + RegionUpload.Ending, null, copy, cancel);
+            if (hash == (backup.Sha256 ?? hash))
+            {
+                if (backup.IsAnnounced)
+                {
+                    await to.AnnounceAsync(backup.Backup + Notices.Deleting, cancel);
+                }
+
+                await RegionUpload.PutAsync(layout, to, _regions.ReadKey(region), backup, copy, cancel);
+            }
+        }
+        finally
+        {
+            BackupFile.Delete(copy);
+        }
+    }
+}

@@ -1,0 +1,12 @@
+using System.Text.Json.Serialization;
+
+namespace Strongroom.Deployment.Backups.Uploads;
+
+/// <summary>Reads and writes the manifests of stored backups.</summary>
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault,
+    UseStringEnumConverter = true
+)]
+[JsonSerializable(typeof(BackupManifest))]
+internal sealed partial class ManifestJson : JsonSerializerContext;

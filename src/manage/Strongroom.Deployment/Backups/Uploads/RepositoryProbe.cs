@@ -1,0 +1,98 @@
+using System.Security.Cryptography;
+using Strongroom.Deployment.Backups.Catalog;
+using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Disk.Backups;
+using Strongroom.Deployment.Servers.Endpoint;
+
+namespace Strongroom.Deployment.Backups.Uploads;
+
+/// <summary>Tries a repository and a region key before they are chosen.</summary>
+internal static class RepositoryProbe
+{
+    // Some gateways damage only files that exceed a block.
+    private const int ProbeBytes = 64 << 10;
+
+    /// <summary>Checks that the key fits the backups in the repository. Then writes, reads and opens a probe.</summary>
+    /// <param name="keyFile">For messages.</param>
+    /// <exception cref="RefusalException">The repository or the key can't be used.</exception>
+    public static async Task RunAsync(RegionRecord record, byte[] key, string keyFile, CancellationToken cancel)
+    {
+        try
+        {
+            using var repository = BackupRepositories.Open(record with { IsMarked = false });
+            if (await FindMisfitAsync(repository, key, cancel) is { } misfit)
+            {
+                throw new RefusalException(
+                    $"{(new RegionKeyFile(keyFile).Exists ? $"The key in {keyFile}" : $"{keyFile} does not exist, and a new key")} opens no backup in {record.Store}, such as {misfit}. "
+                        + "Nothing was changed. Give the key of these backups with --key, or choose an empty folder or prefix."
+                );
+            }
+
+            await TryAsync(repository, key, cancel);
+            if (record.IsMarked)
+            {
+                FolderRepository.Mark(record.Store);
+            }
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw new RefusalException($"The backup repository can't be used: {error.Message}", inner: error);
+        }
+    }
+
+    // The key matters only for backups whose root of trust is a file. It may fit only some of them, because earlier releases let people change it.
+    private static async Task<string?> FindMisfitAsync(IBackupRepository repository, byte[] key, CancellationToken cancel)
+    {
+        string? misfit = null;
+        IOException? unread = null;
+        var files = await repository.ListAsync(withVersions: false, cancel);
+        foreach (var id in RegionUpload.IdsIn(files.OrderByDescending(file => file.Written), BackupManifest.Ending))
+        {
+            BackupManifest? manifest = null;
+            try
+            {
+                manifest = BackupManifest.Parse(await repository.ReadSmallAsync(id + BackupManifest.Ending, null, cancel), id);
+                if (manifest.OpenRootKey(key) is not null || manifest.RegionKeyId == BackupManifest.IdOf(key))
+                {
+                    return null;
+                }
+            }
+            catch (DamagedManifestException)
+            {
+                misfit ??= manifest is null ? null : id;
+            }
+            catch (IOException failed)
+            {
+                unread = failed;
+            }
+        }
+
+        if (unread is not null)
+        {
+            throw unread;
+        }
+
+        return misfit;
+    }
+
+    private static async Task TryAsync(IBackupRepository repository, byte[] key, CancellationToken cancel)
+    {
+        var id = $"backup-{ResourceName.Draw()}";
+        var secret = RandomNumberGenerator.GetBytes(ProbeBytes);
+        var entry = new BackupEntry(id, "", EndpointRecord.DefaultRegion, ClusterId.New().Value, "", "FIPS", BackupState.Creating, default)
+        {
+            Hsm = HsmId.New().Value,
+        };
+        var name = $"probe-{ResourceName.Draw()}";
+        try
+        {
+            await repository.UploadAsync(name, BackupManifest.Of(entry, secret, key).Write(), cancel);
+            BackupManifest.Parse(await repository.ReadSmallAsync(name, null, cancel), id).OpenRootKey(key);
+        }
+        finally
+        {
+            // If the repository keeps the probe, `strongroom backup expire` deletes it.
+            await repository.DeleteAsync(name, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+}

@@ -1,0 +1,212 @@
+using Strongroom.Deployment.Backups.Catalog;
+using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Disk.Backups;
+
+namespace Strongroom.Deployment.Backups.Uploads;
+
+/// <summary>Every minute, the servers upload new backups, check the stored ones, and find those of other machines.</summary>
+/// <param name="name">The region that has the repository.</param>
+internal sealed class RepositoryRound(Layout layout, ApiFile records, string name, IBackupRepository repository, DateTimeOffset now)
+{
+    // cloudhsm-api.json stores this text, and it also serves as the code of this damage. So it must not change.
+    private const string WrongSize = "its size has changed";
+
+    // Anybody who can write to the repository can add manifests. With these limits, they can't make cloudhsm-api.json too large to read.
+    private const int MaxForeign = 5000;
+    private const int MaxEntryBytes = 8 << 10;
+
+    private static readonly TimeSpan ReadDamagedEvery = TimeSpan.FromHours(1);
+    private static readonly TimeSpan DeleteAgainAfter = TimeSpan.FromDays(1);
+
+    private readonly RegionFiles _regions = new(layout);
+    private readonly byte[] _key = new RegionFiles(layout).ReadKey(name);
+
+    private BackupEntry[] Known => [.. records.Current.Backups.Where(backup => _regions.RepositoryOf(backup) == name)];
+
+    /// <param name="settings">Those with which the repository was opened.</param>
+    public async Task<RegionSnapshot> RunAsync(RegionRecord settings, CancellationToken cancel)
+    {
+        foreach (var backup in Known.Where(backup => backup is { State: BackupState.Ready, IsDeleted: false } && _regions.IsWaiting(backup)).Reverse())
+        {
+            await UploadAsync(settings, backup, cancel);
+        }
+
+        var uncopied = await CopyFromFormerRepositoriesAsync(settings, cancel);
+        var known = Known.Where(backup => backup.State != BackupState.Creating && !_regions.HasFileOf(backup)).ToArray();
+        var files = await repository.ListByNameAsync(cancel);
+        records.Change(record =>
+            known.Where(backup => !backup.IsForeign).Aggregate(record, (all, backup) => all.WithBackup(backup.Backup, entry => Compare(entry, files)))
+        );
+        await LostBackups.ObjectAsync(repository, files, known, cancel);
+        foreach (var backup in known)
+        {
+            await DeletionNotices.UpdateAsync(records, repository, files, backup, now, cancel);
+        }
+
+        await ReadNewestAsync(cancel);
+        RetryRefusedDeletions(known, files);
+        var (found, unreadable) = await FindOthersAsync(settings, files, cancel);
+        await new FormerRepositories(layout, name).ExpireAsync(
+            id => files.ContainsKey(id + RegionUpload.Ending) || records.Current.Backups.Any(backup => backup.Backup == id),
+            now,
+            cancel
+        );
+        string[] gone =
+        [
+            .. known.Where(backup => backup is { IsForeign: true, IsDeleted: false } && !IsOffered(files, backup.Backup)).Select(backup => backup.Backup),
+        ];
+        return new(found, gone, uncopied ?? unreadable);
+    }
+
+    private static bool IsOffered(Dictionary<string, StoredFile> files, string id) =>
+        files.ContainsKey(id + BackupManifest.Ending) && !files.HasNotice(id + Notices.Replaced);
+
+    private static BackupEntry Compare(BackupEntry entry, Dictionary<string, StoredFile> files)
+    {
+        var isWrong = entry.Bytes > 0 && files.GetValueOrDefault(entry.Backup + RegionUpload.Ending) is { } file && file.Bytes != entry.Bytes;
+        var compared = entry with { IsMissing = entry is { State: BackupState.Ready, IsDeleted: false } && !RegionUpload.IsListed(files, entry) };
+        if (isWrong)
+        {
+            return compared with { Damage = WrongSize };
+        }
+
+        return entry.Damage == WrongSize ? compared with { Damage = null, Checked = null } : compared;
+    }
+
+    private async Task UploadAsync(RegionRecord settings, BackupEntry backup, CancellationToken cancel)
+    {
+        var stored = await RegionUpload.PutAsync(layout, repository, _key, backup, _regions.FileOf(backup), cancel);
+
+        // If the region has got another repository meanwhile, the next round puts the file there.
+        if (_regions.Read(name) == settings)
+        {
+            records.ChangeBackup(backup.Backup, entry =>
+                entry with
+                {
+                    Store = name,
+                    Bytes = stored.Bytes,
+                    Sha256 = stored.Sha256,
+                    Checked = now,
+                    Damage = null,
+                    IsMissing = false,
+                }
+            );
+            _regions.DeleteFileOf(backup);
+        }
+    }
+
+    // Returns why some were not copied. That must not hold up the rest of the round, and the status reports it.
+    private async Task<string?> CopyFromFormerRepositoriesAsync(RegionRecord settings, CancellationToken cancel)
+    {
+        try
+        {
+            if (new FormerRepositoryFiles(layout, name).Pending is not [])
+            {
+                await new FormerRepositories(layout, name).CopyToAsync(settings, cancel);
+            }
+
+            return null;
+        }
+        catch (Exception failed) when (failed is RefusalException or IOException)
+        {
+            return failed.Message;
+        }
+    }
+
+    // If a backup turns out to be damaged, the one before it becomes the newest that is whole.
+    private async Task ReadNewestAsync(CancellationToken cancel)
+    {
+        while (ReadBack.Newest(records.Current, _regions).FirstOrDefault(IsDue) is { } backup)
+        {
+            var damage = await ReadBack.FindDamageAsync(repository, backup, _key, cancel);
+            records.ChangeBackup(backup.Backup, entry => entry with { Checked = now, Damage = damage });
+        }
+
+        bool IsDue(BackupEntry backup) =>
+            _regions.RepositoryOf(backup) == name
+            && backup.Damage != WrongSize
+            && !((now - backup.Checked)?.Duration() < (backup.Damage is null ? ReadBack.Every : ReadDamagedEvery));
+    }
+
+    // `strongroom backup expire` deletes the notice last. An object lock ends without a sign, so one backup is tried again in each round.
+    private void RetryRefusedDeletions(BackupEntry[] known, Dictionary<string, StoredFile> files)
+    {
+        var refused = known.Where(backup => backup.Refused is not null).ToArray();
+        var due = refused
+            .Where(backup => !files.HasNotice(backup.Backup + RegionUpload.NoticeOf(backup)))
+            .Concat(refused.Where(backup => (now - backup.Refused!.Value).Duration() > DeleteAgainAfter).OrderBy(backup => backup.Refused).Take(1));
+        records.Change(record => due.Aggregate(record, (all, backup) => all.WithBackup(backup.Backup, entry => entry with { Refused = null })));
+    }
+
+    private async Task<(BackupEntry[] Found, string Unreadable)> FindOthersAsync(
+        RegionRecord settings,
+        Dictionary<string, StoredFile> files,
+        CancellationToken cancel
+    )
+    {
+        var found = new List<BackupEntry>();
+        var unreadable = "";
+        var room = MaxForeign - records.Current.Backups.Count(backup => backup.IsForeign);
+        foreach (
+            var id in RegionUpload
+                .IdsIn(files.Values.OrderBy(file => file.Written), BackupManifest.Ending)
+                .Except(records.Current.Backups.Select(backup => backup.Backup))
+                .Where(id => IsOffered(files, id))
+        )
+        {
+            if (found.Count >= room)
+            {
+                return ([.. found], $"{settings.Store} has more than {MaxForeign} backups of other machines. The API lists no further ones");
+            }
+
+            try
+            {
+                found.Add(await TakeUpAsync(settings, id, files.HasNotice(id + Notices.Deleting), cancel));
+            }
+            catch (IOException refusal)
+            {
+                unreadable = $"{id} in {settings.Store} can't be used: {refusal.Message}";
+            }
+        }
+
+        return ([.. found], unreadable);
+    }
+
+    // A backup of this deployment's cluster keeps its region if that region uses this repository. Other backups are listed in the repository's region.
+    private async Task<BackupEntry> TakeUpAsync(RegionRecord settings, string id, bool isAnnounced, CancellationToken cancel)
+    {
+        var manifest = BackupManifest.Parse(await repository.ReadSmallAsync(id + BackupManifest.Ending, null, cancel), id);
+        var backup = manifest.Backup with { Policy = null, PolicyIds = null };
+        backup = SizeOf(backup) > MaxEntryBytes ? backup with { Tags = [] } : backup;
+        if (SizeOf(backup) > MaxEntryBytes)
+        {
+            throw new IOException("its card is too large");
+        }
+
+        var isSamePlace = _regions.ReadTarget(backup.Region) is { } target && (target.Store, target.S3Endpoint) == (settings.Store, settings.S3Endpoint);
+        var isOfThisCluster = isSamePlace && records.Current.Find(backup.Content) is { Deleted: null };
+        if (manifest.OpenRootKey(_key) is { } rootKey)
+        {
+            new RootKeyCopies(layout).Add(backup.Hsm!, rootKey);
+        }
+
+        return backup with
+        {
+            Region = isOfThisCluster ? backup.Region : name,
+            Store = isOfThisCluster ? _regions.TargetOf(backup.Region) : name,
+            IsForeign = true,
+            State = isAnnounced ? BackupState.PendingDeletion : BackupState.Ready,
+            Deletion = isAnnounced ? now + DeletionNotices.Period : null,
+            DeletionCause = DeletionCause.Announced,
+            IsAnnounced = isAnnounced,
+            IsDeleted = false,
+            Refused = null,
+            IsMissing = false,
+            Checked = null,
+            Damage = null,
+            Sharing = new(),
+        };
+
+        static int SizeOf(BackupEntry entry) => new BackupManifest(BackupManifest.CurrentFormat, entry, null).Write().Length;
+    }
+}

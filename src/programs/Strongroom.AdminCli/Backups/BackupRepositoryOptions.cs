@@ -1,0 +1,97 @@
+using Strongroom.AdminCli.Clusters;
+using Strongroom.Deployment.Backups.Repositories;
+using Strongroom.Deployment.Servers.Endpoint;
+
+namespace Strongroom.AdminCli.Backups;
+
+/// <summary>The options that name a backup repository.</summary>
+internal static class BackupRepositoryOptions
+{
+    public static readonly Option<string?> From = new("--from")
+    {
+        Description = "the backup repository: a folder, or an S3 location",
+        HelpName = "FOLDER|s3://BUCKET/PREFIX",
+    };
+
+    private static readonly Option<string?> Endpoint = new("--s3-endpoint") { Description = "URL of an S3 server other than Amazon's", HelpName = "URL" };
+    private static readonly Option<string> SignedFor = new("--s3-region")
+    {
+        Description = "the region that requests to the S3 server are signed for",
+        HelpName = "NAME",
+        DefaultValueFactory = _ => "us-east-1",
+    };
+    private static readonly Option<string?> Credentials = new("--s3-credentials")
+    {
+        Description = "the access key for S3, in a file in the format of ~/.aws/credentials. `backup region store` reads it again at each use",
+        HelpName = "FILE",
+    };
+    private static readonly Option<string?> Authorities = new("--s3-ca")
+    {
+        Description = "the CAs of the S3 server, PEM (default: those that this machine trusts)",
+        HelpName = "FILE",
+    };
+    private static readonly Option<string?> Encryption = new("--s3-encryption")
+    {
+        Description = "server-side encryption that each upload asks for (default: that of the bucket)",
+        HelpName = "AES256|aws:kms",
+    };
+    private static readonly Option<string?> KmsKey = new("--s3-kms-key")
+    {
+        Description = "the server's key for aws:kms, which it implies",
+        HelpName = "ID|ARN",
+    };
+
+    /// <summary>The options for reading a store in S3.</summary>
+    public static Option[] S3 => [Endpoint, SignedFor, Credentials, Authorities];
+
+    /// <summary>The further options for uploads.</summary>
+    public static Option[] Uploads => [Encryption, KmsKey];
+
+    public static RegionRecord Parse(ParseResult parsed, string store, string region = EndpointRecord.DefaultRegion) =>
+        RegionRecord
+            .Parse(region, store, parsed.GetValue(Endpoint), parsed.GetValue(SignedFor)!, parsed.GetValue(Credentials), Environment.CurrentDirectory)
+            .WithS3Options(parsed.GetValue(Authorities), parsed.GetValue(Encryption), parsed.GetValue(KmsKey));
+
+    /// <summary>Returns --from and its options for a command that continues this one, possibly in another folder.</summary>
+    public static IEnumerable<string> Again(ParseResult parsed) =>
+        Find(parsed) is not { } store
+            ? []
+            :
+            [
+                From.Name,
+                store.Store,
+                .. RootOfTrustOptions.Pair(Endpoint, store.S3Endpoint),
+                .. RootOfTrustOptions.Pair(SignedFor, store.Bucket is null ? null : store.S3Region),
+                .. RootOfTrustOptions.Pair(Credentials, store.Credentials),
+                .. RootOfTrustOptions.Pair(Authorities, parsed.GetValue(Authorities) is { } file ? Path.GetFullPath(file) : null),
+            ];
+
+    /// <summary>Returns the store of --from. Without that option, it refuses the options that only it uses, and returns null.</summary>
+    public static RegionRecord? Find(ParseResult parsed, params Option[] dependent)
+    {
+        if (parsed.GetValue(From) is { } store)
+        {
+            if (
+                !store.Contains("://", StringComparison.Ordinal)
+                && !Directory.Exists(store)
+                && parsed.GetValue(Endpoint) is null
+                && parsed.GetValue(Credentials) is null
+            )
+            {
+                throw new RefusalException(
+                    $"There is no folder {Path.GetFullPath(store, Environment.CurrentDirectory)}.",
+                    "Check its name, and that its medium is mounted."
+                );
+            }
+
+            return Parse(parsed, store);
+        }
+
+        if (S3.Concat(dependent).FirstOrDefault(option => parsed.GetResult(option) is { Implicit: false }) is { } given)
+        {
+            throw new RefusalException($"Option '{given.Name}' needs '{From.Name}'.");
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,36 @@
+namespace Strongroom.Store.Sqlite;
+
+internal sealed class SqliteWriteLock(SqliteFiles files, WriteLockFile lockFile, SqliteWriter writer) : IWriteLock
+{
+    public ValueTask<CommitOutcome> CommitAsync(StoreTransaction transaction, CancellationToken cancel)
+    {
+        transaction.Validate();
+        return ValueTask.FromResult(Write(() => writer.Commit(transaction)));
+    }
+
+    /// <summary>
+    /// Writes, and then checks that the open files are still at their paths. Only after this is the commit reported as
+    /// durable.
+    /// </summary>
+    internal CommitOutcome Write(Func<CommitOutcome> write)
+    {
+        CommitOutcome outcome;
+        lockFile.NoteBusy();
+        try
+        {
+            outcome = write();
+        }
+        finally
+        {
+            lockFile.NoteIdle();
+        }
+        files.Check();
+        return outcome;
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        lockFile.Give();
+        return ValueTask.CompletedTask;
+    }
+}

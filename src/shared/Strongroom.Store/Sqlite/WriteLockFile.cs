@@ -1,0 +1,286 @@
+using System.Buffers.Binary;
+using System.Globalization;
+using Microsoft.Win32.SafeHandles;
+using Strongroom.Files;
+using Strongroom.Store.Files;
+
+namespace Strongroom.Store.Sqlite;
+
+/// <summary>
+/// The queue of a database's writers. It is a lock file with two byte locks. A writer first locks byte 0 (it is next), and then byte 1 (it
+/// has the write lock). So a writer that releases the lock can't take it again before the waiting writers. (SQLite's own busy handler sleeps and
+/// tries again. With several writers, some would wait for seconds.)
+/// The file also contains a note about the state in which the last writer left the files: size and last write time of the database and its
+/// WAL, and a checksum of the WAL's index. If they are different when the lock is taken again, a program that is not an HSM has written to them.
+/// </summary>
+internal sealed class WriteLockFile : IDisposable
+{
+    private const long Place = 0;
+    private const long Holder = 1;
+    private const long Presence = 2; // shared lock of all processes that have the database open
+    private const int NoteLength = TurnHolder.Offset;
+    private const int WalNote = 33;
+    private const int IndexNote = 60; // zero if the last writer had closed the database
+
+    private readonly SqliteFiles _files;
+    private readonly SqliteStoreOptions _options;
+    private readonly SafeFileHandle _file;
+    private readonly FileIdentity _identity;
+
+    // Set when the database is opened, and cleared when it is closed, both under the write lock.
+    private WalIndex? _index;
+
+    // Excludes the other threads of this process, because byte locks only exclude other open files.
+    private readonly SemaphoreSlim _own = new(1);
+
+    // The open file that has the write lock. It is this process's own file, or the one that waited for the lock. Changed only
+    // under the write lock.
+    private SafeFileHandle _lockedFile;
+
+    // Changed only under the write lock.
+    private TurnHolder _holder = new(Environment.ProcessId, TurnHolder.StartOf(Environment.ProcessId), 0);
+
+    public WriteLockFile(SqliteFiles files, SqliteStoreOptions options)
+    {
+        _files = files;
+        _options = options;
+        _file = File.OpenHandle(files.Lock, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite);
+        _lockedFile = _file;
+        _identity = LinuxFile.Stat(_file).Identity;
+        var length = RandomAccess.GetLength(_file);
+        if (length < TurnHolder.Offset + TurnHolder.Length)
+        {
+            // Reserves space for both notes, in case the disk becomes full later.
+            RandomAccess.Write(_file, new byte[TurnHolder.Offset + TurnHolder.Length - length], length);
+        }
+    }
+
+    /// <summary>Waits for the lock.</summary>
+    /// <exception cref="StoreBusyException">The lock was not free before the deadline.</exception>
+    public async ValueTask TakeAsync(CancellationToken cancel)
+    {
+        if (!await _own.WaitAsync(_options.LockDeadline, cancel))
+        {
+            throw Busy();
+        }
+        try
+        {
+            _lockedFile = TryTakeBoth() ? _file : await WaitInKernelAsync(cancel);
+        }
+        catch
+        {
+            _own.Release();
+            throw;
+        }
+        NoteHolder();
+    }
+
+    /// <summary>Takes the lock if no other writer has it.</summary>
+    public bool TryTake()
+    {
+        if (!_own.Wait(0, CancellationToken.None))
+        {
+            return false;
+        }
+        var taken = false;
+        try
+        {
+            taken = TryTakeBoth();
+        }
+        finally
+        {
+            if (!taken)
+            {
+                _own.Release();
+            }
+        }
+        if (taken)
+        {
+            _lockedFile = _file;
+            NoteHolder();
+        }
+        return taken;
+    }
+
+    public void Give()
+    {
+        try
+        {
+            TurnHolder.Write(_file, default);
+        }
+        finally
+        {
+            End();
+        }
+    }
+
+    /// <summary>Registers this process as one that has the database open. Call it under the write lock.</summary>
+    /// <returns>True if no other process has the database open. Then the note is not compared, because a power loss may have changed the
+    /// times of the files.</returns>
+    public bool Join()
+    {
+        var alone = RangeLock.TryTake(_file, Presence);
+        return RangeLock.TryShare(_file, Presence)
+            ? alone
+            : throw new StoreException($"{_files.Lock}: another program holds the lock with which HSMs show that they have the store open.");
+    }
+
+    /// <summary>Checks that the files are as the last writer left them. Call it under the write lock.</summary>
+    /// <exception cref="StoreDamagedException">The files were changed, or the lock file was replaced.</exception>
+    public void CheckNote()
+    {
+        if (LinuxFile.Stat(_files.Lock)?.Identity != _identity)
+        {
+            throw new StoreDamagedException(_files.Lock, "the lock file was removed or replaced while this process had it open");
+        }
+        Span<byte> noted = stackalloc byte[NoteLength];
+        Span<byte> found = stackalloc byte[NoteLength];
+        if (RandomAccess.Read(_file, noted, 0) != NoteLength || noted[0] != Idle)
+        {
+            return; // The last writer died with the lock, or there was none yet. So there is nothing to compare.
+        }
+        Describe(found);
+        if (!noted[1..WalNote].SequenceEqual(found[1..WalNote]))
+        {
+            throw Foreign(_files.Database);
+        }
+        if (!noted[WalNote..IndexNote].SequenceEqual(found[WalNote..IndexNote]))
+        {
+            throw Foreign(_files.Wal);
+        }
+        if (_index is not null && noted[IndexNote..].ContainsAnyExcept((byte)0) && !noted[IndexNote..].SequenceEqual(found[IndexNote..]))
+        {
+            throw Foreign(_files.Shm);
+        }
+    }
+
+    /// <summary>Includes the WAL's index in the note from now on. Call it under the write lock.</summary>
+    /// <param name="index">Null before its connection is closed.</param>
+    public void LookAfter(WalIndex? index) => _index = index;
+
+    /// <summary>Notes that the files are about to be written. Call it under the write lock.</summary>
+    public void NoteBusy() => RandomAccess.Write(_file, [Busied], 0);
+
+    /// <summary>Notes the present state of the files. Call it under the write lock.</summary>
+    public void NoteIdle()
+    {
+        Span<byte> note = stackalloc byte[NoteLength];
+        Describe(note);
+        RandomAccess.Write(_file, note, 0);
+    }
+
+    public void Dispose()
+    {
+        _file.Dispose();
+        _own.Dispose();
+    }
+
+    private const byte Idle = 1;
+    private const byte Busied = 2;
+
+    private static StoreDamagedException Foreign(string path) =>
+        new(path, "since the last commit, a program that is not an HSM of this cluster has written to the file");
+
+    private void Describe(Span<byte> note)
+    {
+        note.Clear();
+        note[0] = Idle;
+        Describe(_files.Database, note[1..]);
+        Describe(_files.Wal, note[WalNote..]);
+        if (_index is not null)
+        {
+            BinaryPrimitives.WriteUInt32LittleEndian(note[IndexNote..], _index.Checksum());
+        }
+    }
+
+    private static void Describe(string path, Span<byte> note)
+    {
+        if (LinuxFile.Stat(path) is { } stamp)
+        {
+            BinaryPrimitives.WriteInt64LittleEndian(note, stamp.Size);
+            BinaryPrimitives.WriteInt64LittleEndian(note[8..], stamp.ModifiedSeconds);
+            BinaryPrimitives.WriteUInt32LittleEndian(note[16..], stamp.ModifiedNanoseconds);
+        }
+    }
+
+    private void NoteHolder()
+    {
+        _holder = _holder with { Turn = _holder.Turn + 1 };
+        try
+        {
+            TurnHolder.Write(_file, _holder);
+        }
+        catch
+        {
+            End();
+            throw;
+        }
+    }
+
+    private void End()
+    {
+        if (_lockedFile == _file)
+        {
+            RangeLock.Give(_file, Holder);
+        }
+        else
+        {
+            _lockedFile.Dispose(); // this also releases its lock
+        }
+        _own.Release();
+    }
+
+    private bool TryTakeBoth()
+    {
+        if (!RangeLock.TryTake(_file, Place))
+        {
+            return false;
+        }
+        var taken = RangeLock.TryTake(_file, Holder);
+        RangeLock.Give(_file, Place);
+        return taken;
+    }
+
+    // Waiting in the kernel has neither a deadline nor a cancellation, so it runs on a separate thread. If the caller gives up, that thread
+    // releases the lock as soon as it gets it.
+    // Locks belong to an open file, so each wait opens the lock file again. Then an abandoned wait can't release a lock that this process gets
+    // later.
+    private async Task<SafeFileHandle> WaitInKernelAsync(CancellationToken cancel)
+    {
+        var file = File.OpenHandle(
+            string.Create(CultureInfo.InvariantCulture, $"/proc/self/fd/{_file.DangerousGetHandle()}"),
+            FileMode.Open,
+            FileAccess.ReadWrite,
+            FileShare.ReadWrite
+        );
+        var waiting = Task.Factory.StartNew(
+            () =>
+            {
+                RangeLock.Take(file, Place);
+                RangeLock.Take(file, Holder);
+                RangeLock.Give(file, Place);
+            },
+            CancellationToken.None,
+            TaskCreationOptions.LongRunning,
+            TaskScheduler.Default
+        );
+        try
+        {
+            await waiting.WaitAsync(_options.LockDeadline, _options.Clock, cancel);
+            return file;
+        }
+        catch (Exception gaveUp)
+        {
+            _ = waiting.ContinueWith(_ => file.Dispose(), CancellationToken.None, TaskContinuationOptions.None, TaskScheduler.Default);
+            throw gaveUp is TimeoutException ? Busy() : gaveUp;
+        }
+    }
+
+    private StoreBusyException Busy() =>
+        new(
+            string.Create(
+                CultureInfo.InvariantCulture,
+                $"{_files.Lock}: another writer has not ended its turn for {_options.LockDeadline.TotalSeconds:0.#} s; the change was not written."
+            )
+        );
+}
