@@ -56,6 +56,9 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
     // Whether the only admin of --as has logged in as the requester. One password approves nothing.
     private bool IsProven { get; set; }
 
+    // Whether the command's work begins again after an approval. The work then keeps no lock, draft or check through the wait.
+    private bool IsRepeating { get; set; }
+
     private bool Waits
     {
         get
@@ -277,6 +280,11 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
             }
 
             var request = await OpenAsync(login.Service, change, cancel);
+            if (waits && IsRepeating && PendingRequests.WaitOf(request) is { } text)
+            {
+                throw PendingRequests.Waiting(text, request);
+            }
+
             await (waits ? AwaitAsync(request, cancel) : SendPasswordsAsync(request, [.. _credentials], answer: "", cancel));
             await RunApprovedAsync(request, operation);
         }
@@ -330,12 +338,14 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
     private async Task RepeatAsync(Func<Task> action, Func<WirePendingRequest, Task> approve, CancellationToken cancel)
     {
         RepeatedInput.Keep();
+        IsRepeating = true;
         HashSet<string> approved = [];
         while (true)
         {
             try
             {
                 await action();
+                IsRepeating = false;
                 return;
             }
             catch (Exception refused) when (PendingRequests.FindAwaitedCode(refused) is { } code && !approved.Contains(code))

@@ -131,8 +131,20 @@ def test_deletion_checks_the_new_owner_again_after_its_wait(scene: Scene) -> Non
 # What happens while a command waits for admins, and the words with which the command must then stop.
 REPLACEMENT = [f"app delete shop --new-owner web --yes {ALICE}", f"app create shop --out /media/again.bundle {ALICE}"]
 NEW_KEY = "kms create-alias --alias-name alias/shop --target-key-id $(aws kms create-key --query KeyMetadata.KeyId --output text)"
+REGISTER_KEY = """
+openssl genpkey -algorithm RSA -quiet -out thief.key && openssl pkey -in thief.key -pubout -out thief.pub
+(
+    echo 'login --username web --role crypto-user --password {password}'
+    echo 'quorum token-sign generate --service registration --token thief.token'
+    until [ -s thief.token ]; do sleep 0.2; done
+    strongroom approve thief.token --as web --key thief.key --yes >&2
+    echo 'user change-quorum token-sign register --public-key thief.pub --signed-token thief.token'
+    echo quit
+) | cloudhsm-cli interactive
+"""
 MEANWHILE = {
     "replaced": ("delete shop --yes", [f"strongroom {line}" for line in REPLACEMENT], "created or deleted meanwhile"),
+    "replaced-in-rotation": ("rotate shop --out /media/late.bundle", [f"strongroom {line}" for line in REPLACEMENT], "created or deleted meanwhile"),
     "new-key": ("delete shop", [f"aws {NEW_KEY}"], "Add --yes"),
     "written-file": ("rotate shop --out /media/late.bundle", ["touch /media/late.bundle"], "has written /media/late.bundle meanwhile"),
     "taken-name": ("create other --out /media/late.bundle", ["strongroom app create other --kms-only --out /media/first.bundle"], "already a user"),
@@ -164,6 +176,31 @@ def test_revocation_ends_the_credentials_of_an_iam_user_from_the_time_of_its_wai
 
     assert lab.admins.approve(revocation.text, a)
     assert json.loads((lab.media / "again.bundle").read_text())["access_key_id"] in revocation.wait().text
+
+
+def test_bundle_is_from_the_time_of_the_approval(scene: Scene) -> None:
+    lab, a = scene.lab, scene.lab["a"]
+    rotation = a.begin(f"strongroom app rotate web --out /media/late.bundle {ALICE} --wait")
+    wait_for("the request", lambda: REQUEST.search(rotation.text))
+    lab.admins.run(lab["b"], f"strongroom app rotate web --overlap 2h --out /media/early.bundle {ALICE}")
+    assert lab.admins.approve(rotation.text, a)
+    assert (result := rotation.wait()).code == 0, result.text
+    for name in ("early", "late"):
+        lab.client.run(f"strongroom connect /media/{name}.bundle --dir /srv/connected")
+
+
+def test_revocation_removes_a_key_that_a_thief_registers_while_it_waits(scene: Scene) -> None:
+    lab, a = scene.lab, scene.lab["a"]
+    revocation = a.begin(f"strongroom app revoke web {ALICE} --wait")
+    wait_for("the request", lambda: REQUEST.search(revocation.text))
+    lab.client.run(REGISTER_KEY.format(password=scene.promises.logins["web"].split(":")[1]))
+    assert "approval key" in a.run(f"strongroom app show web {ALICE}")
+
+    assert lab.admins.approve(revocation.text, a)
+    wait_for("the second request", lambda: len(set(REQUEST.findall(revocation.text))) == 2)
+    assert lab.admins.approve(revocation.text, a)
+    assert "no credential of web works any more" in revocation.wait().text
+    assert "approval key" not in a.run(f"strongroom app show web {ALICE}")
 
 
 def test_command_waits_through_an_upgrade(scene: Scene) -> None:

@@ -84,6 +84,22 @@ def test_command_does_not_take_an_open_job_with_other_arguments_for_its_own(scen
     lab["b"].assert_refuses(f"strongroom {other}", "is still open")
 
 
+def test_returning_machine_does_not_bring_a_deleted_receiver_back(scene: Scene) -> None:
+    lab, a = scene.lab, scene.lab["a"]
+    jobs.RECEIVER.before(scene)
+    lab.cut_power("c")
+    assert "stays open" in lab.admins.attempt(a, f"strongroom {jobs.RECEIVER.line}").text
+    with a.edited("hsms/*/hsm.json") as settings:
+        settings["audit"]["forward"] = []
+    a.attempt("strongroom machine restart </dev/null")
+    assert lab.admins.approve(a.wait_until_shows("strongroom status", REQUEST.pattern), a)
+    wait_for("the deletion on b", lambda: "siem" not in lab["b"].file("hsms/*/hsm.json").read_text())
+
+    lab.start("c")
+    wait_for("the end of the job", lambda: "no open job" in a.attempt("strongroom job continue").text)
+    assert not any("siem" in lab[name].file("hsms/*/hsm.json").read_text() for name in "abc")
+
+
 def test_other_name_of_the_repository_is_not_called_the_former_one(scene: Scene) -> None:
     (scene.lab.media / "link").symlink_to("offsite")
     for name in ("offsite/", "link"):
@@ -102,13 +118,14 @@ def test_upgrade_needs_the_holders_on_each_machine_if_the_hand_over_is_forbidden
     scene.settle()
 
 
-def test_upgrade_that_continues_a_job_also_covers_later_patches(scene: Scene) -> None:
+@pytest.mark.parametrize("command", ["upgrade", "job continue"])
+def test_upgrade_that_continues_a_job_also_covers_later_patches(scene: Scene, command: str) -> None:
     lab = scene.lab
     lab.admins.run(lab["a"], f"strongroom setting set restart-unsealed off {ALICE}")
     lab["c"].patch()
     lab["a"].assert_refuses("strongroom upgrade </dev/null", "needs a person on c")
     lab["a"].patch()
-    lab["c"].assert_refuses("strongroom upgrade", "needs a person on a", lab.shares)
+    lab["c"].assert_refuses(f"strongroom {command}", "needs a person on a", lab.shares)
 
 
 def test_shares_are_replaced_after_wrong_shares_and_a_cancelled_job(scene: Scene) -> None:

@@ -28,6 +28,9 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
     private readonly EndpointFiles _endpoint = new(layout);
     private readonly ApplicationList _list = new(layout, cluster);
 
+    // The IAM user that the first attempt of a rotation has found. Later attempts follow a wait for admins.
+    private User? _rotated;
+
     public Task CreateAsync(string name, string file, CancellationToken cancel) => RunAsync(name, file, overlap: null, cancel);
 
     /// <param name="overlap">How long the present password and access keys stay valid.</param>
@@ -35,6 +38,16 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
     public async Task<(DateTimeOffset First, DateTimeOffset Last)> RotateAsync(string name, string file, TimeSpan overlap, CancellationToken cancel)
     {
         RefuseOverlapDuringRevocation(name, overlap);
+        var user = _list.FindIamUser(name);
+        _rotated ??= user;
+        if (_rotated?.Id != user?.Id)
+        {
+            throw new RefusalException(
+                $"Nothing was changed, because the IAM user of {name} was created or deleted meanwhile.",
+                "If the application still needs new credentials, repeat the command."
+            );
+        }
+
         await RunAsync(name, file, overlap, cancel);
 
         // The password and the access key can need different approvals, and each overlap begins with its own change.
@@ -196,7 +209,7 @@ public sealed class AppCredentials(Layout layout, DeployedCluster cluster, AppAd
         );
 
         // The next run tries a draft's password, and wrong passwords lock the application. So no draft exists while the command waits for admins.
-        // This runs again after that wait, so it repeats the checks.
+        // With a token file, only this function runs after that wait, so it repeats the checks.
         async Task SendAsync(Func<Task> send)
         {
             RefuseOverlapDuringRevocation(name, overlap);

@@ -86,6 +86,10 @@ public sealed class AppDeletion(Layout layout, DeployedCluster cluster, IProgres
         {
             RequireNoObjects(name, await AppDescription.AskHsmAsync(admin.Client, name, cancel));
         }
+        else if (NewOwner.Equals(name, StringComparison.OrdinalIgnoreCase))
+        {
+            throw new RefusalException($"Nothing was deleted: {name} can't be its own new owner.", "Name another crypto-user with --new-owner.");
+        }
         else if (!(await admin.Client.ListUsersAsync(cancel)).Any(IsNewOwner))
         {
             throw new RefusalException(

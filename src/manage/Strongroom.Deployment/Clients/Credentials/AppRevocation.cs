@@ -18,6 +18,9 @@ namespace Strongroom.Deployment.Clients.Credentials;
 /// </summary>
 public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgress<ProgressReport> progress, TimeProvider time)
 {
+    private const string NeededApprover =
+        "Its approval key still works, because a key's quorum needs this approver. Share such keys with another user first.";
+
     private readonly ApplicationList _list = new(layout, cluster);
     private readonly AppDescription _description = new(layout);
     private readonly EndpointFiles _endpoint = new(layout);
@@ -140,18 +143,19 @@ public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgr
         try
         {
             await using var admin = await login();
-            try
-            {
-                await ChangePasswordAsync(admin, user, cancel);
-            }
-            catch (HsmRefusedException refused) when (user.Approves && refused.Rv == Ckr.ActionProhibited)
-            {
-                await ChangePasswordAsync(admin, user with { Approves = false }, cancel);
-                _left.Add("Its approval key still works, because a key's quorum needs this approver. Share such keys with another user first.");
-            }
-
+            await EndPasswordAndKeysAsync(admin, user, cancel);
             isEnded = true;
             progress.Done($"ended the password and the logins of the crypto-user {user.Name}");
+
+            // A thief could register keys until the password ended.
+            var users = await admin.Client.ListUsersAsync(cancel);
+            var now = users.FirstOrDefault(one => one.Name == user.Name && one.Role == user.Role);
+            if (now.MultiFactor || (now.Approves && !_left.Contains(NeededApprover)))
+            {
+                progress.Warning($"Somebody has registered a key for {user.Name} meanwhile. It works until this command has removed it.");
+                await EndPasswordAndKeysAsync(admin, now, cancel);
+            }
+
             await TryAsync("Its password", () => RevocationDelay.RequireAllHsmsAsync(admin.Client, cancel));
         }
         finally
@@ -161,6 +165,19 @@ public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgr
                 _left.ForEach(progress.Warning);
                 progress.Warning($"The password of {user.Name} and its logins may still work.");
             }
+        }
+    }
+
+    private async Task EndPasswordAndKeysAsync(AppAdmin admin, WireUser user, CancellationToken cancel)
+    {
+        try
+        {
+            await ChangePasswordAsync(admin, user, cancel);
+        }
+        catch (HsmRefusedException refused) when (user.Approves && refused.Rv == Ckr.ActionProhibited)
+        {
+            await ChangePasswordAsync(admin, user with { Approves = false }, cancel);
+            _left.Add(NeededApprover);
         }
     }
 

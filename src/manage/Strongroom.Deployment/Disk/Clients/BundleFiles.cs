@@ -65,11 +65,11 @@ internal static class BundleFiles
         }
 
         var heldLock = FileLock.TryTake($"{DraftOf(file)}.lock", waits: true)
-            ?? throw new RefusalException($"Another command is about to write {file}. It may wait for admins.", "End that command, or choose another --out.");
+            ?? throw new RefusalException($"Another command is about to write {file}.", "End that command, or choose another --out.");
         if (File.Exists(file))
         {
             heldLock.Dispose();
-            throw new RefusalException($"Another command has just written {file}.");
+            throw Written(file);
         }
 
         return heldLock;
@@ -79,7 +79,7 @@ internal static class BundleFiles
     {
         if (File.Exists(file))
         {
-            throw new RefusalException($"Nothing was changed, because another command has written {file} meanwhile.", "Choose another --out.");
+            throw Written(file);
         }
     }
 
@@ -107,6 +107,9 @@ internal static class BundleFiles
     public static void WriteInstalled(Layout layout, Bundle withoutSecrets) => ApplicationFile.Write(layout, InstalledIn(layout), ToText(withoutSecrets));
 
     public static void DeleteInstalled(Layout layout) => File.Delete(InstalledIn(layout));
+
+    private static RefusalException Written(string file) =>
+        new($"Nothing was changed, because another command has written {file} meanwhile.", "Choose another --out.");
 
     private static string ToText(Bundle bundle) => JsonSerializer.Serialize(bundle, BundleJson.Default.Bundle) + "\n";
 

@@ -30,7 +30,7 @@ public sealed class JobRun(Layout layout, DeployedCluster cluster, IHsmCommands 
     public async Task ContinueAsync(string? name, CancellationToken cancel)
     {
         var job = Require(name);
-        await FollowAsync(job, cancel);
+        await (job.Name == JobNames.Restart ? RestartJob.RunAsync(this, cancel) : FollowAsync(job, cancel));
         progress.Done($"the job {job.Name} is done");
     }
 

@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using Strongroom.AuditReceivers;
+using Strongroom.Aws.Records;
 using Strongroom.Deployment.Clusters.Settings;
 using Strongroom.Deployment.Clusters.Settings.Merging;
 using Strongroom.Deployment.Disk.Clusters;
@@ -53,6 +54,11 @@ public static class ReceiverJob
         var isRepeated = ReferenceEquals(With(stored, arguments), stored) && run.IsDone(JobNames.Receiver, arguments);
         await ProbeAsync(receiver, cancel);
         await (isRepeated ? Task.CompletedTask : run.RunAsync(JobNames.Receiver, arguments, cancel));
+        if (!Has(run.Records.Read(), arguments))
+        {
+            throw new RefusalException($"The receiver {name} was deleted or changed while its job was open.", "To add it again, repeat the command.");
+        }
+
         run.Progress.Done($"every HSM of {run.Cluster.Cluster} sends its audit log to {receiver.Name}");
     }
 
@@ -65,19 +71,40 @@ public static class ReceiverJob
             Kind = (string?)arguments["kind"] == "otlp" ? ForwardKind.Otlp : ForwardKind.Syslog,
             To = (string)arguments["to"]!,
         };
-        return [Check("connect to the receiver", cancel => ProbeAsync(receiver with { Ca = WriteAuthority() }, cancel))];
+        var probe = Check("connect to the receiver", cancel => ProbeAsync(receiver with { Ca = WriteAuthority() }, cancel));
+        return [probe.Unless(() => IsWithdrawn(turn))];
 
         string? WriteAuthority() => (string?)arguments["ca"] is { } pem ? SettingFile.WriteAuthorities(pem, [], turn.Layout.Hsm(turn.Hsm.Id)) : null;
     }
 
-    internal static ProcedureStep[] Add(JobTurn turn) => [Change("add the receiver to the cluster's settings", () =>
-            {
-                var arguments = turn.Job.ParseArguments();
-                new ClusterRecords(turn.Layout, turn.Cluster.Cluster).Change(records =>
-                    records.With(SharedValue.Kind, With(records.Find(SharedValue.Kind, Setting), arguments))
-                );
-                new SharedSettings(turn.Layout).UpdateHsms(turn.Cluster.Cluster);
-            }), Change("start to send", turn.RunInHsmAsync)];
+    internal static ProcedureStep[] Add(JobTurn turn) =>
+        [
+            Change("add the receiver to the cluster's settings", () => AddToSettings(turn)),
+            Change("start to send", turn.RunInHsmAsync).Unless(() => IsWithdrawn(turn)),
+        ];
+
+    private static void AddToSettings(JobTurn turn)
+    {
+        new ClusterRecords(turn.Layout, turn.Cluster.Cluster).Change(records =>
+            IsWithdrawn(turn, records)
+                ? records
+                : records.With(SharedValue.Kind, With(records.Find(SharedValue.Kind, Setting), turn.Job.ParseArguments()))
+        );
+        new SharedSettings(turn.Layout).UpdateHsms(turn.Cluster.Cluster);
+    }
+
+    private static bool IsWithdrawn(JobTurn turn) => IsWithdrawn(turn, new JobRecords(turn.Layout, turn.Cluster).Read());
+
+    // Admins can delete or change the receiver while a machine is away. Its late part must not undo that.
+    private static bool IsWithdrawn(JobTurn turn, RecordSet records)
+    {
+        var members = new JobRecords(turn.Layout, turn.Cluster).ProgressOf(turn.Job, records).Members;
+        return members.Any(member => member.Part.State == PartState.Finished) && !Has(records, turn.Job.ParseArguments());
+    }
+
+    private static bool Has(RecordSet records, JsonNode receiver) =>
+        JsonNode.Parse(records.Find(SharedValue.Kind, Setting)?.Json ?? "{}")!["forward"] is JsonArray all
+        && all.Any(one => JsonNode.DeepEquals(one, receiver));
 
     private static SharedValue With(SharedValue? stored, JsonNode receiver)
     {
