@@ -388,11 +388,12 @@ public sealed partial class Module : IAsyncDisposable
             new Counter("strongroom_instances", _parts.Instances.ReadLimit().Used, IsGauge: true),
             .. ReadLimits().SelectMany(limit => limit.ToCounters()),
             new Counter("strongroom_live_keys", (ulong)_parts.Live.Count, IsGauge: true),
-            .. ReadStoreMembers().Select(member => new Counter(
-                $"strongroom_store_member_up{{member=\"{member.Name}\",address=\"{member.Address}\"}}",
-                member.IsUp ? 1UL : 0UL,
-                IsGauge: true
-            )),
+            .. ReadStoreMembers()
+                .Select(member => new Counter(
+                    $"strongroom_store_member_up{{member=\"{member.Name}\",address=\"{member.Address}\"}}",
+                    member.IsUp ? 1UL : 0UL,
+                    IsGauge: true
+                )),
         ];
 
     // The text comes from the store. A counter's whole name has at most 128 characters. The end tells members apart.

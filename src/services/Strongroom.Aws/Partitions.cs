@@ -39,8 +39,6 @@ public static class Partitions
     public static string Shown(string arn, string region)
     {
         var partition = Of(region);
-        return partition != "aws" && arn.StartsWith(Default, StringComparison.Ordinal)
-            ? $"arn:{partition}:{arn[Default.Length..]}"
-            : arn;
+        return partition != "aws" && arn.StartsWith(Default, StringComparison.Ordinal) ? $"arn:{partition}:{arn[Default.Length..]}" : arn;
     }
 }

@@ -18,12 +18,7 @@ using Strongroom.Trail;
 namespace Strongroom.Kms;
 
 /// <summary>Starts the KMS of a <see cref="KmsServer"/>. It starts the KMS again after a failure, and after a change of the setup.</summary>
-internal sealed class KmsRunner(
-    Func<CancellationToken, Task<KmsSetup?>> setup,
-    KmsAvailability availability,
-    ILogger log,
-    TimeProvider time
-)
+internal sealed class KmsRunner(Func<CancellationToken, Task<KmsSetup?>> setup, KmsAvailability availability, ILogger log, TimeProvider time)
 {
     // HSMs that are just starting serve within a second.
     private static readonly RetryPause FirstPause = new(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(5));

@@ -128,8 +128,7 @@ public sealed class KmsServer : IKmipService, IDisposable
 
     public Task RequireServingAsync(CancellationToken cancel) => _availability.WaitAsync(cancel);
 
-    public string? RefuseCertificate(string fingerprint) =>
-        Running is { Api: var api } ? api.Kmip.Refuse(fingerprint) : _availability.Outage.Sentence;
+    public string? RefuseCertificate(string fingerprint) => Running is { Api: var api } ? api.Kmip.Refuse(fingerprint) : _availability.Outage.Sentence;
 
     /// <summary>Null if the keys of all KMIP clients can be used. Not for load balancers, because the other clients still work.</summary>
     public Trouble? FindTroubleOfClients(UserCalls? users) => Running?.Databases.FindTroubleOfClients(users);
@@ -150,8 +149,7 @@ public sealed class KmsServer : IKmipService, IDisposable
 
     public Task LogInvalidAsync(AwsCall call, AwsException refusal) => Running?.Api.LogInvalidAsync(call, refusal) ?? Task.CompletedTask;
 
-    public void Forecast(AwsCall call) =>
-        (Running?.Api ?? throw KmsErrors.Unavailable(_availability.Outage.Sentence)).Forecast.Check(call);
+    public void Forecast(AwsCall call) => (Running?.Api ?? throw KmsErrors.Unavailable(_availability.Outage.Sentence)).Forecast.Check(call);
 
     /// <summary>Returns the regions in which an account has keys. Empty while the KMS does not serve.</summary>
     public IEnumerable<string> RegionsOf(string account) => State?.RegionsOf(account) ?? [];

@@ -80,9 +80,7 @@ internal static class OpenPgpFile
         var isAesCfb =
             key.S2kUsage == SecretKeyPacket.UsageSha1
             && key.EncAlgorithm is SymmetricKeyAlgorithmTag.Aes128 or SymmetricKeyAlgorithmTag.Aes192 or SymmetricKeyAlgorithmTag.Aes256;
-        return IsEncrypted(key) && !isAesCfb
-            ? "it is not encrypted with AES-CFB; import it into GnuPG 2.2 or 2.4, and export it again"
-            : null;
+        return IsEncrypted(key) && !isAesCfb ? "it is not encrypted with AES-CFB; import it into GnuPG 2.2 or 2.4, and export it again" : null;
     }
 
     public static bool IsEncrypted(SecretKeyPacket key) => key.S2kUsage != SecretKeyPacket.UsageNone;

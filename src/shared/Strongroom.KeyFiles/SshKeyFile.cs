@@ -87,9 +87,7 @@ internal static class SshKeyFile
             throw new CryptographicException("it is too long for an SSH key");
         }
 
-        using var file = passphrase is null
-            ? Open(text, null)
-            : passphrase.TryText(form => form is [] ? null : Open(text, new(form)));
+        using var file = passphrase is null ? Open(text, null) : passphrase.TryText(form => form is [] ? null : Open(text, new(form)));
         return file?.Key switch
         {
             RsaKey rsa => Rsa(label, [0, rsa.Modulus, rsa.Exponent, rsa.D, rsa.P, rsa.Q, rsa.DP, rsa.DQ, rsa.InverseQ]),

@@ -21,9 +21,7 @@ public static class RecordCbor
     /// <param name="length">The number of elements, including the format.</param>
     /// <exception cref="FormatException">The record has another format, or is damaged.</exception>
     public static T Read<T>(string name, ReadOnlyMemory<byte> content, int length, int format, Func<CborReader, T> readFields) =>
-        Read(name, content, reader =>
-            reader.ReadStartArray() == length && reader.ReadInt32() == format ? readFields(reader) : throw UnknownFormat(name)
-        );
+        Read(name, content, reader => reader.ReadStartArray() == length && reader.ReadInt32() == format ? readFields(reader) : throw UnknownFormat(name));
 
     /// <summary>Decodes a record with a function that also reads and checks the length and the format.</summary>
     /// <exception cref="FormatException">The record is damaged.</exception>

@@ -16,8 +16,7 @@ internal static class AuditHeadRecord
 
     public static string PathOf(string hsm) => Prefix + hsm;
 
-    public static byte[] Write(AuditHead head) =>
-        RecordCbor.Write(Fields, Format, writer =>
+    public static byte[] Write(AuditHead head) => RecordCbor.Write(Fields, Format, writer =>
         {
             writer.WriteTextString(head.Cluster);
             writer.WriteTextString(head.Hsm);
@@ -29,8 +28,7 @@ internal static class AuditHeadRecord
         });
 
     /// <exception cref="FormatException">The record is not an audit head.</exception>
-    public static AuditHead Read(string path, ReadOnlyMemory<byte> content) =>
-        RecordCbor.Read(path, content, Fields, Format, reader =>
+    public static AuditHead Read(string path, ReadOnlyMemory<byte> content) => RecordCbor.Read(path, content, Fields, Format, reader =>
         {
             var head = new AuditHead(
                 reader.ReadTextString(),

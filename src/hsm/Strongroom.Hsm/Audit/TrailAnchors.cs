@@ -62,8 +62,7 @@ public sealed class TrailAnchors
         );
     }
 
-    private static byte[] Write(Anchor anchor) =>
-        RecordCbor.Write(length: 7, format: 1, writer =>
+    private static byte[] Write(Anchor anchor) => RecordCbor.Write(length: 7, format: 1, writer =>
         {
             writer.WriteTextString(anchor.Machine);
             writer.WriteTextString(anchor.Hsm);

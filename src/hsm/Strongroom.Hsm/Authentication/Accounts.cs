@@ -62,12 +62,7 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
 
         Outcome<UserRecord> closed = await committer.TryAsync(
             mandate,
-            view =>
-                ProposeChange(
-                    user,
-                    current => RefuseLastAdmin(view, current) ?? RefuseOwner(current) ?? NeededForQuorum(view, current),
-                    EndLogins
-                ),
+            view => ProposeChange(user, current => RefuseLastAdmin(view, current) ?? RefuseOwner(current) ?? NeededForQuorum(view, current), EndLogins),
             cancel
         );
         if (!closed.IsOk)
@@ -120,11 +115,7 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
         byte[] hash = await HashAsync(password, cancel);
         ulong generation = Draw();
         keeps?.GoOnWith(generation);
-        return await committer.TryAsync(
-            mandate,
-            view => ProposeChange(user, current => RefuseReplacement(view, current), Replace),
-            cancel
-        );
+        return await committer.TryAsync(mandate, view => ProposeChange(user, current => RefuseReplacement(view, current), Replace), cancel);
 
         Cause? RefuseReplacement(ISealedView view, UserRecord current)
         {
@@ -306,11 +297,7 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
         UserNames.Normalize(name) is { IsOk: true, Value: var normal } && (role is Role.Admin or Role.CryptoUser) ? _users.Find(role, normal) : null;
 
     /// <summary>Changes the user's present record, unless the user was deleted or there is a refusal.</summary>
-    public Proposal<Outcome<UserRecord>> ProposeChange(
-        UserRecord user,
-        Func<UserRecord, Cause?> refuse,
-        Func<UserRecord, Proposal<Outcome<UserRecord>>> change
-    )
+    public Proposal<Outcome<UserRecord>> ProposeChange(UserRecord user, Func<UserRecord, Cause?> refuse, Func<UserRecord, Proposal<Outcome<UserRecord>>> change)
     {
         if (_users.Current(user) is not { } current)
         {
@@ -332,8 +319,7 @@ internal sealed class Accounts(ClusterView state, Committer committer, ClusterMo
         return user.Role == Role.CryptoUser && Approvers.SomeKeyNeeds(user, state) ? Refusals.QuorumNeedsUser : null;
     }
 
-    private Cause? RefuseLastAdmin(ISealedView view, UserRecord user) =>
-        _lockout.IsLastAdmin(view, user) ? Refusals.LastAdmin : null;
+    private Cause? RefuseLastAdmin(ISealedView view, UserRecord user) => _lockout.IsLastAdmin(view, user) ? Refusals.LastAdmin : null;
 
     private Cause? RefuseOwner(UserRecord user) => _objects.OwnedBy(user.Id) > 0 ? Refusals.UserOwnsKeys : null;
 

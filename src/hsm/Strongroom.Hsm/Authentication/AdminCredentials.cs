@@ -119,7 +119,9 @@ internal sealed class AdminCredentials(PasswordCheck passwords, ClusterView stat
     /// <param name="isDone">Whether the operation was permitted. With too few admins, a request has permitted it.</param>
     public string NamesForAudit(IReadOnlyList<AdminCredential> credentials, bool isDone)
     {
-        string[] names = IsRequest(credentials) ? [] : [.. credentials.Select(credential => state.Users.NameForAudit(credential.Name, Role.Admin) ?? "?").Distinct()];
+        string[] names = IsRequest(credentials)
+            ? []
+            : [.. credentials.Select(credential => state.Users.NameForAudit(credential.Name, Role.Admin) ?? "?").Distinct()];
         return string.Join(", ", IsRequest(credentials) || (isDone && names.Length < state.Quorum.Cluster) ? names.Append("request") : names);
     }
 

@@ -9,8 +9,7 @@ internal sealed record CreationRecord(ClusterMode Mode, DateTimeOffset Created)
 
     private const int Format = 1;
 
-    public byte[] Write() =>
-        RecordCbor.Write(3, Format, writer =>
+    public byte[] Write() => RecordCbor.Write(3, Format, writer =>
         {
             writer.WriteInt32((int)Mode);
             writer.WriteInt64(Created.ToUnixTimeMilliseconds());
@@ -18,7 +17,8 @@ internal sealed record CreationRecord(ClusterMode Mode, DateTimeOffset Created)
 
     /// <exception cref="FormatException">The record has an unknown format.</exception>
     public static CreationRecord Read(ReadOnlyMemory<byte> content) =>
-        RecordCbor.Read("The cluster's record", content, 3, Format, reader =>
-            new CreationRecord((ClusterMode)reader.ReadInt32(), DateTimeOffset.FromUnixTimeMilliseconds(reader.ReadInt64()))
-        );
+        RecordCbor.Read("The cluster's record", content, 3, Format, reader => new CreationRecord(
+            (ClusterMode)reader.ReadInt32(),
+            DateTimeOffset.FromUnixTimeMilliseconds(reader.ReadInt64())
+        ));
 }

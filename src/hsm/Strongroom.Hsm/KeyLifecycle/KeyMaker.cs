@@ -78,8 +78,8 @@ internal sealed partial class KeyMaker(
                 .. made.Value.Select(one => (one.IsToken, one.BuilderFor(login.User, sealedKeys, shares.Value, terms))),
             ];
             Cause? needsTokenKeys = parts.Any(part => !part.Token) ? RefuseSessionKey() : null;
-            Outcome<RecentCreations.Result> kept =
-                needsTokenKeys ?? await keeper.AddAsync(caller, session, creation, parts, shares.Value, terms.IsUnique, cancel);
+            Outcome<RecentCreations.Result> kept = needsTokenKeys
+                ?? await keeper.AddAsync(caller, session, creation, parts, shares.Value, terms.IsUnique, cancel);
             Array.ForEach(made.Value, one => one.End(kept.Cause));
             return kept;
         }

@@ -129,9 +129,7 @@ internal sealed class KeySharing(KeyRing ring, UserTable users, Committer commit
             return Refusals.AlreadyShared;
         }
 
-        return item.SharedWith.Length >= ObjectRecord.MaxShares
-            ? Refusals.TooManyShares
-            : item with { SharedWith = [.. item.SharedWith, user.Id] };
+        return item.SharedWith.Length >= ObjectRecord.MaxShares ? Refusals.TooManyShares : item with { SharedWith = [.. item.SharedWith, user.Id] };
     }
 
     private static Outcome<HsmObject> Unshare(HsmObject item, UserRecord user)
@@ -143,7 +141,10 @@ internal sealed class KeySharing(KeyRing ring, UserTable users, Committer commit
 
         return item.SharedWith.Length < item.HighestQuorum
             ? Refusals.QuorumNeedsUser
-            : item with { SharedWith = [.. item.SharedWith.Where(other => other != user.Id)] };
+            : item with
+            {
+                SharedWith = [.. item.SharedWith.Where(other => other != user.Id)],
+            };
     }
 
     private UserRecord? Find(string name)

@@ -19,8 +19,7 @@ internal sealed record KeyAddress(ReadOnlyMemory<byte> Cluster, ReadOnlyMemory<b
     private const int Format = 1;
     private const int Fields = 5;
 
-    public byte[] Write() =>
-        RecordCbor.Write(Fields, Format, writer =>
+    public byte[] Write() => RecordCbor.Write(Fields, Format, writer =>
         {
             writer.WriteByteString(Cluster.Span);
             writer.WriteByteString(Point.Span);

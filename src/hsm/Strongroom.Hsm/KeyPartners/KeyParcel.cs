@@ -23,8 +23,7 @@ internal sealed record KeyParcel(ReadOnlyMemory<byte> Sender, KeyAddress To, str
     /// <summary>The purpose of the envelope, which is authenticated with it.</summary>
     public string Purpose => $"kms key {Key} from {Convert.ToHexStringLower(Sender.Span)} to {Convert.ToHexStringLower(To.Cluster.Span)}";
 
-    public byte[] Write() =>
-        RecordCbor.Write(Fields, Format, writer =>
+    public byte[] Write() => RecordCbor.Write(Fields, Format, writer =>
         {
             writer.WriteByteString(Sender.Span);
             writer.WriteByteString(To.Cluster.Span);

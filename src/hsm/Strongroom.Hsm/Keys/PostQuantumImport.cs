@@ -13,9 +13,7 @@ internal static class PostQuantumImport
             return number.Cause;
         }
 
-        return PostQuantumKey.FindSet(type, (ulong)number.Value) is { } set
-            ? set
-            : KeyRefusals.ParameterSetUnknown.On(AttributeType.ParameterSet);
+        return PostQuantumKey.FindSet(type, (ulong)number.Value) is { } set ? set : KeyRefusals.ParameterSetUnknown.On(AttributeType.ParameterSet);
     }
 
     public static Outcome<KeyMaterial> FromTemplate(ObjectClass objectClass, KeyType type, ReadOnlySpan<RawAttribute> template)

@@ -67,8 +67,7 @@ internal sealed class HeldEpochs(KmsView store, KeyTokenKeys keys)
         );
     }
 
-    private bool HasKeyOf(ulong number) =>
-        store.Epochs.TryGetValue(number, out TokenEpoch? epoch) ? Has(epoch) : keys.Has(number);
+    private bool HasKeyOf(ulong number) => store.Epochs.TryGetValue(number, out TokenEpoch? epoch) ? Has(epoch) : keys.Has(number);
 
     private IEnumerable<ulong> Unlisted()
     {

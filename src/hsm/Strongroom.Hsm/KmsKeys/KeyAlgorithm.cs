@@ -166,9 +166,7 @@ internal sealed partial record KeyAlgorithm(string Name, KeyAlgorithm.Work Run)
 
         if (use == Use.Verify)
         {
-            return Ed25519Variant.Verify(evp.ReadRawPublic(), Ed25519Form.Prehash, default, data, signature)
-                ? Outcome.Ok
-                : MechanismRefusals.SignatureInvalid;
+            return Ed25519Variant.Verify(evp.ReadRawPublic(), Ed25519Form.Prehash, default, data, signature) ? Outcome.Ok : MechanismRefusals.SignatureInvalid;
         }
 
         using SecretBuffer seed = evp.ReadRawPrivate();

@@ -129,8 +129,7 @@ internal static class KmsRecords
         );
 
     /// <exception cref="FormatException">The record has an unknown format.</exception>
-    public static object Read(string path, ReadOnlyMemory<byte> content) =>
-        RecordCbor.Read<object>(path, content, reader =>
+    public static object Read(string path, ReadOnlyMemory<byte> content) => RecordCbor.Read<object>(path, content, reader =>
         {
             int? length = reader.ReadStartArray();
             int format = reader.ReadInt32();

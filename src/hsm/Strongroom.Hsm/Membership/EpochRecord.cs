@@ -17,8 +17,7 @@ internal static class EpochRecord
 
     public static string PathOf(ulong epoch) => string.Create(CultureInfo.InvariantCulture, $"{Prefix}{epoch:d20}");
 
-    public static byte[] Write(EpochKey key) =>
-        RecordCbor.Write(3, Format, writer =>
+    public static byte[] Write(EpochKey key) => RecordCbor.Write(3, Format, writer =>
         {
             writer.WriteStartArray(EpochKey.Fields - 1);
             key.WriteFields(writer);
@@ -27,8 +26,7 @@ internal static class EpochRecord
         });
 
     /// <exception cref="FormatException">The record has an unknown format.</exception>
-    public static EpochKey Read(string path, ReadOnlyMemory<byte> content) =>
-        RecordCbor.Read(path, content, 3, Format, reader =>
+    public static EpochKey Read(string path, ReadOnlyMemory<byte> content) => RecordCbor.Read(path, content, 3, Format, reader =>
         {
             if (reader.ReadStartArray() != EpochKey.Fields - 1)
             {

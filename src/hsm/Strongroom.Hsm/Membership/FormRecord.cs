@@ -42,8 +42,7 @@ internal sealed record FormRecord(int Form)
 
     /// <exception cref="StoreException">This program is too old for the cluster's records.</exception>
     /// <exception cref="FormatException">The record has an unknown format.</exception>
-    public static FormRecord Read(ReadOnlyMemory<byte> content) =>
-        RecordCbor.Read(Path, content, 2, Format, reader =>
+    public static FormRecord Read(ReadOnlyMemory<byte> content) => RecordCbor.Read(Path, content, 2, Format, reader =>
         {
             int form = reader.ReadInt32();
             return form <= Member.NewestForm

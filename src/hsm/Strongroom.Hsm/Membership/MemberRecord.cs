@@ -15,8 +15,7 @@ public static class MemberRecord
 
     public static string PathOf(string hsm) => Prefix + hsm;
 
-    public static byte[] Write(Member member) =>
-        RecordCbor.Write(member.FirstWrappingKey.IsEmpty ? Fields : Fields + 1, Format, writer =>
+    public static byte[] Write(Member member) => RecordCbor.Write(member.FirstWrappingKey.IsEmpty ? Fields : Fields + 1, Format, writer =>
         {
             writer.WriteTextString(member.Hsm);
             writer.WriteByteString(member.IdentityKey.Span);
@@ -35,8 +34,7 @@ public static class MemberRecord
         });
 
     /// <exception cref="FormatException">The record has an unknown format.</exception>
-    public static Member Read(string path, ReadOnlyMemory<byte> content) =>
-        RecordCbor.Read(path, content, reader =>
+    public static Member Read(string path, ReadOnlyMemory<byte> content) => RecordCbor.Read(path, content, reader =>
         {
             int? fields = reader.ReadStartArray();
             if (fields is not (Fields or Fields + 1) || reader.ReadInt32() != Format)

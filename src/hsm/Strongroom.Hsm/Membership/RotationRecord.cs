@@ -46,8 +46,7 @@ internal sealed record RotationRecord(ReadOnlyMemory<byte> Lasting, ulong Epoch,
 
     public static Change Put(RotationRecord rotation) => Change.Put(Path, rotation.Write());
 
-    public byte[] Write() =>
-        RecordCbor.Write(Fields, Format, writer =>
+    public byte[] Write() => RecordCbor.Write(Fields, Format, writer =>
         {
             writer.WriteByteString(Lasting.Span);
             writer.WriteUInt64(Epoch);
@@ -77,19 +76,20 @@ internal sealed record RotationRecord(ReadOnlyMemory<byte> Lasting, ulong Epoch,
         });
 
     /// <exception cref="FormatException">The record has an unknown format.</exception>
-    public static RotationRecord Read(ReadOnlyMemory<byte> content) =>
-        RecordCbor.Read(Path, content, Fields, Format, reader =>
-            new RotationRecord(reader.ReadByteString(), reader.ReadUInt64(), ReadTime(reader))
-            {
-                Days = reader.ReadInt32(),
-                OrderedEpoch = reader.ReadUInt64(),
-                TicketEpoch = reader.ReadUInt64(),
-                MinTokenEpoch = reader.ReadUInt64(),
-                OldestEpoch = reader.ReadUInt64(),
-                Holders = ReadList(reader, () => KeyValuePair.Create(reader.ReadTextString(), reader.ReadUInt64())).ToImmutableDictionary(),
-                Retiring = [.. ReadList(reader, () => new Retirement(reader.ReadUInt64(), ReadTime(reader), reader.ReadBoolean()))],
-            }
-        );
+    public static RotationRecord Read(ReadOnlyMemory<byte> content) => RecordCbor.Read(Path, content, Fields, Format, reader => new RotationRecord(
+            reader.ReadByteString(),
+            reader.ReadUInt64(),
+            ReadTime(reader)
+        )
+        {
+            Days = reader.ReadInt32(),
+            OrderedEpoch = reader.ReadUInt64(),
+            TicketEpoch = reader.ReadUInt64(),
+            MinTokenEpoch = reader.ReadUInt64(),
+            OldestEpoch = reader.ReadUInt64(),
+            Holders = ReadList(reader, () => KeyValuePair.Create(reader.ReadTextString(), reader.ReadUInt64())).ToImmutableDictionary(),
+            Retiring = [.. ReadList(reader, () => new Retirement(reader.ReadUInt64(), ReadTime(reader), reader.ReadBoolean()))],
+        });
 
     private static DateTimeOffset ReadTime(CborReader reader) => DateTimeOffset.FromUnixTimeMilliseconds(reader.ReadInt64());
 

@@ -16,8 +16,7 @@ internal sealed record WithdrawnRecord(string Path, string Hsm, DateTimeOffset A
 
     public static string PathOf(ReadOnlyMemory<byte> identityKey) => Prefix + Convert.ToHexStringLower(SHA256.HashData(identityKey.Span));
 
-    public byte[] Write() =>
-        RecordCbor.Write(Fields, Format, writer =>
+    public byte[] Write() => RecordCbor.Write(Fields, Format, writer =>
         {
             writer.WriteTextString(Hsm);
             writer.WriteInt64(At.ToUnixTimeMilliseconds());
@@ -26,7 +25,10 @@ internal sealed record WithdrawnRecord(string Path, string Hsm, DateTimeOffset A
 
     /// <exception cref="FormatException">The record has an unknown format.</exception>
     public static WithdrawnRecord Read(string path, ReadOnlyMemory<byte> content) =>
-        RecordCbor.Read(path, content, Fields, Format, reader =>
-            new WithdrawnRecord(path, reader.ReadTextString(), DateTimeOffset.FromUnixTimeMilliseconds(reader.ReadInt64()), reader.ReadBoolean())
-        );
+        RecordCbor.Read(path, content, Fields, Format, reader => new WithdrawnRecord(
+            path,
+            reader.ReadTextString(),
+            DateTimeOffset.FromUnixTimeMilliseconds(reader.ReadInt64()),
+            reader.ReadBoolean()
+        ));
 }

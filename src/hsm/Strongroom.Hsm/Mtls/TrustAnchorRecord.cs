@@ -16,7 +16,8 @@ internal static class TrustAnchorRecord
 
     /// <exception cref="FormatException">The record has an unknown format.</exception>
     public static ClientTrustAnchor Read(string path, ReadOnlyMemory<byte> content) =>
-        RecordCbor.Read(path, content, 2, Format, reader =>
-            new ClientTrustAnchor(int.Parse(path.AsSpan(Prefix.Length), CultureInfo.InvariantCulture), reader.ReadTextString())
-        );
+        RecordCbor.Read(path, content, 2, Format, reader => new ClientTrustAnchor(
+            int.Parse(path.AsSpan(Prefix.Length), CultureInfo.InvariantCulture),
+            reader.ReadTextString()
+        ));
 }

@@ -20,8 +20,7 @@ internal sealed record DoneRequest(CreationId Request, ObjectHandle Handle, Date
     public static string PathOf(CreationId creationId) =>
         string.Create(CultureInfo.InvariantCulture, $"{Prefix}{creationId.Instance}/{creationId.Number.Value:x16}");
 
-    public byte[] Write() =>
-        RecordCbor.Write(3, Format, writer =>
+    public byte[] Write() => RecordCbor.Write(3, Format, writer =>
         {
             writer.WriteUInt64(Handle.Value);
             writer.WriteInt64(Done.ToUnixTimeMilliseconds());

@@ -90,9 +90,7 @@ internal sealed class KeyOperations(
         Outcome<DrawnIv> done = Refusals.MechanismUnknown;
         if (mechanism is not null)
         {
-            done = session.IsOpen(use)
-                ? Refusals.OperationOpen
-                : PerformWith(mechanism, caller, session.Id, use, call, handle, data, signature, output);
+            done = session.IsOpen(use) ? Refusals.OperationOpen : PerformWith(mechanism, caller, session.Id, use, call, handle, data, signature, output);
         }
 
         counters.Count(use, mechanism?.Name, who.Role, done.Rv, began);

@@ -95,8 +95,7 @@ internal sealed class OperationCounters
     public IEnumerable<Histogram> ReadLatencies() =>
         _cells.Select(cell => cell.Value.Latencies.Read("strongroom_operation_seconds", Labels(cell.Key.Use, cell.Key.Mechanism)));
 
-    public ulong CountDone() =>
-        (ulong)_cells.Values.SelectMany(cell => cell.Roles.Values).Sum(results => Interlocked.Read(ref results.Done));
+    public ulong CountDone() => (ulong)_cells.Values.SelectMany(cell => cell.Roles.Values).Sum(results => Interlocked.Read(ref results.Done));
 
     public ulong CountSignatures() => (ulong)Interlocked.Read(ref _signatures);
 

@@ -78,7 +78,9 @@ public sealed class ApprovalRequests
     /// <summary>Returns the request that has exactly these operations, and has not used them all. Returns null if there is none.</summary>
     /// <param name="service">A request of another service may need fewer approvals, so it is never returned.</param>
     public RequestInfo? Find(string operations, QuorumService service = QuorumService.Cluster) =>
-        Valid.FirstOrDefault(request => request.Service == service && request.Text == operations && request.Uses.Contains(0ul)) is { } found ? Describe(found) : null;
+        Valid.FirstOrDefault(request => request.Service == service && request.Text == operations && request.Uses.Contains(0ul)) is { } found
+            ? Describe(found)
+            : null;
 
     /// <summary>Like <see cref="Find"/>, but creates the request if there is none.</summary>
     /// <param name="requester">Null for the administrator of the HSM's host.</param>
@@ -202,7 +204,12 @@ public sealed class ApprovalRequests
     }
 
     /// <summary>Opens the requests for one operation, and returns the first that lacks approvals.</summary>
-    internal async ValueTask<Outcome<RequestInfo>> OpenPartsAsync(string operation, QuorumService service, CancellationToken cancel, AuditSubject? requester = null)
+    internal async ValueTask<Outcome<RequestInfo>> OpenPartsAsync(
+        string operation,
+        QuorumService service,
+        CancellationToken cancel,
+        AuditSubject? requester = null
+    )
     {
         string[] parts = OperationTexts.Split(operation);
         int missing = parts.Count(part => Find(part, service) is null);
@@ -251,9 +258,7 @@ public sealed class ApprovalRequests
         bool Allows(RequestRecord request)
         {
             int at = request.Operations.IndexOf(operation);
-            return at >= 0
-                && (!isFinal || request.Uses[at] == 0 || request.Uses[at] == use)
-                && Approvers(request).Count() >= _state.Quorum.Of(service);
+            return at >= 0 && (!isFinal || request.Uses[at] == 0 || request.Uses[at] == use) && Approvers(request).Count() >= _state.Quorum.Of(service);
         }
 
         Cause? Refuse(ISealedView view) => Read(view, found) is { } request && Allows(request) ? null : Refusals.QuorumNeeded;
@@ -274,7 +279,9 @@ public sealed class ApprovalRequests
     internal Change[] EndRequestsFor(ISealedView view, string operation) =>
         [
             .. Valid
-                .Where(request => request.Uses.Contains(0ul) && OperationTexts.Split(operation).Contains(request.Text) && view.Version(request.Path) is not null)
+                .Where(request =>
+                    request.Uses.Contains(0ul) && OperationTexts.Split(operation).Contains(request.Text) && view.Version(request.Path) is not null
+                )
                 .Select(request => (request with { Expires = 0 }).Put()),
         ];
 

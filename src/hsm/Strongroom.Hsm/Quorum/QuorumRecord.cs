@@ -14,8 +14,7 @@ internal static class QuorumRecord
     private const int Format = 1;
     private const int Fields = 6;
 
-    public static byte[] Write(QuorumSettings settings) =>
-        RecordCbor.Write(Fields, Format, writer =>
+    public static byte[] Write(QuorumSettings settings) => RecordCbor.Write(Fields, Format, writer =>
         {
             writer.WriteInt32(settings.User);
             writer.WriteInt32(settings.Quorum);
@@ -25,8 +24,7 @@ internal static class QuorumRecord
         });
 
     /// <exception cref="FormatException">The record has an unknown format.</exception>
-    public static QuorumSettings Read(ReadOnlyMemory<byte> content) =>
-        RecordCbor.Read("The quorum settings", content, reader =>
+    public static QuorumSettings Read(ReadOnlyMemory<byte> content) => RecordCbor.Read("The quorum settings", content, reader =>
         {
             if (reader.ReadStartArray() != Fields || reader.ReadInt32() != Format)
             {

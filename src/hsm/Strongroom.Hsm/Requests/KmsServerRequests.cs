@@ -127,9 +127,7 @@ public sealed class KmsServerRequests
         return done.IsOk ? _state.Kms.Rotation.Wanted : done.Cause;
 
         ValueTask<Outcome> CommitAsync(Mandate mandate) =>
-            key is null
-                ? RemoveAsync(mandate, name, replacesKey: true, cancel)
-                : WriteAsync(mandate, new(name, key.Value), cancel);
+            key is null ? RemoveAsync(mandate, name, replacesKey: true, cancel) : WriteAsync(mandate, new(name, key.Value), cancel);
     }
 
     /// <summary>
@@ -139,7 +137,11 @@ public sealed class KmsServerRequests
     /// <param name="statement">What is approved, in one line.</param>
     /// <param name="credentials">The admins' credentials.</param>
     /// <returns>The proof of the approval for the KMS.</returns>
-    public async ValueTask<Outcome<ReadOnlyMemory<byte>>> ApproveRepairAsync(string statement, IReadOnlyList<AdminCredential> credentials, CancellationToken cancel)
+    public async ValueTask<Outcome<ReadOnlyMemory<byte>>> ApproveRepairAsync(
+        string statement,
+        IReadOnlyList<AdminCredential> credentials,
+        CancellationToken cancel
+    )
     {
         using ClusterKeys? keys = _tokens.OwnRecordKeys(_state.Kms.MetadataEpoch);
         if (keys is null)

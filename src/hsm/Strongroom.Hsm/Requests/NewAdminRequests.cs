@@ -123,7 +123,9 @@ public sealed class NewAdminRequests
 
         string operationText =
             $"{(existing is null ? "create" : "renew")} the admin {name}, whose password and approval key have the fingerprint {OperationTexts.FingerprintOfNewAdmin(encrypted.Span)}";
-        return (await _gate.RunAsync(caller, Permission.CreateUsers, mandate => _committer.TryAsync(mandate, Propose, cancel), operationText: operationText)).WithoutValue();
+        return (
+            await _gate.RunAsync(caller, Permission.CreateUsers, mandate => _committer.TryAsync(mandate, Propose, cancel), operationText: operationText)
+        ).WithoutValue();
 
         Proposal<Outcome<UserRecord>> Propose(ISealedView view)
         {

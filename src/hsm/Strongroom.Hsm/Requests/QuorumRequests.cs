@@ -185,7 +185,12 @@ public sealed class QuorumRequests
         // Admins must not be asked to approve a change that will fail.
         Outcome done = _gate.CheckRole(caller, Permission.SetQuorumValues).Cause
             ?? await _quorum.RefuseValueAsync(service, value, cancel)
-            ?? await _gate.RunAsync(caller, Permission.SetQuorumValues, mandate => _quorum.SetValueAsync(mandate, service, value, cancel), operationText: operationText);
+            ?? await _gate.RunAsync(
+                caller,
+                Permission.SetQuorumValues,
+                mandate => _quorum.SetValueAsync(mandate, service, value, cancel),
+                operationText: operationText
+            );
         _journal.Management(caller, Events.SetQuorum.Of(who, done.Rv, done.IsOk ? DescribeValue(service, value) : null));
         return done;
     }
@@ -261,7 +266,12 @@ public sealed class QuorumRequests
 
             // Otherwise a password could approve after all, with a key that it has registered.
             string operationText = $"register the approval key with the SHA-256 {SignerKey.Fingerprint(key.Span)}";
-            return await _gate.RunAsync(caller, Permission.ChangeMfa, mandate => _accounts.RegisterQuorumKeyAsync(mandate, login, key, cancel), operationText: operationText);
+            return await _gate.RunAsync(
+                caller,
+                Permission.ChangeMfa,
+                mandate => _accounts.RegisterQuorumKeyAsync(mandate, login, key, cancel),
+                operationText: operationText
+            );
         }
     }
 

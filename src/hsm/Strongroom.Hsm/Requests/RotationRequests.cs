@@ -137,9 +137,7 @@ public sealed class RotationRequests
             return Proposal.Refuse<Outcome>(Refusals.RotationDays);
         }
 
-        return _newKeys.IsSupported
-            ? Proposal.Write(Outcome.Ok, _newKeys.Schedule((int)days))
-            : Proposal.Refuse<Outcome>(Refusals.RotationTooNew);
+        return _newKeys.IsSupported ? Proposal.Write(Outcome.Ok, _newKeys.Schedule((int)days)) : Proposal.Refuse<Outcome>(Refusals.RotationTooNew);
     }
 
     private Proposal<Outcome<ulong>> ProposeEpoch(ISealedView view, bool endsLogins)

@@ -57,14 +57,7 @@ internal sealed record ClusterSetting(
         Func<ClusterSettings, bool, ClusterSettings> change,
         bool isOpen = false,
         bool isOfFipsMode = false
-    ) =>
-        new(
-            name,
-            settings => isOn(settings) ? On : Off,
-            (settings, value) => value is On or Off ? change(settings, value == On) : null,
-            isOpen,
-            isOfFipsMode
-        );
+    ) => new(name, settings => isOn(settings) ? On : Off, (settings, value) => value is On or Off ? change(settings, value == On) : null, isOpen, isOfFipsMode);
 
     private static ClusterSettings? ChangeLoginAge(ClusterSettings settings, string value)
     {

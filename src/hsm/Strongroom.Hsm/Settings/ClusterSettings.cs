@@ -107,14 +107,12 @@ public sealed record ClusterSettings(bool Pkcs1Decryption)
 
     /// <exception cref="FormatException">The record has an unknown format.</exception>
     internal static ClusterSettings Read(ReadOnlyMemory<byte> content) =>
-        RecordCbor.Read("The cluster's settings", content, reader =>
-            (reader.ReadStartArray(), reader.ReadInt32()) switch
+        RecordCbor.Read("The cluster's settings", content, reader => (reader.ReadStartArray(), reader.ReadInt32()) switch
             {
                 (2, FormatOfPkcs1Alone) => new ClusterSettings(reader.ReadBoolean()),
                 (2, Format) => ReadNamed(reader),
                 _ => throw new FormatException("The cluster's settings have a format that this version does not know."),
-            }
-        );
+            });
 
     // A setting that this version does not know may protect keys, so it must not be ignored.
     private static ClusterSettings ReadNamed(CborReader reader)

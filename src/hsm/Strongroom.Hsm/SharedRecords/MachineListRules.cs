@@ -127,7 +127,8 @@ internal sealed class MachineListRules(ClusterView state, ApprovalRequests reque
         return approved is null ? Refused : new(approved, IsStep: true);
 
         // The record does not state the root of trust, so any word of the operation can stand for it.
-        bool Adds(string operation) => operation.Split(' ').Any(word => operation == MachineOperationTexts.Add(machine.Name, machine.Address, machine.Zone, word, pin));
+        bool Adds(string operation) =>
+            operation.Split(' ').Any(word => operation == MachineOperationTexts.Add(machine.Name, machine.Address, machine.Zone, word, pin));
     }
 
     private bool HasHsm(ListedMachine machine) => machine.Hsms.Any(state.Membership.Members.ContainsKey);

@@ -56,7 +56,9 @@ internal sealed class SharedRecordGuard(ClusterView state, ApprovalRequests requ
     }
 
     private static Requirement RequireReadable(Requirement needs) =>
-        needs.OperationText is { } operation && (operation.Length > MaxOperationLength || operation.AsSpan().ContainsAnyExceptInRange(' ', '~')) ? new(Refusal: Malformed) : needs;
+        needs.OperationText is { } operation && (operation.Length > MaxOperationLength || operation.AsSpan().ContainsAnyExceptInRange(' ', '~'))
+            ? new(Refusal: Malformed)
+            : needs;
 
     private Requirement Judge(SharedRecord record)
     {

@@ -32,8 +32,7 @@ internal sealed class Receivers : IAsyncDisposable
     /// <summary>One metric for each receiver that fails now, and for each that has rejected a record within the last day.</summary>
     public IEnumerable<Counter> Failing => _all.SelectMany(one => TroublesOf(one.Forwarder)).Where(counter => counter.Value == 1);
 
-    public string[] NamesOf(Func<Forwarder, bool> matches) =>
-        [.. from one in _all where matches(one.Forwarder) select one.Forwarder.Name];
+    public string[] NamesOf(Func<Forwarder, bool> matches) => [.. from one in _all where matches(one.Forwarder) select one.Forwarder.Name];
 
     public void Start(ForwardSettings settings)
     {

@@ -57,6 +57,5 @@ internal sealed class ListenerCounters(ConnectionLimits limits)
             .. ReadLimits().SelectMany(limit => limit.ToCounters()),
         ];
 
-    public LimitUse[] ReadLimits() =>
-        [ConnectionLimit.Read(), HandshakeLimit.Read(), LimitUse.Of("metrics-connections", OfMetrics.Read())];
+    public LimitUse[] ReadLimits() => [ConnectionLimit.Read(), HandshakeLimit.Read(), LimitUse.Of("metrics-connections", OfMetrics.Read())];
 }

@@ -157,7 +157,8 @@ internal static class ControlFunctions
             (hsm, request, cancel) => hsm.SharedRecords.ApproveAsync(request, CredentialsOf(request.Words), cancel)
         ),
         Of<CheckAdminsRequest, CheckAdminsReply>(
-            async (hsm, request, cancel) => (await hsm.Acceptance.CheckAdminsAsync(CredentialsOf(request.Words), request.Copy, cancel)).With(new CheckAdminsReply())
+            async (hsm, request, cancel) =>
+                (await hsm.Acceptance.CheckAdminsAsync(CredentialsOf(request.Words), request.Copy, cancel)).With(new CheckAdminsReply())
         ),
         Of<AnchorTrailRequest, AnchorTrailReply>(async (hsm, request, cancel) => await hsm.Trails.AnchorAsync(request, cancel)),
         Of<ListTrailsRequest, ListTrailsReply>(async (hsm, _, cancel) => await hsm.Trails.ListAsync(cancel)),

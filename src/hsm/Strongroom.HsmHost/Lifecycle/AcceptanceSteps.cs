@@ -17,7 +17,11 @@ internal sealed class AcceptanceSteps(StateDirectory state, RunningHsm running, 
     /// </summary>
     /// <param name="credentials">The names, passwords and signatures of the admins.</param>
     /// <returns>A refusal if a name, a password or a second factor is wrong.</returns>
-    public Task<Outcome<AcceptStoreReply>> AcceptStoreAsync(IReadOnlyList<AdminCredential> credentials, CancellationToken cancel, bool waivesFipsProvider = false) =>
+    public Task<Outcome<AcceptStoreReply>> AcceptStoreAsync(
+        IReadOnlyList<AdminCredential> credentials,
+        CancellationToken cancel,
+        bool waivesFipsProvider = false
+    ) =>
         steps.RunAsync<Outcome<AcceptStoreReply>>(
             async () =>
             {

@@ -259,9 +259,7 @@ internal sealed class HsmLifecycle : IAsyncDisposable
             Epoch = position.Epoch,
             Sequence = position.Sequence,
             UptimeSeconds = (ulong)_clock.GetElapsedTime(_started).TotalSeconds,
-            Anchor = _running.Unaccepted is { IsOfBackup: false, IsOfDisk: false } asked
-                ? new AnchorReport(asked.Anchor.Epoch, asked.Anchor.Sequence)
-                : null,
+            Anchor = _running.Unaccepted is { IsOfBackup: false, IsOfDisk: false } asked ? new AnchorReport(asked.Anchor.Epoch, asked.Anchor.Sequence) : null,
             IsTpmUnused = hasTpm ? _trust.IsRecovered || _trust.Trouble is not null : null,
             FormerRootOpensStore = _running.Cluster is { UsesFormerMemberKey: true },
             FipsMark = FipsSettings.LoadedMark,
@@ -281,8 +279,7 @@ internal sealed class HsmLifecycle : IAsyncDisposable
         };
     }
 
-    private IEnumerable<Counter> CountersOf(HsmReport report) =>
-        _readings.Counters(report, _running.Cluster, _running.Service?.Receivers);
+    private IEnumerable<Counter> CountersOf(HsmReport report) => _readings.Counters(report, _running.Cluster, _running.Service?.Receivers);
 
     private string[] FindLostFiles() =>
         _running.Cluster is { Anchor.IsLost: true } ? [AnchoredStore.AnchorItem, .. _state.Used.FindLost()] : _state.Used.FindLost();

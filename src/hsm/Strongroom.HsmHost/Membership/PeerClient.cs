@@ -76,8 +76,7 @@ internal sealed class PeerClient(string cluster, byte[] clusterKey, SslStreamCer
     // The handshake proves that the server has the private key. A check of the CA would add nothing, because anyone with this key can
     // also present the cluster's public certificate. The dates are ignored, so that HSMs still detect forks after it has expired.
     private bool HasClusterKey(X509Certificate? certificate) =>
-        certificate is X509Certificate2 presented
-        && presented.PublicKey.ExportSubjectPublicKeyInfo().AsSpan().SequenceEqual(clusterKey);
+        certificate is X509Certificate2 presented && presented.PublicKey.ExportSubjectPublicKeyInfo().AsSpan().SequenceEqual(clusterKey);
 
     private async Task<bool> AttachAsync(Calls calls)
     {

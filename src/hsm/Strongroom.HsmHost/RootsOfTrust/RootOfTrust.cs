@@ -126,6 +126,5 @@ internal abstract class RootOfTrust
             _ => throw new StateException($"a root of trust '{name}' is not known to this program"),
         };
 
-    private static RootKey? OpenSlot(ShareSlot slot, ReadOnlySpan<byte> secret, string hsm) =>
-        slot.TryOpen(secret, hsm) ?? slot.External?.TryOpen(secret, hsm);
+    private static RootKey? OpenSlot(ShareSlot slot, ReadOnlySpan<byte> secret, string hsm) => slot.TryOpen(secret, hsm) ?? slot.External?.TryOpen(secret, hsm);
 }

@@ -29,9 +29,7 @@ public static class RootsOfTrust
 
     /// <summary>Whether an HSM that reports the state Sealed will continue without a person.</summary>
     public static bool IsStarting(HsmReport hsm) =>
-        hsm.IsRestarting
-        || hsm.RootOfTrust == InFile
-        || (!NeedsPerson(hsm.RootOfTrust) && hsm.SealedReason != SealedReason.RecoveryShares);
+        hsm.IsRestarting || hsm.RootOfTrust == InFile || (!NeedsPerson(hsm.RootOfTrust) && hsm.SealedReason != SealedReason.RecoveryShares);
 
     /// <summary>Writes an HSM's present root of trust into strongroom.json and hsm.json. The caller must have the deployment's lock.</summary>
     public static void Follow(Layout layout, HsmRecord hsm)

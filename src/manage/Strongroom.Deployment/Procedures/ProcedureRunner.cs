@@ -117,9 +117,7 @@ public sealed class ProcedureRunner(Layout layout, IProgress<ProgressReport> pro
         }
     }
 
-    private void Record(Procedure procedure, ProcedureStep step) =>
-        Change(procedure, earlier =>
-            new(
+    private void Record(Procedure procedure, ProcedureStep step) => Change(procedure, earlier => new(
                 procedure.Command,
                 procedure.Cluster,
                 earlier is null ? procedure.OptionsToContinue! : new RepeatedOptions(procedure, earlier).Merge(),
@@ -129,8 +127,7 @@ public sealed class ProcedureRunner(Layout layout, IProgress<ProgressReport> pro
                 StepId = step.Id,
                 Process = ProcessMark.Own,
                 Backup = earlier?.Backup,
-            }
-        );
+            });
 
     private void End(Procedure procedure)
     {

@@ -14,23 +14,19 @@ public sealed record ProcedureStep(StepKind Kind, string Name, Func<Cancellation
     /// <summary>Describes the result of a long step. The runner then shows the step while it runs, and its duration.</summary>
     public Func<string>? Result { get; init; }
 
-    public static ProcedureStep Check(string name, Func<CancellationToken, Task> run, string? id = null) =>
-        new(StepKind.Check, name, run, id);
+    public static ProcedureStep Check(string name, Func<CancellationToken, Task> run, string? id = null) => new(StepKind.Check, name, run, id);
 
     public static ProcedureStep Check(string name, Action run, string? id = null) => Check(name, AsTask(run), id);
 
-    public static ProcedureStep Ensure(string name, Func<CancellationToken, Task> run, string? id = null) =>
-        new(StepKind.Ensure, name, run, id);
+    public static ProcedureStep Ensure(string name, Func<CancellationToken, Task> run, string? id = null) => new(StepKind.Ensure, name, run, id);
 
     public static ProcedureStep Ensure(string name, Action run, string? id = null) => Ensure(name, AsTask(run), id);
 
-    public static ProcedureStep Prepare(string name, Func<CancellationToken, Task> run, string? id = null) =>
-        new(StepKind.Prepare, name, run, id);
+    public static ProcedureStep Prepare(string name, Func<CancellationToken, Task> run, string? id = null) => new(StepKind.Prepare, name, run, id);
 
     public static ProcedureStep Prepare(string name, Action run, string? id = null) => Prepare(name, AsTask(run), id);
 
-    public static ProcedureStep Change(string name, Func<CancellationToken, Task> run, string? id = null) =>
-        new(StepKind.Change, name, run, id);
+    public static ProcedureStep Change(string name, Func<CancellationToken, Task> run, string? id = null) => new(StepKind.Change, name, run, id);
 
     public static ProcedureStep Change(string name, Action run, string? id = null) => Change(name, AsTask(run), id);
 

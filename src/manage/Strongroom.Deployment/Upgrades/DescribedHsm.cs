@@ -76,9 +76,7 @@ internal sealed partial class DescribedHsm(DescribeHsmReply reply)
                 Get("rotation_next_timestamp_seconds") ?? 0,
                 Named("rotation_waits_for")
             ),
-            Fips = Flag("fips_strict") is { } isStrict
-                ? new FipsReport(isStrict, Get("fips_provider") == 1, Get("fips_provider_required") == 1)
-                : null,
+            Fips = Flag("fips_strict") is { } isStrict ? new FipsReport(isStrict, Get("fips_provider") == 1, Get("fips_provider_required") == 1) : null,
         };
 
     private static SealedReason ReasonIn(string cause) =>

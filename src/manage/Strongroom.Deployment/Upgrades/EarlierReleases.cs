@@ -52,7 +52,10 @@ public sealed class EarlierReleases(Layout layout) : IEarlierFiles
     /// <summary>Release 0.10.0 records only the name of a step. This adds the id of the one step that code looks for.</summary>
     internal static JournalEntry WithStepId(JournalEntry entry) =>
         entry is { StepId: null, Step: "let the admins accept the cluster, and apply its shared settings" }
-            ? entry with { StepId = ClusterRestore.AcceptanceStepId }
+            ? entry with
+            {
+                StepId = ClusterRestore.AcceptanceStepId,
+            }
             : entry;
 
     /// <summary>Returns the restores that releases up to 0.9.0 have left unfinished.</summary>

@@ -58,7 +58,15 @@ internal static class RegionCommand
                     "Choose the backup repository. It first writes and reads a probe. Existing backups are copied there. Deployments with the same location and key see each other's backups.",
                     "strongroom backup region store --store /mnt/backups --key region.key",
                     StoreAsync,
-                    [CommandLineOptions.Directory, OwnRegion, Store, Key, .. BackupRepositoryOptions.S3, .. BackupRepositoryOptions.Uploads, .. CommandApprovals.Options]
+                    [
+                        CommandLineOptions.Directory,
+                        OwnRegion,
+                        Store,
+                        Key,
+                        .. BackupRepositoryOptions.S3,
+                        .. BackupRepositoryOptions.Uploads,
+                        .. CommandApprovals.Options,
+                    ]
                 ),
                 CommandLineOptions.Command(
                     "expire",

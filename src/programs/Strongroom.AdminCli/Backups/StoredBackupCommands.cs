@@ -54,7 +54,9 @@ internal static class StoredBackupCommands
     private static async Task<int> ListAsync(ParseResult parsed, CancellationToken cancel)
     {
         var regions = new RegionFiles(parsed.Layout());
-        RegionRecord[] repositories = BackupRepositoryOptions.Find(parsed) is { } given ? [given] : [.. regions.Stored.Select(region => regions.Read(region)!).Distinct()];
+        RegionRecord[] repositories = BackupRepositoryOptions.Find(parsed) is { } given
+            ? [given]
+            : [.. regions.Stored.Select(region => regions.Read(region)!).Distinct()];
         if (repositories is [])
         {
             throw new RefusalException($"{parsed.Layout().Root} has no backup repository.", "Name one with --from.");
@@ -86,7 +88,8 @@ internal static class StoredBackupCommands
 
     private static async Task<int> ExpireAsync(ParseResult parsed, CancellationToken cancel)
     {
-        var repository = BackupRepositoryOptions.Find(parsed) ?? throw new RefusalException("Option '--from' is required.", $"See: {OwnCommand.Of("backup expire --help")}");
+        var repository = BackupRepositoryOptions.Find(parsed)
+            ?? throw new RefusalException("Option '--from' is required.", $"See: {OwnCommand.Of("backup expire --help")}");
         var logs = new AnnouncedLogExpiry(repository, parsed.GetValue(KeepLogDays), Screen.Progress, TimeProvider.System);
         var kept = await new RepositoryExpiry(repository, parsed.GetValue(KeepDays), Screen.Progress, TimeProvider.System)
         {

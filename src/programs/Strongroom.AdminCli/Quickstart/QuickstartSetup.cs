@@ -47,8 +47,10 @@ internal sealed class QuickstartSetup(Layout layout, string mode, int hsms, bool
         [
             Ensure("start the servers", cancel => new SupervisorControl(Layout).StartAsync(cancel), id: "start-servers"),
             Ensure("write the files for clients", WriteClientFilesAsync, id: "client-files"),
-            Ensure("sign with a key", cancel =>
-                new FirstSignature(Layout, ToolEnvironment.For(Layout, ClientFiles.TokenLabel, Pin)).ShowAsync(_transcript!, cancel), id: "sign"
+            Ensure(
+                "sign with a key",
+                cancel => new FirstSignature(Layout, ToolEnvironment.For(Layout, ClientFiles.TokenLabel, Pin)).ShowAsync(_transcript!, cancel),
+                id: "sign"
             ),
             Ensure("wait for the endpoint", cancel => EndpointStart.WaitAsync(Layout, Screen.Progress, TimeProvider.System, cancel), id: "await-endpoint"),
             Ensure("encrypt with a KMS key", cancel => new FirstEncryption(Layout).ShowAsync(_transcript!, cancel), id: "encrypt"),

@@ -41,7 +41,9 @@ internal static class HealthCommand
         {
             ["cluster-id"] = answers[0].Health.Cluster,
             ["status"] = hsms.Any(hsm => hsm.Value is null or { IsStoreAway: true }) ? "degraded" : StatusOf(warnings),
-            ["hsms"] = new JsonArray([.. hsms.Select(hsm => Describe(hsm, HsmHealth.Behind(hsm.Value, answers), StatusOf(Trouble(hsm, hsms.Count, settings))))]),
+            ["hsms"] = new JsonArray([
+                .. hsms.Select(hsm => Describe(hsm, HsmHealth.Behind(hsm.Value, answers), StatusOf(Trouble(hsm, hsms.Count, settings)))),
+            ]),
             ["warnings"] = new JsonArray([.. warnings.Select(warning => JsonValue.Create(warning))]),
             ["settings"] = new JsonObject(settings.Select(setting => KeyValuePair.Create(setting.Name, (JsonNode?)setting.Value))),
             ["record-form"] = answers.Max(answer => answer.WrittenForm),

@@ -38,6 +38,5 @@ internal static class Mechanisms
     public static WireMechanism Oaep(ulong hash, ulong mgf) => new(Ckm.RsaPkcsOaep, (ulong)Shape.Oaep, null, null, null, hash, mgf);
 
     /// <summary>Returns RSA-OAEP with AES key wrap: RSA-OAEP encrypts a temporary AES-256 key, which wraps the key.</summary>
-    public static WireMechanism RsaAes(ulong hash, ulong mgf) =>
-        new(Ckm.RsaAesKeyWrap, (ulong)Shape.RsaAesWrap, null, null, TemporaryKeyBits, hash, mgf);
+    public static WireMechanism RsaAes(ulong hash, ulong mgf) => new(Ckm.RsaAesKeyWrap, (ulong)Shape.RsaAesWrap, null, null, TemporaryKeyBits, hash, mgf);
 }

@@ -22,8 +22,6 @@ internal sealed record SignaturePlan(WireMechanism Mechanism, HashFunction? Hash
             return Hash.Check(data);
         }
 
-        return Size is { } size && data.Length != size
-            ? throw new CommandRefusedException($"The data must have {size} bytes; {data.Length} were given")
-            : data;
+        return Size is { } size && data.Length != size ? throw new CommandRefusedException($"The data must have {size} bytes; {data.Length} were given") : data;
     }
 }

@@ -26,7 +26,11 @@ internal static class GenerateFileCommand
         "--encoding",
         "pem: the public key; reference-pem: a reference to an RSA or EC private key, for the OpenSSL engine and provider; cloudhsm-reference-pem: a reference to a key of any type, with its PKCS#11 URI, recommended for the OpenSSL provider; legacy-reference-pem: reference-pem for older engines. Without engine or provider, a legacy EC file creates invalid signatures",
         "ENCODING",
-        Pem, Reference, CloudHsmReference, LegacyReference, KspReference
+        Pem,
+        Reference,
+        CloudHsmReference,
+        LegacyReference,
+        KspReference
     );
 
     private static readonly Option<string> Path = CommonOptions.Path("the file to write");

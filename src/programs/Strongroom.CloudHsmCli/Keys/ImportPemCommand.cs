@@ -16,7 +16,8 @@ internal static class ImportPemCommand
         "--key-type-class",
         "the type of the key in the file",
         "CLASS",
-        EcPublic, RsaPublic
+        EcPublic,
+        RsaPublic
     );
 
     private static readonly Option<string[]> Attributes = CommonOptions.Attributes();

@@ -58,12 +58,7 @@ public sealed class AccessKeyUses : IDisposable
     {
         // Requests of the same second only read, so that the threads of a busy server do not compete for the entry.
         var now = _time.GetUtcNow();
-        if (
-            _uses.TryGetValue(accessKeyId, out var last)
-            && (now - last.Time).Duration() < Precision
-            && last.Service == service
-            && last.Region == region
-        )
+        if (_uses.TryGetValue(accessKeyId, out var last) && (now - last.Time).Duration() < Precision && last.Service == service && last.Region == region)
         {
             return;
         }

@@ -184,7 +184,9 @@ public static partial class IdentityChanges
 
         return ValidPath().IsMatch(path)
             ? path
-            : throw IdentityException.Invalid($"'{path}' is not a valid path. Begin and end it with /, and use up to 510 letters, digits and +=,.@-_/ between them.");
+            : throw IdentityException.Invalid(
+                $"'{path}' is not a valid path. Begin and end it with /, and use up to 510 letters, digits and +=,.@-_/ between them."
+            );
     }
 
     internal static User? FindOwner(this IdentityRecord record, string account, string keyId) =>

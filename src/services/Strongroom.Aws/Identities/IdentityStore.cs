@@ -26,9 +26,8 @@ public sealed class IdentityStore(DeploymentRecords records)
         var known = _known;
         if (known?.Source != all)
         {
-            var identities = known is not null && all.SharesIdentities(known.Source)
-                ? known.Identities
-                : new KnownIdentities(all.Identities() ?? throw Missing());
+            var identities =
+                known is not null && all.SharesIdentities(known.Source) ? known.Identities : new KnownIdentities(all.Identities() ?? throw Missing());
             known = new Known(all, identities);
             _known = known;
         }

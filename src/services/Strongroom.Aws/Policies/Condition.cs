@@ -176,9 +176,7 @@ internal sealed class Condition
             return _holdsWithoutValue || _quantifier == Quantifier.AllValues || (_operator.IsNegated && _quantifier == Quantifier.OneValue);
         }
 
-        return NeedsAll(isDenial)
-            ? values.All(value => Accepts(value, context))
-            : values.Any(value => Accepts(value, context));
+        return NeedsAll(isDenial) ? values.All(value => Accepts(value, context)) : values.Any(value => Accepts(value, context));
     }
 
     // Names that differ only in upper and lower case are one key, so a client could try to hide a value behind another one. Therefore one

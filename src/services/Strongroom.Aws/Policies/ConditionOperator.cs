@@ -82,9 +82,7 @@ internal sealed record ConditionOperator(bool IsNegated, Func<string, string, IR
             return network;
         }
 
-        return IPAddress.TryParse(text, out var address)
-            ? new IPNetwork(address, 8 * address.GetAddressBytes().Length)
-            : null;
+        return IPAddress.TryParse(text, out var address) ? new IPNetwork(address, 8 * address.GetAddressBytes().Length) : null;
     }
 
     private static int? Compare<T>(Func<string, T?> read, string value, string wanted)
@@ -104,8 +102,6 @@ internal sealed record ConditionOperator(bool IsNegated, Func<string, string, IR
             return DateTimeOffset.UnixEpoch.AddTicks((long)(seconds * TimeSpan.TicksPerSecond));
         }
 
-        return DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var date)
-            ? date
-            : null;
+        return DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var date) ? date : null;
     }
 }

@@ -266,9 +266,7 @@ internal static class StatementCheck
             return ". Write kms:ReEncrypt*";
         }
 
-        return Files.Spelling.Nearest(action, PolicyAction.ListNames()) is { } nearest
-            ? $". The nearest action is {nearest}"
-            : "";
+        return Files.Spelling.Nearest(action, PolicyAction.ListNames()) is { } nearest ? $". The nearest action is {nearest}" : "";
     }
 
     private static bool IsAbout(Statement statement, PolicyAction action) => statement.ExceptResources || Array.Exists(statement.Resources, action.CanBeAbout);

@@ -102,9 +102,7 @@ internal static partial class Wildcards
     private static (string Name, string? Otherwise) Parts(string variable)
     {
         var comma = variable.IndexOf(',', StringComparison.Ordinal);
-        return comma >= 0 && variable[(comma + 1)..].Trim() is ['\'', .. var otherwise, '\'']
-            ? (variable[..comma].Trim(), otherwise)
-            : (variable, null);
+        return comma >= 0 && variable[(comma + 1)..].Trim() is ['\'', .. var otherwise, '\''] ? (variable[..comma].Trim(), otherwise) : (variable, null);
     }
 
     // After a mismatch, only the last * is extended by one character. So the time is at most proportional to the length of the pattern

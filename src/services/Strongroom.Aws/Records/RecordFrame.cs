@@ -61,8 +61,7 @@ internal static class RecordFrame
         }
     }
 
-    private static RecordWrite[] ReadWrites(BinaryReader reader) =>
-        ReadList(reader, () => new RecordWrite(reader.ReadString(), ReadContent(reader)));
+    private static RecordWrite[] ReadWrites(BinaryReader reader) => ReadList(reader, () => new RecordWrite(reader.ReadString(), ReadContent(reader)));
 
     private static byte[]? ReadContent(BinaryReader reader)
     {

@@ -22,9 +22,7 @@ public sealed class ListedProxies(DeploymentRecords records, ILogger log)
             return network;
         }
 
-        return IPAddress.TryParse(text, out var address) && address.ToString() == text
-            ? new IPNetwork(address, 8 * address.GetAddressBytes().Length)
-            : null;
+        return IPAddress.TryParse(text, out var address) && address.ToString() == text ? new IPNetwork(address, 8 * address.GetAddressBytes().Length) : null;
     }
 
     public static IPNetwork[] In(RecordSet all) => [.. (Setting.Read(all, Setting.Proxies)?.Split(',') ?? []).Select(Parse).OfType<IPNetwork>()];

@@ -40,9 +40,7 @@ internal sealed class TlsReader(TlsSession session, PipeReader network, Func<boo
             return ValueTask.FromCanceled<ReadResult>(cancellationToken);
         }
 
-        return _hasUnexamined || _hasEnded || Decrypt()
-            ? new(Result(isCanceled: false))
-            : ReadMoreAsync(cancellationToken);
+        return _hasUnexamined || _hasEnded || Decrypt() ? new(Result(isCanceled: false)) : ReadMoreAsync(cancellationToken);
     }
 
     public override bool TryRead(out ReadResult result)

@@ -39,9 +39,10 @@ internal static class IssuerClient
                 throw new IdentityException($"It names another issuer: {found.Issuer}");
             }
 
-            address = Uri.TryCreate(found.JwksUri, UriKind.Absolute, out var keys) && keys.Scheme == Uri.UriSchemeHttps
-                ? keys
-                : throw new IdentityException("Its jwks_uri is missing, or is not an https URL.");
+            address =
+                Uri.TryCreate(found.JwksUri, UriKind.Absolute, out var keys) && keys.Scheme == Uri.UriSchemeHttps
+                    ? keys
+                    : throw new IdentityException("Its jwks_uri is missing, or is not an https URL.");
             var published = Encoding.UTF8.GetString(await http.GetByteArrayAsync(address));
             return JsonNode.Parse(published) is JsonObject set && set.TryGetPropertyValue("keys", out var list) && list is null or JsonArray
                 ? published

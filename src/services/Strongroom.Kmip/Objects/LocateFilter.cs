@@ -78,11 +78,9 @@ public sealed class LocateFilter
     }
 
     public bool Matches(byte[] attributes, bool isDestroyed, DateTimeOffset now) =>
-        (_storage & (isDestroyed ? Destroyed : Online)) != 0
-        && (_wanted.Count == 0 || HasWanted(new ShownAttributes(attributes, now)));
+        (_storage & (isDestroyed ? Destroyed : Online)) != 0 && (_wanted.Count == 0 || HasWanted(new ShownAttributes(attributes, now)));
 
-    private bool HasWanted(ShownAttributes shown) =>
-        _wanted.All(same => Matches([.. shown.Named(same.Key).Select(one => one.Value)], [.. same]));
+    private bool HasWanted(ShownAttributes shown) => _wanted.All(same => Matches([.. shown.Named(same.Key).Select(one => one.Value)], [.. same]));
 
     // Two dates are a range.
     private static bool Matches(Ttlv[] values, Ttlv[] wanted) =>

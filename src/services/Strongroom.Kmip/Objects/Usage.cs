@@ -80,9 +80,7 @@ public static class Usage
     {
         var limits = set[UsageLimits]!;
         var objects = request.All(CorrelationValue) is [] ? 1 : 0;
-        var used = limits.Choice<Unit>(UsageLimitsUnit) == Unit.Byte
-            ? request.Find(Data, ItemType.ByteString)?.Bytes.Length ?? 0
-            : objects;
+        var used = limits.Choice<Unit>(UsageLimitsUnit) == Unit.Byte ? request.Find(Data, ItemType.ByteString)?.Bytes.Length ?? 0 : objects;
         var left = limits.Require(UsageLimitsCount, null).Number;
         SetCount(set, limits, left >= used ? left - used : throw Refusals.Of(Reason.PermissionDenied, "The request exceeds the object's Usage Limits."));
     }

@@ -116,9 +116,7 @@ internal sealed class AliasOperations(RecordStore records, KmsState state, KeyAc
             };
         }
 
-        return ManagedKeys.ServiceOf(name) is null
-            ? null
-            : new JsonObject { ["AliasName"] = name, ["AliasArn"] = AliasRecord.ArnOf(region, account, name) };
+        return ManagedKeys.ServiceOf(name) is null ? null : new JsonObject { ["AliasName"] = name, ["AliasArn"] = AliasRecord.ArnOf(region, account, name) };
     }
 
     private async Task<JsonObject> WriteAsync(Func<ChangeSet, AliasRecord> change, KeyRecord key, CancellationToken cancel)

@@ -39,8 +39,7 @@ internal sealed class KeyTokenRenewal(
     private sealed record Refused(KeyRecord Key, byte[] Token, string Cause);
 
     /// <summary>Describes the keys that the HSMs can't use; null if there are none. Keys that are scheduled for deletion do not count.</summary>
-    public string? Trouble =>
-        Unusable() is { Length: > 0 } keys ? $"the HSMs can't use {keys.Length} of its keys, which {check.ResultFile} lists" : null;
+    public string? Trouble => Unusable() is { Length: > 0 } keys ? $"the HSMs can't use {keys.Length} of its keys, which {check.ResultFile} lists" : null;
 
     /// <param name="isAsked">Whether a command waits for a check of all keys.</param>
     public async Task RunAsync(bool isAsked, CancellationToken cancel)

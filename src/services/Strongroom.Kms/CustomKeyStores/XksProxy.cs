@@ -11,11 +11,7 @@ internal sealed class XksProxy(ProxySettings settings, string region, ProxyNetwo
     private const string Service = "kms-xks-proxy";
     private const int MaxAnswerLength = 32 * 1024;
 
-    private readonly HttpClient _http = new(network.CreateHandler())
-    {
-        Timeout = network.AnswerWithin,
-        MaxResponseContentBufferSize = MaxAnswerLength,
-    };
+    private readonly HttpClient _http = new(network.CreateHandler()) { Timeout = network.AnswerWithin, MaxResponseContentBufferSize = MaxAnswerLength };
 
     /// <exception cref="ProxyRefusal">The proxy is not healthy, or is not what the settings say.</exception>
     public async Task CheckHealthAsync(string request, string operation, CancellationToken cancel)
@@ -51,11 +47,7 @@ internal sealed class XksProxy(ProxySettings settings, string region, ProxyNetwo
     private async Task<JsonObject> AskAsync(string path, JsonObject body, CancellationToken cancel)
     {
         var target = new Uri($"{settings.Endpoint}{settings.Path}/{path}");
-        using var request = new RequestSigner(settings.AccessKeyId, settings.Secret, region, Service).Post(
-            target,
-            JsonText.Bytes(body),
-            DateTimeOffset.UtcNow
-        );
+        using var request = new RequestSigner(settings.AccessKeyId, settings.Secret, region, Service).Post(target, JsonText.Bytes(body), DateTimeOffset.UtcNow);
         try
         {
             using var response = await _http.SendAsync(request, cancel);

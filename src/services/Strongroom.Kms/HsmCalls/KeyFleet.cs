@@ -172,8 +172,10 @@ internal sealed partial class KeyFleet(HsmClient hsms, Func<Task<bool>>? areOthe
 
     /// <summary>Generates a data key pair and encrypts its private key.</summary>
     public Task<SealKeyPairReply> DrawPairAsync(Sealed key, byte[] context, string spec, bool reveal, CancellationToken cancel) =>
-        _pairs.RunAsync(spec, () =>
-            AskAsync<SealKeyPairRequest, SealKeyPairReply>(new(key.Call.RequestId, key.Key.Id, key.Material.Token, context, spec, reveal), cancel), cancel
+        _pairs.RunAsync(
+            spec,
+            () => AskAsync<SealKeyPairRequest, SealKeyPairReply>(new(key.Call.RequestId, key.Key.Id, key.Material.Token, context, spec, reveal), cancel),
+            cancel
         );
 
     public async Task<ReadOnlyMemory<byte>> DecryptAsync(Sealed key, byte[] context, ReadOnlyMemory<byte> ciphertext, CancellationToken cancel) =>

@@ -106,8 +106,7 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
                 return Add(set, old, certificate);
             }
 
-            var expired =
-                Array.Find(old.Certificates, one => one.NotAfter < time.GetUtcNow())
+            var expired = Array.Find(old.Certificates, one => one.NotAfter < time.GetUtcNow())
                 ?? throw KmsErrors.Limit($"A KMIP client can have at most {MaxCertificates} certificates. Revoke an old one by its fingerprint.");
             return Add(set, old with { Certificates = [.. old.Certificates.Except([expired])] }, certificate);
         }

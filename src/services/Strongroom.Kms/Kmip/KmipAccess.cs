@@ -111,8 +111,6 @@ internal static class KmipAccess
             throw Refusals.Of(Reason.AuthenticationNotSuccessful, "The client was revoked.");
         }
 
-        return call.Target is { } target
-            ? Require(call, call.Request.Operation, target.Identifier, set.KmipObject(target.Id))
-            : null;
+        return call.Target is { } target ? Require(call, call.Request.Operation, target.Identifier, set.KmipObject(target.Id)) : null;
     }
 }

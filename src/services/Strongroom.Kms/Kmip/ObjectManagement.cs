@@ -54,8 +54,7 @@ internal sealed class ObjectManagement(KmipIndex index, KmipOperations operation
             : throw new AwsException("AlreadyExistsException", $"The scope {client.Scope} has an object with this name that is not an active AES-256 key.");
 
         bool IsWanted(AttributeSet found) =>
-            found.StateAt(time.GetUtcNow()) == ObjectState.Active
-            && Array.TrueForAll(kind, value => found[value.Tag]?.IsSameAs(value) == true);
+            found.StateAt(time.GetUtcNow()) == ObjectState.Active && Array.TrueForAll(kind, value => found[value.Tag]?.IsSameAs(value) == true);
     }
 
     public Task<JsonObject> ListAsync(AwsCall call, CancellationToken cancel)

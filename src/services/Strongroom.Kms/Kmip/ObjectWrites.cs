@@ -96,10 +96,7 @@ internal sealed class ObjectWrites(RecordStore records, MissingObjects missing, 
 
         if (old?.Key != one.Key)
         {
-            KeyStates.Require(
-                set.Key(new KeyName(one.Scope.Region, one.Key)) ?? throw KmsErrors.NoKey(one.Key),
-                KeyNeed.NotEnding
-            );
+            KeyStates.Require(set.Key(new KeyName(one.Scope.Region, one.Key)) ?? throw KmsErrors.NoKey(one.Key), KeyNeed.NotEnding);
         }
 
         if (old is null && index.CountsIn(one.Scope).Values.Sum() >= MaxObjectsOfScope)

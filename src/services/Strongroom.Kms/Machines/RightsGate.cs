@@ -42,8 +42,7 @@ internal sealed class RightsGate(RecordStore store, RightsApproval rights, OwnEv
 
     /// <summary>The command that queued the change may not have known yet that the setting is on.</summary>
     public async Task<bool> LacksApprovalAsync(RecordSet stored, QueuedChange change, CancellationToken cancel) =>
-        RightsGain.Describe(stored, change.Writes) is not null
-        && (await rights.IsRequiredAsync(cancel) ?? RightsGain.NeedsApproval(stored));
+        RightsGain.Describe(stored, change.Writes) is not null && (await rights.IsRequiredAsync(cancel) ?? RightsGain.NeedsApproval(stored));
 
     /// <summary>Copies the cluster's setting into the records.</summary>
     public async Task FollowSettingAsync(CancellationToken cancel)

@@ -37,8 +37,7 @@ internal sealed class KeyPairQueue(TimeProvider time)
         }
     }
 
-    private static AwsException Throttled() =>
-        new("ThrottlingException", "Too many calls wait for an RSA key pair. Reduce the frequency of your calls.");
+    private static AwsException Throttled() => new("ThrottlingException", "Too many calls wait for an RSA key pair. Reduce the frequency of your calls.");
 
     private async Task EnterAsync(CancellationToken cancel)
     {

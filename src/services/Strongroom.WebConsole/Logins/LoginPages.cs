@@ -63,7 +63,9 @@ internal static class LoginPages
             if (person is not null)
             {
                 var calls = visit.CallsOf(NewSession(visit, person, BrowserSession.ByPassword, TimeSpan.Zero));
-                var outcome = Task.FromResult(new OperationOutcome("ConsoleLogin", [], "LoginRefused", "The password or the code is wrong, or the user must wait."));
+                var outcome = Task.FromResult(
+                    new OperationOutcome("ConsoleLogin", [], "LoginRefused", "The password or the code is wrong, or the user must wait.")
+                );
                 _ = Task.Run(() =>
                     calls.RunOperationAsync("signin:ConsoleLogin", null, new() { ["Method"] = BrowserSession.ByPassword }, visit.Site.Region, () => outcome)
                 );

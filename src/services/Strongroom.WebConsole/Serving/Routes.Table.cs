@@ -124,7 +124,8 @@ internal static class Routes
 
     private static ConsoleRoute Get(string path, Handler run, RouteAccess access) => new("GET", path, run, access);
 
-    private static ConsoleRoute Post(string path, Handler run, RouteAccess access, string operationText = "") => new("POST", path, run, access) { Operation = operationText };
+    private static ConsoleRoute Post(string path, Handler run, RouteAccess access, string operationText = "") =>
+        new("POST", path, run, access) { Operation = operationText };
 
     // Actions that have the name of the one operation that they call.
     private static IEnumerable<ConsoleRoute> Calls(string path, Handler run, string api, string operations) =>

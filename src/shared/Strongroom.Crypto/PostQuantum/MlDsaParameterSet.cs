@@ -53,9 +53,7 @@ public sealed class MlDsaParameterSet : PostQuantumParameterSet
             return MLDsaPrivateKeyParameters.FromSeed(_parameters, copy.Bytes);
         }
 
-        return secret.Length == PrivateKeySize
-            ? Try(copy.Bytes, bytes => MLDsaPrivateKeyParameters.FromEncoding(_parameters, bytes))
-            : null;
+        return secret.Length == PrivateKeySize ? Try(copy.Bytes, bytes => MLDsaPrivateKeyParameters.FromEncoding(_parameters, bytes)) : null;
     }
 
     internal MLDsaPublicKeyParameters? OpenPublic(ReadOnlySpan<byte> key) =>

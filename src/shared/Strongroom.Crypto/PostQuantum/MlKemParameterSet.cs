@@ -50,9 +50,7 @@ public sealed class MlKemParameterSet : PostQuantumParameterSet
             return MLKemPrivateKeyParameters.FromSeed(_parameters, copy.Bytes);
         }
 
-        return secret.Length == PrivateKeySize
-            ? Try(copy.Bytes, bytes => MLKemPrivateKeyParameters.FromEncoding(_parameters, bytes))
-            : null;
+        return secret.Length == PrivateKeySize ? Try(copy.Bytes, bytes => MLKemPrivateKeyParameters.FromEncoding(_parameters, bytes)) : null;
     }
 
     internal MLKemPublicKeyParameters? OpenPublic(ReadOnlySpan<byte> key) =>

@@ -113,7 +113,9 @@ public static class OperationTexts
 
     /// <summary>Returns the 32 bytes that admins sign to approve a request. The line feeds distinguish it from all other signed texts.</summary>
     public static byte[] Digest(string cluster, string id, long expires, string operations) =>
-        SHA256.HashData(Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"strongroom request 1\n{cluster}\n{id}\n{expires}\n{operations}\n")));
+        SHA256.HashData(
+            Encoding.UTF8.GetBytes(string.Create(CultureInfo.InvariantCulture, $"strongroom request 1\n{cluster}\n{id}\n{expires}\n{operations}\n"))
+        );
 
     /// <summary>Returns the 32 bytes that an admin signs to reject a request.</summary>
     public static byte[] DigestOfRejection(string cluster, string id) => SHA256.HashData(Encoding.UTF8.GetBytes($"strongroom rejection 1\n{cluster}\n{id}\n"));

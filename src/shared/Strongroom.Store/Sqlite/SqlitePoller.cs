@@ -11,7 +11,8 @@ namespace Strongroom.Store.Sqlite;
 /// <param name="lockFile">The writers' queue.</param>
 /// <param name="reader">Disposed together with this object.</param>
 /// <param name="first">The revision of the store when it was opened.</param>
-internal sealed class SqlitePoller(Action checkFiles, WriteLockFile lockFile, SqliteReader reader, Revision first, SqliteStoreOptions options) : IAsyncDisposable
+internal sealed class SqlitePoller(Action checkFiles, WriteLockFile lockFile, SqliteReader reader, Revision first, SqliteStoreOptions options)
+    : IAsyncDisposable
 {
     private static readonly TimeSpan NoteInterval = TimeSpan.FromSeconds(1);
 

@@ -184,7 +184,11 @@ public sealed class BackupCheck
         }
         else if (missing > 0)
         {
-            yield return new(BackupProblemKind.Missing, $"the repository {_repository} no longer has {missing} of the older backups of {_cluster.Cluster}", false);
+            yield return new(
+                BackupProblemKind.Missing,
+                $"the repository {_repository} no longer has {missing} of the older backups of {_cluster.Cluster}",
+                false
+            );
         }
 
         if (_own.LastOrDefault(backup => !_regions.IsWaiting(backup)) is { Damage: { } damage, IsMissing: false } damaged)

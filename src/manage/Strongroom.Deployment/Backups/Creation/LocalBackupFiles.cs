@@ -190,5 +190,6 @@ public sealed class LocalBackupFiles(Layout layout) : IBackupFiles
     }
 
     // Returns null if the backup stays in DIR.
-    private IBackupRepository? OpenRepositoryOf(BackupEntry backup) => _regions.RepositoryOf(backup) is { } name ? BackupRepositories.Open(_regions.Read(name)!) : null;
+    private IBackupRepository? OpenRepositoryOf(BackupEntry backup) =>
+        _regions.RepositoryOf(backup) is { } name ? BackupRepositories.Open(_regions.Read(name)!) : null;
 }

@@ -56,8 +56,10 @@ public sealed class ClusterRestore(Layout layout, RestoreInput input, IHsmComman
                 Prepare("create an empty etcd", CreateEtcdAsync, id: "create-etcd").Unless(() => MachineName is null || HasHsm()),
                 Prepare("create the HSM", CreateHsmAsync, id: "create-hsm").Unless(HasHsm),
                 Ensure("start and unseal the HSM", StartHsmAsync, id: "start-hsm"),
-                Check("check that the HSM has no other cluster", () => _checks.RequireSameRestore(Hsm, _stateAtStart), id: "check-hsm").Unless(() => !WasLoaded()),
-                Prepare("certify the HSM", cancel => _provisioner.CertifyAsync(Hsm, _wanted.Ceremony, input.RootsPassphrase, cancel), id: "certify").Unless(WasLoaded),
+                Check("check that the HSM has no other cluster", () => _checks.RequireSameRestore(Hsm, _stateAtStart), id: "check-hsm")
+                    .Unless(() => !WasLoaded()),
+                Prepare("certify the HSM", cancel => _provisioner.CertifyAsync(Hsm, _wanted.Ceremony, input.RootsPassphrase, cancel), id: "certify")
+                    .Unless(WasLoaded),
                 Change("load the backup", LoadAsync, id: "load").Unless(WasLoaded),
                 Ensure("forget the secrets", ForgetSecrets, id: "forget-secrets"),
                 Change("install the KMS", InstallKmsAsync, id: "install-kms").Unless(() => _wasAccepted),

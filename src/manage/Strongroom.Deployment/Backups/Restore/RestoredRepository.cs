@@ -95,7 +95,9 @@ internal sealed class RestoredRepository(Layout layout, DeployedCluster cluster,
                 return null;
             }
 
-            progress.Warning($"The restored cluster keeps the region key {IdOf(restored)}. Nothing in {repository.Store} shows that the key from --key is newer.");
+            progress.Warning(
+                $"The restored cluster keeps the region key {IdOf(restored)}. Nothing in {repository.Store} shows that the key from --key is newer."
+            );
         }
 
         if (use != KeyUse.NotRecent || NewestIn(listed)?.RegionKeyId is not { } present)

@@ -259,6 +259,5 @@ public sealed class StoreAcceptance(
             _ => false,
         };
 
-    private static (ulong Epoch, ulong Sequence) AnchorOf(HsmStatus hsm) =>
-        (hsm.Report.Anchor?.Epoch ?? 0, hsm.Report.Anchor?.Sequence ?? 0);
+    private static (ulong Epoch, ulong Sequence) AnchorOf(HsmStatus hsm) => (hsm.Report.Anchor?.Epoch ?? 0, hsm.Report.Anchor?.Sequence ?? 0);
 }

@@ -41,7 +41,9 @@ internal static class ReadBack
         let stored = record
             .BackupsOf(cluster)
             .Where(backup =>
-                backup is { State: BackupState.Ready, IsDeleted: false, IsMissing: false } && regions.RepositoryOf(backup) is not null && !regions.IsWaiting(backup)
+                backup is { State: BackupState.Ready, IsDeleted: false, IsMissing: false }
+                && regions.RepositoryOf(backup) is not null
+                && !regions.IsWaiting(backup)
             )
             .ToArray()
         from backup in new[]

@@ -16,7 +16,9 @@ public static class RequestApproval
         try
         {
             var key = HsmAdmission.IdentityKeyOf(request.Question);
-            return request.Acts.Split('\n').Any(operation => operation.Split(' ') is ["admit", var hsm, ..] && operation == OperationTexts.AdmitHsm(hsm, key, cluster));
+            return request
+                .Acts.Split('\n')
+                .Any(operation => operation.Split(' ') is ["admit", var hsm, ..] && operation == OperationTexts.AdmitHsm(hsm, key, cluster));
         }
         catch (Exception broken) when (broken is System.Security.Cryptography.CryptographicException or ArgumentException)
         {

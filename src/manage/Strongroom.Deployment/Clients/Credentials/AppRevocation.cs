@@ -18,8 +18,7 @@ namespace Strongroom.Deployment.Clients.Credentials;
 /// </summary>
 public sealed class AppRevocation(Layout layout, DeployedCluster cluster, IProgress<ProgressReport> progress, TimeProvider time)
 {
-    private const string NeededApprover =
-        "Its approval key still works, because a key's quorum needs this approver. Share such keys with another user first.";
+    private const string NeededApprover = "Its approval key still works, because a key's quorum needs this approver. Share such keys with another user first.";
 
     private readonly ApplicationList _list = new(layout, cluster);
     private readonly AppDescription _description = new(layout);

@@ -37,7 +37,8 @@ public sealed class PendingRequests(Layout layout, DeployedCluster cluster)
         return needsRoots ? $"{waits} {admins} and for the identity CAs" : $"{waits} {admins}";
     }
 
-    public Task<WirePendingRequest?> FindAsync(string operations, CancellationToken cancel) => AskAsync(new(operations, "", (ulong)QuorumService.Cluster, false), cancel);
+    public Task<WirePendingRequest?> FindAsync(string operations, CancellationToken cancel) =>
+        AskAsync(new(operations, "", (ulong)QuorumService.Cluster, false), cancel);
 
     /// <param name="question">A certificate signing request for the admin who has the roots; or empty.</param>
     public async Task<WirePendingRequest> OpenAsync(string operations, string question, QuorumService service, CancellationToken cancel) =>

@@ -87,9 +87,7 @@ public sealed class ConfirmedClusterDeletion(Layout layout, IProgress<ProgressRe
         }
 
         var counts = hsms.Select(hsm => hsm.Report.Module).FirstOrDefault(module => module.Keys is not null);
-        var content = counts is null
-            ? "its users and keys (only a running, unsealed HSM can count them)"
-            : $"users ({counts.Users}), keys ({counts.Keys})";
+        var content = counts is null ? "its users and keys (only a running, unsealed HSM can count them)" : $"users ({counts.Users}), keys ({counts.Keys})";
         var names = string.Join(", ", hsms.Select(hsm => hsm.Hsm));
         progress.Note(
             isShared

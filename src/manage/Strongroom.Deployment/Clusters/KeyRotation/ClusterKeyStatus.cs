@@ -28,8 +28,7 @@ public static class ClusterKeyStatus
     }
 
     /// <summary>Lists the HSMs for which an HSM keeps old cluster keys.</summary>
-    internal static string AwaitedBy(HsmStatus hsm) =>
-        hsm.Report.Module.Rotation is { OldKeys: > 0 } rotation ? string.Join(", ", rotation.AwaitedHsms) : "";
+    internal static string AwaitedBy(HsmStatus hsm) => hsm.Report.Module.Rotation is { OldKeys: > 0 } rotation ? string.Join(", ", rotation.AwaitedHsms) : "";
 
     internal static void ReportOldKeys(string cluster, string lacking, ulong keptUntil, IProgress<ProgressReport> progress)
     {

@@ -21,9 +21,7 @@ internal static class FipsRules
             ),
             null or { FipsModule: null } => null,
             _ when hsm.Report.Module.Fips is { HasProvider: false } => NeedsRestart("does not use its FIPS module yet"),
-            var trial when hsm.Report.FipsMark is { } mark && mark != trial.Mark => NeedsRestart(
-                "still uses an earlier FIPS module, or its earlier settings"
-            ),
+            var trial when hsm.Report.FipsMark is { } mark && mark != trial.Mark => NeedsRestart("still uses an earlier FIPS module, or its earlier settings"),
             var trial => Finding.Passed($"{hsm.Hsm}: the FIPS module {trial.FipsModule} passes its self-tests"),
         };
 

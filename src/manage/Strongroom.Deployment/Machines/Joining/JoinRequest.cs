@@ -13,7 +13,10 @@ internal sealed record JoinRequest(string Token, Machine Machine, SentApplicatio
 
     /// <summary>What admins approve. It covers everything that the cluster will trust.</summary>
     public string Acts =>
-        HsmAdmission.OperationsOf(Application, MachineOperationTexts.Add(Machine.Name, Machine.Address, Machine.Zone, RootOfTrust, MachinePort.PinOf(Machine.Certificate)));
+        HsmAdmission.OperationsOf(
+            Application,
+            MachineOperationTexts.Add(Machine.Name, Machine.Address, Machine.Zone, RootOfTrust, MachinePort.PinOf(Machine.Certificate))
+        );
 
     internal SentApplication Application => Hsm with { Address = Machine.Address, RootOfTrust = RootOfTrust, KmsServer = Machine.KmsServer, KmsKey = KmsKey };
 

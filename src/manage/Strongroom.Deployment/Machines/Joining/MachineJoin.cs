@@ -61,12 +61,14 @@ public sealed class MachineJoin(
                 // etcd restart in turn to trust it. This machine starts its own member, which copies the store as a learner. Only then does the inviter admit the
                 // HSM and the KMS server. Between the approvals and the admission, a join that stalls is undone.
                 Change("get admitted by the admins", RequestAdmissionAsync, id: "admission").Unless(() => HasClusterKeys() || HasUsedAdmission()),
-                Change("give the cluster's keys to the HSM", cancel => _applicant.JoinAsync(Hsms[0], _files.ReadAdmission()!, cancel), id: "join").Unless(HasClusterKeys),
+                Change("give the cluster's keys to the HSM", cancel => _applicant.JoinAsync(Hsms[0], _files.ReadAdmission()!, cancel), id: "join")
+                    .Unless(HasClusterKeys),
                 Ensure("write the files for clients", cancel => ClientFiles.WriteMissingAsync(layout, Machines.Cluster, cancel), id: "client-files"),
                 Change("create the endpoint and the KMS server", CreateServers, id: "create-servers")
                     .Unless(() => _files.ReadOffer().Endpoint is null || new KmsFiles(layout).Read() is not null),
                 // In the background, EtcdMemberKeeper promotes the learner to a voter, and the KMS server fetches the users and the endpoint's CA.
-                Ensure("wait until this machine serves", AwaitServiceAsync, id: "await-service").Reporting(() => $"{name} has joined {token.Cluster}. It serves at {Address}"),
+                Ensure("wait until this machine serves", AwaitServiceAsync, id: "await-service")
+                    .Reporting(() => $"{name} has joined {token.Cluster}. It serves at {Address}"),
                 Ensure("copy the settings of the backup repository", () => new SharedSettings(layout).InheritRepositories(), id: "copy-repository"),
             ]
         )

@@ -78,7 +78,8 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
         ProcedureStep[] steps =
         [
             Check("check the address", CheckAsync),
-            Change("undo an earlier change of the address", UndoEarlierAsync, id: "undo").Unless(() => (_next.Addresses?.To ?? address.ToString()) == address.ToString()),
+            Change("undo an earlier change of the address", UndoEarlierAsync, id: "undo")
+                .Unless(() => (_next.Addresses?.To ?? address.ToString()) == address.ToString()),
             .. changes.Select(UnlessMoved),
             Change("finish the change", _next.Delete, id: "finish").Unless(() => _next.Addresses is null),
             Ensure("unseal the HSM", UnsealAsync, id: "unseal"),

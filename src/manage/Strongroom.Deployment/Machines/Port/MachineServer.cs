@@ -224,7 +224,8 @@ public sealed class MachineServer(
             return true;
         }
 
-        return await new PendingRequests(layout, list.Cluster).FindAsync(MachineRemoval.OperationsOf(own, list.Cluster, isStolen: false), cancel) is { Missing: 0 };
+        return await new PendingRequests(layout, list.Cluster).FindAsync(MachineRemoval.OperationsOf(own, list.Cluster, isStolen: false), cancel)
+            is { Missing: 0 };
     }
 
     private async Task<MachineState?> ReadStateAsync(CancellationToken cancel)

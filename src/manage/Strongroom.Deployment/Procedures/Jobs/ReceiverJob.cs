@@ -86,9 +86,7 @@ public static class ReceiverJob
     private static void AddToSettings(JobTurn turn)
     {
         new ClusterRecords(turn.Layout, turn.Cluster.Cluster).Change(records =>
-            IsWithdrawn(turn, records)
-                ? records
-                : records.With(SharedValue.Kind, With(records.Find(SharedValue.Kind, Setting), turn.Job.ParseArguments()))
+            IsWithdrawn(turn, records) ? records : records.With(SharedValue.Kind, With(records.Find(SharedValue.Kind, Setting), turn.Job.ParseArguments()))
         );
         new SharedSettings(turn.Layout).UpdateHsms(turn.Cluster.Cluster);
     }

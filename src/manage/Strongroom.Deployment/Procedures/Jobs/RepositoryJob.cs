@@ -70,7 +70,8 @@ public static class RepositoryJob
         return
         [
             RequireSameFolder(turn, repository),
-            Change("copy the backups", cancel => new RepositoryChange(turn.Layout).ApplyAsync(region, repository, files.ReadKeyText(region), cancel)).WithoutLock(),
+            Change("copy the backups", cancel => new RepositoryChange(turn.Layout).ApplyAsync(region, repository, files.ReadKeyText(region), cancel))
+                .WithoutLock(),
             Ensure("wait until the servers have copied the logs", AwaitLogsAsync).WithoutLock(),
         ];
 

@@ -73,7 +73,9 @@ public sealed class KmsRotation(
         byte[] next;
         using (_files.TakeLock())
         {
-            next = _files.RenewNextIdentity(key => open.Any(request => request.Acts.EndsWith(OperationTexts.Target(kms.Server, key), StringComparison.Ordinal)));
+            next = _files.RenewNextIdentity(key =>
+                open.Any(request => request.Acts.EndsWith(OperationTexts.Target(kms.Server, key), StringComparison.Ordinal))
+            );
         }
 
         // The lock is free while admins sign. If the server replaces the next identity meanwhile, their approval does not fit it.

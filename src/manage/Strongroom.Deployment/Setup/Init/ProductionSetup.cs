@@ -171,7 +171,8 @@ public sealed class ProductionSetup(
         }
     }
 
-    public override async Task ApproveAsync(Func<Task> operation, CancellationToken cancel) => await Admins.ChangeAsync(await AsAdminAsync(cancel), operation, cancel);
+    public override async Task ApproveAsync(Func<Task> operation, CancellationToken cancel) =>
+        await Admins.ChangeAsync(await AsAdminAsync(cancel), operation, cancel);
 
     public override async Task<WireAdminWord[]> PermitJoiningAsync(CancellationToken cancel) =>
         await Admins.CredentialsAsync(await AsAdminAsync(cancel), cancel);

@@ -28,7 +28,8 @@ public sealed partial class ApprovalRequestsTests
         await ApproveAsync(Assert.Single(Requests.Waiting), "admin2", "admin3");
         Assert.Null(await ChangeAsync(one));
 
-        async Task<Cause?> ChangeAsync(AdminCredential[] credentials) => (await _world.Module.KmsServers.ChangeAsync(Server, ServerKey, credentials, TestHsm.Cancel)).Cause;
+        async Task<Cause?> ChangeAsync(AdminCredential[] credentials) =>
+            (await _world.Module.KmsServers.ChangeAsync(Server, ServerKey, credentials, TestHsm.Cancel)).Cause;
     }
 
     [Fact]

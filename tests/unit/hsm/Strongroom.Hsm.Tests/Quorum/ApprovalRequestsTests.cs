@@ -339,7 +339,8 @@ public sealed partial class ApprovalRequestsTests : IAsyncLifetime
 
     private static AdminCredential Right(string admin) => new(admin, TestHsm.Bytes(TestHsm.AdminPassword), default);
 
-    private static string OnUser(ApprovedOperation operation, Role role, string name) => OperationTexts.Operation("admin", operation.ToString(), (int)role, name);
+    private static string OnUser(ApprovedOperation operation, Role role, string name) =>
+        OperationTexts.Operation("admin", operation.ToString(), (int)role, name);
 
     private byte[] Sign(string user, RequestInfo request, string cluster = TestHsm.ClusterName) =>
         _world.Signer(user).Sign(OperationTexts.Digest(cluster, request.Id, request.Expires, request.Operations));

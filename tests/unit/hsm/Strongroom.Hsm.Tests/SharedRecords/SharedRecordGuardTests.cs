@@ -163,7 +163,12 @@ public sealed class SharedRecordGuardTests : IAsyncLifetime
         await _world.TurnOnAsync();
         byte[] pin = SHA256.HashData("b"u8);
         Assert.Null(await ListAsync("a"));
-        await Requests.OpenAsync($"{MachineOperationTexts.Add("b", "192.0.2.1", "a", "shares", pin)}\nadmit its HSM", "", QuorumService.Cluster, TestHsm.Cancel);
+        await Requests.OpenAsync(
+            $"{MachineOperationTexts.Add("b", "192.0.2.1", "a", "shares", pin)}\nadmit its HSM",
+            "",
+            QuorumService.Cluster,
+            TestHsm.Cancel
+        );
         await ApproveAsync("admin");
         Assert.NotNull(await ListAsync("b", ("stage", "Joining")));
 

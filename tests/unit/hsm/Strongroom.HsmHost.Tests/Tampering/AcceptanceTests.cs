@@ -97,7 +97,11 @@ public sealed class AcceptanceTests : IClassFixture<KeptHsm>
             await RefusedAsync("2 different admins", KeptHsm.Credential("admin"), KeptHsm.Credential("admin"));
             var asked = await RefusedAsync("second factor: also sign", KeptHsm.Credential("admin"), KeptHsm.Credential("second"));
             var said = SHA256.HashData(Encoding.UTF8.GetBytes(asked.Split('\'')[1]));
-            await RefusedAsync("no unlocked admin", KeptHsm.Credential("admin"), KeptHsm.Credential("second", other.SignHash(said, DSASignatureFormat.Rfc3279DerSequence)));
+            await RefusedAsync(
+                "no unlocked admin",
+                KeptHsm.Credential("admin"),
+                KeptHsm.Credential("second", other.SignHash(said, DSASignatureFormat.Rfc3279DerSequence))
+            );
             await using var control = Control();
             WireAdminWord[] both = [KeptHsm.Credential("admin"), KeptHsm.Credential("second", key.SignHash(said, DSASignatureFormat.Rfc3279DerSequence))];
 

@@ -126,7 +126,10 @@ public sealed class EtcdStoreTests(SharedEtcd etcd) : StoreContract
         var revision = await PutAsync("a", "1");
         await using var dead = await OpenAsync();
         var writeLock = await dead.TakeWriteLockAsync(Cancel);
-        Assert.Equal(CommitStatus.Conflict, (await writeLock.CommitAsync(new([new("a", Revision.None)], [StoreOperation.Put("a", Bytes("2"))]), Cancel)).Status);
+        Assert.Equal(
+            CommitStatus.Conflict,
+            (await writeLock.CommitAsync(new([new("a", Revision.None)], [StoreOperation.Put("a", Bytes("2"))]), Cancel)).Status
+        );
         var outcome = await Store
             .CommitAsync(new([new("a", revision)], [StoreOperation.Put("a", Bytes("3"))]), Cancel)
             .AsTask()

@@ -45,7 +45,9 @@ internal static partial class HealthCases
             OnDisk(FindingKind.FileNotBackedUp, "proxy.p12", "proxy.pem", CheckServerFile),
             OnDisk(FindingKind.SeededKey, "signing-key\n", "\n", CheckSeededKeys),
             OnDisk(FindingKind.IdleStatement, "kms:Decript", "kms:Decrypt", (layout, action) => CheckPolicy(layout, action, "StringEquals")),
-            OnDisk(FindingKind.OutdatedPolicy, "ForAllValues:StringEquals", "StringEquals", (layout, comparison) => CheckPolicy(layout, "kms:Decrypt", comparison)),
+            OnDisk(FindingKind.OutdatedPolicy, "ForAllValues:StringEquals", "StringEquals", (layout, comparison) =>
+                CheckPolicy(layout, "kms:Decrypt", comparison)
+            ),
         ];
 
     private static Finding[] CheckFiles(Layout layout, DateTimeOffset? now = null)
@@ -183,7 +185,16 @@ internal static partial class HealthCases
 
     private static Finding[] CheckBackupAge(Layout layout, int days)
     {
-        var backup = new BackupEntry("backup-aaaaaaaaaaa", "111122223333", "xx-central-1", Healthy.Hsm.Cluster, "hsm2m.medium", "FIPS", BackupState.Ready, Now.AddDays(-days));
+        var backup = new BackupEntry(
+            "backup-aaaaaaaaaaa",
+            "111122223333",
+            "xx-central-1",
+            Healthy.Hsm.Cluster,
+            "hsm2m.medium",
+            "FIPS",
+            BackupState.Ready,
+            Now.AddDays(-days)
+        );
         new ApiRecordFile(layout).Write(ApiRecord.Empty with { Backups = [backup] });
         return UnexpiringBackups.Find(layout, Now);
     }

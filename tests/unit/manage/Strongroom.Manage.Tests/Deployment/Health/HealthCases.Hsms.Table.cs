@@ -15,16 +15,25 @@ internal static partial class HealthCases
     private static HealthCase[] OfHost() =>
         [
             Row(FindingKind.NoHsm, Of(Healthy.Status with { Hsms = [] })),
-            Row(FindingKind.NotRunning, HsmRunState.Down, HsmRunState.Active, WithoutSupervisor) with { Instead = FindingKind.NoSupervisor },
+            Row(FindingKind.NotRunning, HsmRunState.Down, HsmRunState.Active, WithoutSupervisor) with
+            {
+                Instead = FindingKind.NoSupervisor,
+            },
             Row(FindingKind.NoSupervisor, WithoutSupervisor(HsmRunState.Active)),
             Row(FindingKind.SupervisorSilent, Of(Healthy.Status with { Processes = null })),
             Row(FindingKind.AddressChanged, WithHost(new() { LostAddress = "192.0.2.1" })),
-            Row(FindingKind.DiskFull, true, false, isFull => WithHost(new() { IsDiskFull = isFull, FreeBytes = 1 })) with { Instead = FindingKind.DiskNearlyFull },
+            Row(FindingKind.DiskFull, true, false, isFull => WithHost(new() { IsDiskFull = isFull, FreeBytes = 1 })) with
+            {
+                Instead = FindingKind.DiskNearlyFull,
+            },
             Row(FindingKind.DiskFull, WithReport(new() { FullDisks = ["store"] })),
             Row(FindingKind.DiskNearlyFull, GiB - 1, GiB, free => WithHost(new() { FreeBytes = free })),
             Row(FindingKind.FolderReadOnly, WithHost(new() { WriteFault = "permission denied" })),
             Row(FindingKind.OlderProgram, "0.0.1", InstalledPrograms.Version, version => WithReport(new() { Version = version })),
-            Row(FindingKind.NoStartAtBoot, true, false, hasPackages => Well with { MissingStart = new(null, hasPackages) }) with { Instead = FindingKind.HostAdvice },
+            Row(FindingKind.NoStartAtBoot, true, false, hasPackages => Well with { MissingStart = new(null, hasPackages) }) with
+            {
+                Instead = FindingKind.HostAdvice,
+            },
             Row(FindingKind.HostAdvice, Well with { MissingStart = new(null, HasPackages: false) }),
             Row(FindingKind.HostUnfit, "4194303", "4194304", WithLockedMemory),
             Row(FindingKind.HostUnfit, "65536", "unlimited", WithLockedMemory),
@@ -42,8 +51,14 @@ internal static partial class HealthCases
             OfSecond(FindingKind.HsmUnaccepted, Second with { State = HsmRunState.Unaccepted }),
             OfSecond(FindingKind.HsmWithoutStore, Second with { Cause = "it can't read the store" }),
             OfSecond(FindingKind.HsmNeedsRestart, Second with { NextAddress = "192.0.2.9" }),
-            Row(FindingKind.HsmProbeFailed, "no answer", "", failure => WithProbe(new("", failure))) with { Subject = SecondId },
-            Row<HsmProbe?>(FindingKind.HsmNotProbed, null, new("", ""), WithProbe) with { Subject = SecondId },
+            Row(FindingKind.HsmProbeFailed, "no answer", "", failure => WithProbe(new("", failure))) with
+            {
+                Subject = SecondId,
+            },
+            Row<HsmProbe?>(FindingKind.HsmNotProbed, null, new("", ""), WithProbe) with
+            {
+                Subject = SecondId,
+            },
             Row(FindingKind.OtherHsmSealed, HsmDescription.Sealed, "", WithOtherHsm),
             Row(FindingKind.OtherHsmFailing, "no answer", "", WithOtherHsm),
         ];
@@ -88,7 +103,8 @@ internal static partial class HealthCases
 
     private static HealthFacts WithHost(HostFacts host) => Well with { Host = host };
 
-    private static HealthFacts WithoutSupervisor(HsmRunState state) => Of(Healthy.Status with { SupervisorPid = 0, Hsms = [Healthy.Hsm with { State = state }] });
+    private static HealthFacts WithoutSupervisor(HsmRunState state) =>
+        Of(Healthy.Status with { SupervisorPid = 0, Hsms = [Healthy.Hsm with { State = state }] });
 
     private static HealthFacts WithLockedMemory(string limit) =>
         Checked([HostChecks.Memory([$"Max locked memory         {0, -20} {limit, -20} bytes"], FindingKind.HostUnfit)]);

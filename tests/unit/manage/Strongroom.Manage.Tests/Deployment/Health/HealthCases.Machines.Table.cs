@@ -22,7 +22,10 @@ internal static partial class HealthCases
     private static HealthCase[] OfMachines() =>
         [
             Row(FindingKind.MachineUnreachable, WithThird(Lost)),
-            Row(FindingKind.LinkCut, "b", null, by => WithThird(Lost with { ReachedBy = by })) with { Instead = FindingKind.MachineUnreachable },
+            Row(FindingKind.LinkCut, "b", null, by => WithThird(Lost with { ReachedBy = by })) with
+            {
+                Instead = FindingKind.MachineUnreachable,
+            },
             Row(FindingKind.NotRunning, WithThird(Healthy.Silent("c", PortState.Closed))),
             Row(FindingKind.MachineSilent, WithThird(Third with { State = null })),
             Row(FindingKind.MachineFailing, WithThird(Third with { State = Quick with { Faults = ["code-of-a-later-release"] } })),
@@ -32,8 +35,19 @@ internal static partial class HealthCases
             Row(FindingKind.MemberSilent, WithThird(Third with { Store = MachineStatus.Silent })),
             Row(FindingKind.MemberCutOff, WithThird(Third with { Store = MachineStatus.NoMajority })),
             Row(FindingKind.MemberDamaged, WithThird(Third with { State = Quick with { IsMemberSuspended = true } })),
-            Row(FindingKind.NoMajority, WithMachines(-1, Healthy.Silent("b", PortState.Unreachable), Lost), WithMachines(0, Healthy.Machine("b"), Lost), facts => facts) with { Instead = FindingKind.MachineUnreachable },
-            Row(FindingKind.NoLeader, -1, 0, WithSpareVoters) with { Instead = FindingKind.NoSpareMachine },
+            Row(
+                FindingKind.NoMajority,
+                WithMachines(-1, Healthy.Silent("b", PortState.Unreachable), Lost),
+                WithMachines(0, Healthy.Machine("b"), Lost),
+                facts => facts
+            ) with
+            {
+                Instead = FindingKind.MachineUnreachable,
+            },
+            Row(FindingKind.NoLeader, -1, 0, WithSpareVoters) with
+            {
+                Instead = FindingKind.NoSpareMachine,
+            },
             Row(FindingKind.NoSpareMachine, 0, 1, WithSpareVoters),
             Row(FindingKind.StoreRefusesWrites, "etcd is full", null, alarm => WithMachines(1, Healthy.Machine("b"), Third, alarm)),
             Row(FindingKind.StoreForked, Of(Healthy.Status with { Forks = [new(Healthy.Hsm.Cluster, "commits are missing", ["Keep all disks."])] })),
@@ -45,15 +59,31 @@ internal static partial class HealthCases
 
     private static HealthCase[] OfNetwork() =>
         [
-            Row(FindingKind.HsmPortClosed, 2, 1, machines => WithClosedPort(2223, machines)) with { Instead = FindingKind.HsmPortFiltered },
+            Row(FindingKind.HsmPortClosed, 2, 1, machines => WithClosedPort(2223, machines)) with
+            {
+                Instead = FindingKind.HsmPortFiltered,
+            },
             Row(FindingKind.HsmPortFiltered, 1, 0, machines => WithClosedPort(2223, machines)),
             Row(FindingKind.MachinePortClosed, 2, 1, machines => WithClosedPort(2380, machines)),
             Row(FindingKind.ClientPortClosed, 2, 1, machines => WithClosedPort(2226, machines)),
-            Row(FindingKind.DiskSlow, 1000, 999, ms => Reported(SlowDisk(ms).Diagnose())) with { Instead = FindingKind.ClusterSlow },
+            Row(FindingKind.DiskSlow, 1000, 999, ms => Reported(SlowDisk(ms).Diagnose())) with
+            {
+                Instead = FindingKind.ClusterSlow,
+            },
             Row(FindingKind.ClusterSlow, true, false, isSlow => Reported((SlowDisk(300) with { IsDiskSlow = isSlow }).Diagnose())),
-            Row(FindingKind.LinkSlow, "it loses packets", null, trouble => Beside(Quick, new(TimeSpan.Zero, false, [new("b", null, "it is far"), new("c", null, trouble)]))) with { Instead = FindingKind.OneLinkSlow },
-            Row(FindingKind.OneLinkSlow, "it loses packets", null, trouble => Beside(Quick, new(TimeSpan.Zero, false, [new("b", null, null), new("c", null, trouble)]))),
-            Row(FindingKind.TooSlow, MachineState.Active, "sealed", hsm => Beside(Quick with { Hsm = hsm }, SlowDisk(300))) with { Always = FindingKind.DiskSlow },
+            Row(FindingKind.LinkSlow, "it loses packets", null, trouble =>
+                Beside(Quick, new(TimeSpan.Zero, false, [new("b", null, "it is far"), new("c", null, trouble)]))
+            ) with
+            {
+                Instead = FindingKind.OneLinkSlow,
+            },
+            Row(FindingKind.OneLinkSlow, "it loses packets", null, trouble =>
+                Beside(Quick, new(TimeSpan.Zero, false, [new("b", null, null), new("c", null, trouble)]))
+            ),
+            Row(FindingKind.TooSlow, MachineState.Active, "sealed", hsm => Beside(Quick with { Hsm = hsm }, SlowDisk(300))) with
+            {
+                Always = FindingKind.DiskSlow,
+            },
         ];
 
     private static HealthFacts WithMachines(int spareVoters, ObservedMachine second, ObservedMachine third, string? alarm = null) =>
@@ -87,6 +117,5 @@ internal static partial class HealthCases
 
     private static SpeedFacts SlowDisk(int milliseconds) => new(TimeSpan.FromMilliseconds(milliseconds), IsDiskSlow: true, []);
 
-    private static HealthFacts Beside(MachineState other, SpeedFacts own) =>
-        Reported((own with { Others = [new("c", other, TimeSpan.Zero)] }).Diagnose());
+    private static HealthFacts Beside(MachineState other, SpeedFacts own) => Reported((own with { Others = [new("c", other, TimeSpan.Zero)] }).Diagnose());
 }

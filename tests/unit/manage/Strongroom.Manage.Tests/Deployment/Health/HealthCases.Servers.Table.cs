@@ -15,7 +15,10 @@ internal static partial class HealthCases
 
     private static HealthCase[] OfServers() =>
         [
-            Row(FindingKind.ServersDown, ChildState.Waiting, ChildState.Running, WithSilentServers) with { Instead = FindingKind.ServersSilent },
+            Row(FindingKind.ServersDown, ChildState.Waiting, ChildState.Running, WithSilentServers) with
+            {
+                Instead = FindingKind.ServersSilent,
+            },
             Row(FindingKind.ServersSilent, WithSilentServers(ChildState.Running)),
             Row(FindingKind.EndpointFailing, false, true, serves => Of(Healthy.Status with { Endpoint = new("", "", serves, "") })),
             Row(FindingKind.EndpointOnLoopback, WithHost(new() { ToMoveEndpoint = "strongroom endpoint create" })),
@@ -23,13 +26,34 @@ internal static partial class HealthCases
             Row(FindingKind.ServerFailing, false, true, serves => Of(Healthy.Status with { Servers = [new("KMIP clients", serves, "")] })),
             Row(FindingKind.TrailJobFailing, true, false, AfterFailedTrailJob),
             // These cases begin with the servers' report.
-            OfServer(FindingKind.KmsKeysUnusable) with { CausedIn = ($"{KmsTests}/BackgroundWork/EpochTests.cs", "TroubleOfKeys") },
-            OfServer(FindingKind.DatabaseKeyUnusable) with { CausedIn = ("system/lab/checks/faults.py", "\"database-key-unusable\"") },
-            OfServer(FindingKind.KeyStoreFailing) with { CausedIn = ($"{KmsTests}/CustomKeyStores/ClusterStoreTests.Connecting.cs", "FindStoreTroublesAsync") },
-            OfServer(FindingKind.BackgroundWorkFailing) with { CausedIn = ($"{KmsTests}/Machines/RecordSyncTests.cs", "TroubleOfImport") },
-            OfLoop(FindingKind.IssuerFailing) with { CausedIn = ("unit/services/Strongroom.Aws.Tests/Iam/WebIdentityTests.cs", "ListFailures") },
-            OfLoop(FindingKind.TrailCut) with { CausedIn = ("system/Strongroom.EndToEnd.Tests/Monitoring/MonitoringTests.cs", "[trail-cut]") },
-            OfLoop(FindingKind.RecordsAtRisk) with { CausedIn = ("unit/manage/Strongroom.Manage.Tests/Deployment/Backups/LogForecastTests.cs", "FindDaysUntilLoss") },
+            OfServer(FindingKind.KmsKeysUnusable) with
+            {
+                CausedIn = ($"{KmsTests}/BackgroundWork/EpochTests.cs", "TroubleOfKeys"),
+            },
+            OfServer(FindingKind.DatabaseKeyUnusable) with
+            {
+                CausedIn = ("system/lab/checks/faults.py", "\"database-key-unusable\""),
+            },
+            OfServer(FindingKind.KeyStoreFailing) with
+            {
+                CausedIn = ($"{KmsTests}/CustomKeyStores/ClusterStoreTests.Connecting.cs", "FindStoreTroublesAsync"),
+            },
+            OfServer(FindingKind.BackgroundWorkFailing) with
+            {
+                CausedIn = ($"{KmsTests}/Machines/RecordSyncTests.cs", "TroubleOfImport"),
+            },
+            OfLoop(FindingKind.IssuerFailing) with
+            {
+                CausedIn = ("unit/services/Strongroom.Aws.Tests/Iam/WebIdentityTests.cs", "ListFailures"),
+            },
+            OfLoop(FindingKind.TrailCut) with
+            {
+                CausedIn = ("system/Strongroom.EndToEnd.Tests/Monitoring/MonitoringTests.cs", "[trail-cut]"),
+            },
+            OfLoop(FindingKind.RecordsAtRisk) with
+            {
+                CausedIn = ("unit/manage/Strongroom.Manage.Tests/Deployment/Backups/LogForecastTests.cs", "FindDaysUntilLoss"),
+            },
         ];
 
     private static HealthCase[] OfCertificates() =>
@@ -37,7 +61,12 @@ internal static partial class HealthCases
             OfExpiry(FindingKind.EndpointCertificateInvalid, CertificateKind.Endpoint),
             OfExpiry(FindingKind.XksCertificateInvalid, CertificateKind.Xks),
             OfExpiry(FindingKind.CertificateInvalid, CertificateKind.KmipClient),
-            Row(FindingKind.CertificateInvalid, Now.AddSeconds(1), Now, begins => Well with { Certificates = [new(CertificateKind.KmipClient, "app", "file", Now.AddYears(1)) { Begins = begins }] }),
+            Row(FindingKind.CertificateInvalid, Now.AddSeconds(1), Now, begins =>
+                Well with
+                {
+                    Certificates = [new(CertificateKind.KmipClient, "app", "file", Now.AddYears(1)) { Begins = begins }],
+                }
+            ),
             Row(FindingKind.CertificateExpiring, Now.AddDays(90).AddSeconds(-1), Now.AddDays(90), end => WithCertificate(CertificateKind.KmipClient, end)),
         ];
 
@@ -45,9 +74,15 @@ internal static partial class HealthCases
     private static HealthCase[] OfBackups() =>
         [
             Row(FindingKind.BackupsNotStored, WithBackups(BackupProblemKind.NotStored, isFault: true)),
-            Row(FindingKind.BackupLost, true, false, isFault => WithBackups(BackupProblemKind.Missing, isFault)) with { Instead = FindingKind.OlderBackupsLost },
+            Row(FindingKind.BackupLost, true, false, isFault => WithBackups(BackupProblemKind.Missing, isFault)) with
+            {
+                Instead = FindingKind.OlderBackupsLost,
+            },
             Row(FindingKind.OlderBackupsLost, WithBackups(BackupProblemKind.Damaged, isFault: false)),
-            Row(FindingKind.BackupIncomplete, true, false, isFault => WithBackups(BackupProblemKind.Overdue, isFault)) with { Instead = FindingKind.BackupDue },
+            Row(FindingKind.BackupIncomplete, true, false, isFault => WithBackups(BackupProblemKind.Overdue, isFault)) with
+            {
+                Instead = FindingKind.BackupDue,
+            },
             Row(FindingKind.BackupDue, WithBackups(BackupProblemKind.WithoutKms, isFault: false)),
             Row(FindingKind.BackupOutranked, WithBackups(BackupProblemKind.Outranked, isFault: true)),
             Row(FindingKind.KmsNotRestored, WithBackups(BackupProblemKind.KmsNotRestored, isFault: true)),
@@ -60,7 +95,10 @@ internal static partial class HealthCases
     private static HealthCase OfLoop(FindingKind kind) => Row(kind, Reported([new ReportedFinding(kind.Code, "loop", "cause").ToFinding()]));
 
     private static HealthCase OfExpiry(FindingKind kind, CertificateKind certificate) =>
-        Row(kind, Now.AddSeconds(-1), Now, end => WithCertificate(certificate, end)) with { Instead = FindingKind.CertificateExpiring };
+        Row(kind, Now.AddSeconds(-1), Now, end => WithCertificate(certificate, end)) with
+        {
+            Instead = FindingKind.CertificateExpiring,
+        };
 
     private static HealthFacts WithCertificate(CertificateKind kind, DateTimeOffset end) => Well with { Certificates = [new(kind, "owner", "file", end)] };
 

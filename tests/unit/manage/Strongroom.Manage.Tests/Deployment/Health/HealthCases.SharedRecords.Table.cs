@@ -17,7 +17,10 @@ internal static partial class HealthCases
             OnDisk(FindingKind.SettingPending, 11, 10, (layout, seconds) => CheckSetting(layout, own: null, shared: "1", Now.AddSeconds(-seconds))),
             OnDisk(FindingKind.SettingUnapproved, "1", "2", CheckUnapprovedEdit),
             OnDisk(FindingKind.JobOpen, PartState.Waiting, PartState.Finished, CheckJob),
-            OnDisk(FindingKind.JobFailed, PartState.Failed, PartState.NeedsPerson, CheckJob) with { Instead = FindingKind.JobOpen },
+            OnDisk(FindingKind.JobFailed, PartState.Failed, PartState.NeedsPerson, CheckJob) with
+            {
+                Instead = FindingKind.JobOpen,
+            },
         ];
 
     private static Finding[] CheckSetting(Layout layout, string? own, string? shared, DateTimeOffset changed)

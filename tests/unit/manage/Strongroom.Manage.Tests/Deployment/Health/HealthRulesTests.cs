@@ -13,9 +13,8 @@ public sealed class HealthRulesTests
 
     [Fact]
     public void Every_kind_of_finding_has_a_case() =>
-        Assert.All(
-            FindingKind.All.Where(kind => kind != FindingKind.Passed),
-            kind => Assert.True(Cases.Contains(kind.Code), $"Add a case for {kind.Code} to {nameof(HealthCases)}.")
+        Assert.All(FindingKind.All.Where(kind => kind != FindingKind.Passed), kind =>
+            Assert.True(Cases.Contains(kind.Code), $"Add a case for {kind.Code} to {nameof(HealthCases)}.")
         );
 
     [Theory]

@@ -37,7 +37,19 @@ public sealed class UpdateRulesTests
     }
 
     private static HealthFacts WithHsm(string version, params string[] replaced) =>
-        new(Healthy.Status with { Hsms = [Healthy.Hsm with { Report = new() { Version = version, ReplacedFiles = replaced } }] }, default);
+        new(
+            Healthy.Status with
+            {
+                Hsms =
+                [
+                    Healthy.Hsm with
+                    {
+                        Report = new() { Version = version, ReplacedFiles = replaced },
+                    },
+                ],
+            },
+            default
+        );
 
     private static IEnumerable<Finding> Find(HealthFacts facts) => facts.Diagnose().Of(FindingKind.OlderProgram);
 }

@@ -32,8 +32,7 @@ public sealed class VersionRulesTests
     }
 
     [Fact]
-    public void HSM_that_answers_without_a_version_runs_the_first_version() =>
-        Assert.Equal("0.1.0", Healthy.ReportOf().Version);
+    public void HSM_that_answers_without_a_version_runs_the_first_version() => Assert.Equal("0.1.0", Healthy.ReportOf().Version);
 
     [Theory]
     [InlineData("strongroom_info{version=\"0.2.0\"}", "hsm-aaaaaaaaaaa runs version 0.2.0")]

@@ -16,6 +16,5 @@ public sealed class NextCommandTests
         Assert.EndsWith(command, NextCommand.For("/srv", all[1] with { JoinsHere = StatusReader.JoinsOneOf(all, all[1]) }), StringComparison.Ordinal);
     }
 
-    private static HsmStatus Hsm(string id, HsmRunState state) =>
-        new(id, "cluster-a", state, "", "file", "127.0.0.1", "/roots", true, 1, 1, 0, 0, 0, new());
+    private static HsmStatus Hsm(string id, HsmRunState state) => new(id, "cluster-a", state, "", "file", "127.0.0.1", "/roots", true, 1, 1, 0, 0, 0, new());
 }
