@@ -193,7 +193,7 @@ def test_revocation_removes_a_key_that_a_thief_registers_while_it_waits(scene: S
     lab, a = scene.lab, scene.lab["a"]
     revocation = a.begin(f"strongroom app revoke web {ALICE} --wait")
     wait_for("the request", lambda: REQUEST.search(revocation.text))
-    lab.client.run(REGISTER_KEY.format(password=scene.promises.logins["web"].split(":")[1]))
+    lab["b"].run(REGISTER_KEY.format(password=scene.promises.logins["web"].split(":")[1]))
     assert "approval key" in a.run(f"strongroom app show web {ALICE}")
 
     assert lab.admins.approve(revocation.text, a)
