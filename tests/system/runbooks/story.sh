@@ -2,6 +2,9 @@
 # The functions of all stories. A story runs in a temporary folder, and ends at the first command that fails.
 set -Eeuo pipefail
 tools=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
+# shellcheck source=tests/system/expect.sh
+. "$tools/../expect.sh"
+STORY_PATIENCE=${STORY_PATIENCE:-300}
 PATH=${STRONGROOM_PROGRAMS:-$tools/../../../artifacts/strongroom}:$PATH
 work=$(mktemp -d)
 network=127.$((RANDOM % 14 + 1)).$((RANDOM % 256))
@@ -52,21 +55,6 @@ typed() { "$tools/people.py" "$*" | tee out; }
 shows() { grep -qE -- "$1" out; }
 lacks() { ! shows "$1"; }
 replace_secret() { rm -rf "secrets/$1.old" && mv "secrets/$1" "secrets/$1.old" && mv "secrets/$1.new" "secrets/$1"; }
-
-refused() { # CAUSE COMMAND…
-    local status=0
-    "${@:2}" >refusal 2>&1 || status=$?
-    cat refusal
-    [ $status -ne 0 ] && grep -qiE -- "$1" refusal
-}
-
-eventually() {
-    local end=$((SECONDS + ${STORY_PATIENCE:-300}))
-    until "$@" >attempt 2>&1; do
-        [ "$SECONDS" -lt "$end" ] || { cat attempt && return 1; }
-        sleep 0.5
-    done
-}
 
 on() { # MACHINE
     # shellcheck source=/dev/null
