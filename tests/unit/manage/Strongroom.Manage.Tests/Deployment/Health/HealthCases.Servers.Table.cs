@@ -52,7 +52,7 @@ internal static partial class HealthCases
             },
             OfLoop(FindingKind.RecordsAtRisk) with
             {
-                CausedIn = ("unit/manage/Strongroom.Manage.Tests/Deployment/Backups/LogForecastTests.cs", "FindDaysUntilLoss"),
+                CausedIn = ("unit/manage/Strongroom.Manage.Tests/Deployment/Servers/Trail/LogForecastTests.cs", "FindDaysUntilLoss"),
             },
         ];
 

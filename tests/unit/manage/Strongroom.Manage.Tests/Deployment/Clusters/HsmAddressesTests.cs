@@ -1,0 +1,73 @@
+using System.Net;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Clusters;
+using Strongroom.Deployment.Disk;
+
+namespace Strongroom.Manage.Tests.Deployment.Clusters;
+
+public sealed class HsmAddressesTests : IDisposable
+{
+    private const string Cluster = "cluster-abcdefghijk",
+        First = "hsm-aaaaaaaaaaa",
+        Second = "hsm-bbbbbbbbbbb";
+    private readonly TemporaryDirectory _folder = new();
+
+    public HsmAddressesTests()
+    {
+        Layout.Create();
+        DeploymentFile.Change(Layout, record => record with { Hsms = [Hsm(First, "127.0.0.1"), Hsm(Second, "127.0.0.2")] });
+        new ClientConfiguration(
+            [
+                new ClientConfiguration.Cluster(
+                    Cluster,
+                    "hsm1",
+                    "ca.crt",
+                    "",
+                    [.. new[] { "10.0.0.9", "127.0.0.1", "127.0.0.2" }.Select(address => new ClientConfiguration.Hsm(address, 2223))]
+                ),
+            ],
+            new ClientConfiguration.Logging("log", "info")
+        ).Write(Layout);
+    }
+
+    private Layout Layout => new(_folder.Path);
+
+    [Fact]
+    public void Clients_follow_HSMs_that_exchange_their_addresses_and_keep_those_of_other_machines()
+    {
+        var moved = new HsmAddresses(Layout).Follow(new Dictionary<string, string> { [First] = "127.0.0.2", [Second] = "127.0.0.1" });
+
+        Assert.Equal([First, Second], moved);
+        Assert.Equal(["127.0.0.2", "127.0.0.1"], DeploymentFile.Read(Layout).Hsms.Select(hsm => hsm.Address));
+        Assert.Matches("""(?s)"10\.0\.0\.9".*"127\.0\.0\.2".*"127\.0\.0\.1".*""", File.ReadAllText(ClientConfiguration.PathIn(Layout)));
+    }
+
+    [Fact]
+    public void Set_changes_only_the_address_in_a_file_with_comments()
+    {
+        const string Text = """
+            {
+              // "address": "127.0.0.9", until June
+              "hsm": "hsm-aaaaaaaaaaa", "address" : "127.0.0.1",
+              "audit": { "address": "127.0.0.1" },
+            }
+            """;
+        var id = HsmId.Parse(First);
+        Directory.CreateDirectory(Layout.Hsm(id));
+        File.WriteAllText(Layout.HsmSettings(id), Text);
+        var free = HsmAddress.Choose(new HashSet<string>());
+
+        new HsmAddresses(Layout).Set(Hsm(First, "127.0.0.1"), free);
+
+        Assert.Equal(Text.Replace("""" : "127.0.0.1"""", $"""" : "{free}"""", StringComparison.Ordinal), File.ReadAllText(Layout.HsmSettings(id)));
+        Assert.Contains(
+            "another HSM",
+            Assert.Throws<RefusalException>(() => new HsmAddresses(Layout).Set(Hsm(First, "127.0.0.1"), IPAddress.Parse("127.0.0.2"))).Message,
+            StringComparison.Ordinal
+        );
+    }
+
+    public void Dispose() => _folder.Dispose();
+
+    private static HsmRecord Hsm(string id, string address) => new(id, Cluster, address, "file", "a");
+}

@@ -1,0 +1,119 @@
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using Strongroom.Deployment;
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Disk.Setup;
+using Strongroom.Deployment.Machines.Etcd.Configuration;
+
+namespace Strongroom.Manage.Tests.Deployment.Disk;
+
+public sealed class FolderMoveTests : IDisposable
+{
+    private const string Cluster = "cluster-aaaaaaaaaaa";
+
+    private readonly TemporaryDirectory _folder = new();
+
+    public static TheoryData<string, string, string> Moves =>
+        [
+            .. from store in (string[])["store.db", "etcd/client.crt", "machine/machine.crt"]
+            from move in ((string, string)[])[("small", "big"), ("a", "a/b"), ("a/b", "a"), ("a", "ab"), ("clés & 100%", "it's \"new\" & 5%")]
+            select (store, move.Item1, move.Item2),
+        ];
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [MemberData(nameof(Moves))]
+    public void Moved_files_equal_those_that_were_written_at_the_new_place(string store, string from, string to)
+    {
+        var layout = new Layout(_folder[to]);
+        Write(layout, Files(new(_folder[from]), store));
+
+        // The second run is the one after an interruption.
+        for (var run = 0; run < 2; run++)
+        {
+            new FolderMove(layout).Follow();
+
+            Assert.All(Files(layout, store), file => Assert.Equal(file.Value, File.ReadAllText(Path.Combine(layout.Root, file.Key))));
+        }
+    }
+
+    [Fact]
+    public void Folder_that_has_not_moved_is_not_written()
+    {
+        var layout = new Layout(_folder.Path);
+        Write(layout, Files(layout, "machine/machine.crt"));
+        var before = Times();
+
+        new FolderMove(layout).Follow();
+
+        Assert.Equal(before, Times());
+
+        Dictionary<string, DateTime> Times() =>
+            Directory.GetFiles(layout.Root, "*", SearchOption.AllDirectories).ToDictionary(file => file, File.GetLastWriteTimeUtc);
+    }
+
+    [Fact]
+    public void Damaged_file_stays_and_does_not_stop_the_others()
+    {
+        var layout = new Layout(_folder["new"]);
+        Write(layout, new(Files(new(_folder["old"]), "store.db")) { ["kms/kms.json"] = "{," });
+
+        new FolderMove(layout).Follow();
+
+        Assert.Equal("{,", File.ReadAllText(Path.Combine(layout.Root, "kms/kms.json")));
+        Assert.Contains(layout.Root, File.ReadAllText(Path.Combine(layout.Root, "xks/xks.json")), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Lent_file_is_lent_under_its_new_path()
+    {
+        var (old, moved) = (new Layout(_folder["old"]), new Layout(_folder["new"]));
+        Write(
+            old,
+            new(Files(old, "store.db"))
+            {
+                ["tls.key"] = "key",
+                ["servers/file"] = "",
+                ["lent/file"] = "",
+            }
+        );
+        new LentFiles(old).Lend(Path.Combine(old.Root, "tls.key"));
+        Directory.Move(old.Root, moved.Root);
+
+        new FolderMove(moved).Follow();
+
+        Assert.Equal(Path.Combine(moved.Root, "lent"), Path.GetDirectoryName(new LentFiles(moved).Find(Path.Combine(moved.Root, "tls.key"))));
+    }
+
+    private static Dictionary<string, string> Files(Layout layout, string store)
+    {
+        var file = $"{layout.Root}/clusters/{Cluster}/{store}";
+        var location = store == "store.db" ? file : new EtcdAccess(["192.0.2.1:2379"], "/etc/ca.crt", file, file).StoreOf(ClusterId.Parse(Cluster));
+        var settings = $$"""{ "certificate": "{{Encode(layout.Root + "/tls.crt")}}", /* a comment */ "others": ["/etc/tls.key", 1], }""";
+        return new()
+        {
+            [$"clusters/{Cluster}/{store}"] = "",
+            ["hsms/hsm-aaaaaaaaaaa/hsm.json"] = $$"""{ "store": "{{Encode(location)}}" }""",
+            ["customer/web.env"] = $"{Applications.SourceLine(layout)}\nexport STRONGROOM_PIN=web:secret\n",
+            ["client/strongroom-pkcs11.json"] = settings,
+            ["kms/kms.json"] = settings,
+            ["xks/xks.json"] = settings,
+            ["console/console.json"] = settings,
+            ["init.json"] = settings,
+            ["fips.json"] = settings,
+        };
+
+        static string Encode(string text) => JsonEncodedText.Encode(text, JavaScriptEncoder.UnsafeRelaxedJsonEscaping).Value;
+    }
+
+    private static void Write(Layout layout, Dictionary<string, string> files)
+    {
+        foreach (var (name, text) in files)
+        {
+            var path = Path.Combine(layout.Root, name);
+            Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+            File.WriteAllText(path, text);
+        }
+    }
+}

@@ -1,0 +1,31 @@
+using Strongroom.Deployment;
+using Strongroom.Deployment.Disk.Setup;
+
+namespace Strongroom.Manage.Tests.Deployment.Disk;
+
+public sealed class WantedDeploymentTests
+{
+    [Theory]
+    [InlineData("""{"regions":null}""", "regions")]
+    [InlineData("""{"regions":{"eu":null}}""", "regions.eu")]
+    [InlineData("""{"hosts":[null]}""", "hosts[0]")]
+    [InlineData("""{"hosts":[{"address":"10.0.0.2","zone":"b","reach":["ssh",null]}]}""", "hosts[0].reach[1]")]
+    [InlineData("""{"cluster":{"hsms":[{"zone":"a"},null]}}""", "cluster.hsms[1]")]
+    [InlineData("""{"cluster":{"hsms":[{"zone":null}]}}""", "cluster.hsms[0].zone")]
+    public void Null_is_refused_with_its_location(string description, string place) =>
+        Assert.Contains($"\"{place}\" can't be null.", Assert.Throws<RefusalException>(() => Read(description)).Message, StringComparison.Ordinal);
+
+    [Fact]
+    public void Null_leaves_an_optional_member_unset()
+    {
+        Assert.Null(Read("""{"endpoint":{"address":null}}""").Endpoint!.Address);
+        Assert.Null(Assert.Single(Read("""{"cluster":{"hsms":[{"zone":"a","address":null}]}}""").Cluster!.Hsms).Address);
+    }
+
+    private static WantedDeployment Read(string description)
+    {
+        using var folder = new TemporaryDirectory();
+        File.WriteAllText(folder["deployment.json"], description);
+        return WantedDeployment.Read(folder["deployment.json"]);
+    }
+}

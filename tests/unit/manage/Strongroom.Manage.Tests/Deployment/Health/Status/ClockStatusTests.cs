@@ -1,0 +1,44 @@
+using Strongroom.Deployment.Disk;
+using Strongroom.Deployment.Health.Status;
+using Strongroom.Files;
+
+namespace Strongroom.Manage.Tests.Deployment.Health.Status;
+
+public sealed class ClockStatusTests
+{
+    private static readonly DateTimeOffset Start = new(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
+    private static readonly Guid Boot = Guid.NewGuid();
+
+    [Fact]
+    public void Correct_clock_is_not_reported()
+    {
+        using var folder = new TemporaryDirectory();
+        Assert.Null(ClockStatus.Read(new Layout(folder.Path)));
+        Assert.Null(ClockStatus.Of(At(uptime: 5, ahead: 0)));
+    }
+
+    [Fact]
+    public void Clock_jump_is_reported_until_its_delay_is_over()
+    {
+        var jumped = At(uptime: 5, ahead: 10);
+        var status = ClockStatus.Of(jumped)!;
+        Assert.Equal((TimeSpan.FromDays(10), Start + TimeSpan.FromDays(3)), (status.Late, status.Jumped));
+        Assert.Contains("jumped ahead on 2026-01-04, so what is to be deleted waits up to 10 days longer", status.Text, StringComparison.Ordinal);
+        Assert.Null(ClockStatus.Of(jumped.Look(Boot, TimeSpan.FromDays(6), Start + TimeSpan.FromDays(6))));
+        Assert.Null(ClockStatus.Of(jumped.Look(Boot, TimeSpan.FromDays(50), Start + TimeSpan.FromDays(60))));
+    }
+
+    [Fact]
+    public void Time_without_power_is_reported_until_it_is_caught_up()
+    {
+        var status = ClockStatus.Of(At(uptime: 5, ahead: 0).Look(Guid.NewGuid(), TimeSpan.FromMinutes(1), Start + TimeSpan.FromDays(25)))!;
+        Assert.Equal((TimeSpan.FromDays(20), null), (status.Late, status.Jumped));
+        Assert.StartsWith("the machine was off, so", status.Text, StringComparison.Ordinal);
+    }
+
+    private static TimeRecord At(int uptime, int ahead) =>
+        TimeRecord
+            .Begin(Boot, TimeSpan.FromDays(1), Start + TimeSpan.FromDays(1), Start + TimeSpan.FromDays(1))
+            .Look(Boot, TimeSpan.FromDays(3), Start + TimeSpan.FromDays(3))
+            .Look(Boot, TimeSpan.FromDays(uptime), Start + TimeSpan.FromDays(uptime + ahead));
+}

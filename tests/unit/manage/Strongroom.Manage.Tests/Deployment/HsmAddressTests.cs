@@ -1,0 +1,44 @@
+using System.Net;
+using System.Net.Sockets;
+using Strongroom.Deployment;
+
+namespace Strongroom.Manage.Tests.Deployment;
+
+public sealed class HsmAddressTests
+{
+    private static readonly HashSet<string> NoOthers = [];
+
+    [Fact]
+    public void Local_address_is_accepted_unless_another_HSM_has_it()
+    {
+        var address = HsmAddress.Choose(NoOthers);
+        HsmAddress.Check(address, NoOthers);
+
+        Assert.Equal(
+            Problem.AddressUnusable,
+            Assert.Throws<RefusalException>(() => HsmAddress.Check(address, new HashSet<string> { address.ToString() })).Problem
+        );
+    }
+
+    [Theory]
+    [InlineData(HsmAddress.Port)]
+    [InlineData(HsmAddress.MetricsPort)]
+    public void An_address_is_refused_while_a_program_listens_on_one_of_its_ports(int port)
+    {
+        var address = HsmAddress.Choose(NoOthers);
+        using var other = new TcpListener(address, port);
+        other.Start();
+
+        Assert.Contains($"port {port}", Assert.Throws<RefusalException>(() => HsmAddress.Check(address, NoOthers)).Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("0.0.0.0")]
+    [InlineData("::")]
+    [InlineData("224.0.0.1")]
+    [InlineData("255.255.255.255")]
+    [InlineData("ff02::1")]
+    [InlineData("203.0.113.1")] // of documentation, RFC 5737: no machine has it
+    public void Address_of_another_machine_is_refused(string address) =>
+        Assert.Equal(Problem.AddressUnusable, Assert.Throws<RefusalException>(() => HsmAddress.Check(IPAddress.Parse(address), NoOthers)).Problem);
+}

@@ -1,0 +1,93 @@
+using Strongroom.Deployment.Backups.Checks;
+using Strongroom.Deployment.Health.Rules;
+using Strongroom.Deployment.Health.Status;
+using Strongroom.Deployment.Health.Status.OfMachines;
+using Strongroom.Deployment.Machines;
+using Strongroom.Deployment.Machines.Forks;
+using Strongroom.Manage.Tests.Deployment.Health;
+using Strongroom.Store.Anchors;
+
+namespace Strongroom.Manage.Tests.Deployment.Machines.Forks;
+
+public sealed class ForkAdviceTests
+{
+    private static readonly ForkReport Saved = new("1/9")
+    {
+        HasHistory = true,
+        Difference = new("2 HSM keys", "", ""),
+        OwnBackup = "own.backup",
+        StoreBackup = "store.backup",
+    };
+
+    // The states that the machine a can have, and whether it may then have the newer history.
+    private static readonly Dictionary<string, (string Hsm, ForkReport? Fork, bool MayHaveHistory)> States = new()
+    {
+        ["off"] = (MachineStatus.Silent, null, true),
+        ["sealed"] = ("sealed", null, true),
+        ["reading"] = ("unaccepted", new("1/9"), true),
+        ["failing"] = ("unaccepted", new("1/9") { HasFailed = true }, true),
+        ["rotated"] = ("sealed", Saved with { OwnBackup = null, StoreBackup = null, HasFailed = true }, true),
+        ["saved"] = ("unaccepted", Saved, true),
+        ["outdated"] = ("unaccepted", Saved with { NewerBackup = "backup-x" }, true),
+        ["overwritten"] = ("unaccepted", new("1/9") { HasHistory = false }, false),
+        ["old"] = ("unaccepted", null, false),
+    };
+
+    public static MatrixTheoryData<string, string> All => new(States.Keys, [WitnessedHead.Own, "hsm-a", "backup-x"]);
+
+    [Theory]
+    [MemberData(nameof(All))]
+    public void Acceptance_is_advised_only_when_nothing_has_the_newer_history(string state, string witness)
+    {
+        var accepts = Advise(state, witness).Contains("store accept", StringComparison.Ordinal);
+        Assert.False(accepts && (States[state].MayHaveHistory || witness == "backup-x"));
+    }
+
+    [Theory]
+    [InlineData("off", "backup-x", "Start and unseal a")]
+    [InlineData("saved", "backup-x", "a$ strongroom machine recover")]
+    [InlineData("saved", "hsm-a", "Only a has: 2 HSM keys. Only the cluster's store has: nothing.")]
+    [InlineData("rotated", WitnessedHead.Own, "run `strongroom backup` on a machine that serves")]
+    [InlineData("outdated", "hsm-a", "--from /offsite --backup backup-x")]
+    [InlineData("old", "backup-x", "--from /offsite --backup backup-x")]
+    [InlineData("overwritten", "hsm-a", "store accept")]
+    public void Advice_names_the_way_that_loses_least(string state, string witness, string step) =>
+        Assert.Contains(step, Advise(state, witness), StringComparison.Ordinal);
+
+    [Theory]
+    [InlineData(BackupProblemKind.Overdue, true)]
+    [InlineData(BackupProblemKind.Outranked, false)]
+    public void Removal_is_not_advised_while_a_backup_is_ahead_of_the_cluster(BackupProblemKind kind, bool isAdvised)
+    {
+        var status = new DeploymentStatus("/srv/strongroom", 1, [])
+        {
+            Backups = [new("cluster-x", "", "/offsite", null, [new(kind, "", true)])],
+            Machines = MachinesStatus.Of([Healthy.Silent("a", PortState.Unreachable), Healthy.Machine("b"), Healthy.Machine("c")], 0, null),
+        };
+
+        Assert.Equal(isAdvised, MachineRules.Find(status).Any(finding => finding.Remedy?.Contains("machine remove a", StringComparison.Ordinal) == true));
+        Assert.Equal(isAdvised, status.Machines!.Machines[0].Remedy!.Contains("machine remove a", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(true, "b$ strongroom store accept")]
+    [InlineData(false, "a$ strongroom unseal")]
+    public void Recovery_is_not_advised_after_admins_have_accepted_the_store(bool isInterrupted, string step)
+    {
+        var serving = new MachineStatus("b", "", "", "voter", "active", "ok", null, null);
+        MachineStatus[] machines = [serving with { Name = "a", Hsm = "sealed", Fork = Saved }, serving with { IsAccepting = isInterrupted }];
+
+        var advice = string.Join('\n', new ForkAdvice("/srv/strongroom", "cluster-x", new([], []), machines, "/offsite").Find()!.Steps);
+
+        Assert.Contains(step, advice, StringComparison.Ordinal);
+        Assert.DoesNotContain("machine recover", advice, StringComparison.Ordinal);
+    }
+
+    private static string Advise(string state, string witness)
+    {
+        var stopped = new MachineStatus("b", "", "", "voter", "unaccepted", "ok", null, null);
+        MachineStatus[] machines = [stopped with { Name = "a", Hsm = States[state].Hsm, Fork = States[state].Fork }, stopped, stopped with { Name = "c" }];
+        var facts = new ForkFacts([new(witness, new(new(1, 9), new(1, 1)))], []);
+        return string.Join('\n', new ForkAdvice("/srv/strongroom", "cluster-x", facts, machines, "/offsite").Find()!.Steps);
+    }
+}

@@ -1,0 +1,35 @@
+using Strongroom.Deployment.Servers.Trail;
+using Strongroom.Deployment.Servers.Trail.Archiving;
+
+namespace Strongroom.Manage.Tests.Deployment.Servers.Trail;
+
+public sealed class LogForecastTests
+{
+    private static readonly DateTimeOffset Now = new(2030, 1, 1, 0, 0, 0, TimeSpan.Zero);
+
+    [Theory]
+    [InlineData(10, 0, 39, 400, null)]
+    [InlineData(10, 0, 38, 400, 28)]
+    [InlineData(10, 0, 9, 400, 0)]
+    [InlineData(20, 17, 20, 400, 17)]
+    [InlineData(20, 20, 20, 400, null)]
+    [InlineData(10, 0, 20, 15, null)]
+    [InlineData(0, 0, 1, 400, null)]
+    public void Loss_is_announced_four_weeks_ahead_unless_the_records_are_stored_or_old(int days, int stored, int daysOfSpace, int retention, int? expected)
+    {
+        var parts = Daily(days).Select((part, at) => (part.End, part.Bytes, at < stored)).ToArray();
+        var limits = new LogLimits(TimeSpan.FromDays(retention), daysOfSpace * 100L);
+
+        Assert.Equal(expected, LogForecast.FindDaysUntilLoss(parts, limits, Now));
+        Assert.Null(LogForecast.FindDaysUntilLoss(parts, limits with { LosesRecords = false }, Now));
+    }
+
+    [Theory]
+    [InlineData(100, 100)]
+    [InlineData(400, 0)]
+    [InlineData(500, 100)]
+    public void Repository_grows_unless_as_much_expires(int days, double expected) =>
+        Assert.Equal(expected, LogForecast.GrowthOf(Daily(days), TimeSpan.FromDays(400), Now));
+
+    private static (DateTimeOffset End, long Bytes)[] Daily(int days) => [.. Enumerable.Range(0, days).Select(day => (Now.AddDays(day - days + 0.5), 100L))];
+}
