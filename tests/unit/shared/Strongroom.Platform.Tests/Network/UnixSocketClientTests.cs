@@ -2,6 +2,7 @@ using System.Net.Sockets;
 
 namespace Strongroom.Platform.Tests.Network;
 
+[System.Runtime.Versioning.SupportedOSPlatform("linux")]
 public sealed class UnixSocketClientTests
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;

@@ -5,6 +5,7 @@ using Strongroom.Deployment.Disk;
 using Strongroom.Deployment.Disk.Clusters;
 using Strongroom.Deployment.Health.Findings;
 using Strongroom.Deployment.Procedures.Jobs;
+using Strongroom.Files;
 
 namespace Strongroom.Manage.Tests.Deployment.Health;
 
