@@ -63,6 +63,11 @@ public sealed partial class TrailListTests(QuickstartDeployment deployment)
 
         Assert.Equal(["Decrypt", "Decrypt"], Operations("--key", "alias/moved", "--operation", "Decrypt"));
         Assert.InRange(deployment.Strongroom("trail", "list", "--json", "--key", "alias/moved", "--failures").MustSucceed().Output.Length, 500, 5000);
+        Assert.Empty(Operations("--key", "alias/moved", "--since", "2099-01-01"));
+
+        string[] newest = ["trail", "list", "--json", "--key", "alias/moved", "--operation", "Decrypt", "--lines", "1"];
+        var call = JsonNode.Parse(deployment.Strongroom(newest).MustSucceed().Output)!;
+        Assert.Equal(["Decrypt"], Operations("--request", $"{call["requestID"]}"));
     }
 
     [Fact]

@@ -90,6 +90,17 @@ public sealed class EvidenceTests(AuditedDeployment deployment) : IClassFixture<
                 fails strongroom trail list --since 2027-01-02 --until 2026-12-01
                 fails as_audrey strongroom setting set auto-join on
                 as_audrey strongroom audit list --key gone --operation DestroyObject | grep DestroyObject
+                search() { as_audrey strongroom audit list "$@" >found || [ $? = 2 ]; }
+                selects() { search "${@:3}" && grep -q "$1" found && ! grep "$2" found; }
+                selects DestroyObject CreateUser --key gone
+                selects DestroyObject CreateUser --operation DestroyObject
+                selects CreateUser DestroyObject --user carol
+                selects CKR_PIN_INCORRECT CKR_OK --result CKR_PIN_INCORRECT
+                selects CKR_PIN_INCORRECT CKR_OK --failures
+                search --since 2099-01-01T00:00:00Z
+                test ! -s found
+                search --until 2020-01-01T00:00:00Z
+                test ! -s found
                 STRONGROOM_DIR=$PWD/missing as_audrey strongroom evidence --out remote --bundle cluster.bundle --kms
                 bash remote/verify.sh owner-root.crt | grep 'the auditor audrey'
                 python3 remote/verify-logs.py owner-root.crt
