@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.CommandLine.Help;
 using System.CommandLine.Invocation;
 
@@ -6,12 +7,12 @@ namespace Strongroom.AdminCli.Terminal;
 /// <summary>Shows the standard help of a command, and below it the command's example.</summary>
 internal sealed class ExampleHelp(HelpAction usual) : SynchronousCommandLineAction
 {
-    private static readonly Dictionary<Command, string> Examples = [];
+    private static readonly ConcurrentDictionary<Command, string> Examples = [];
 
     public static T Add<T>(T command, string example)
         where T : Command
     {
-        Examples.Add(command, example);
+        Examples[command] = example;
         return command;
     }
 

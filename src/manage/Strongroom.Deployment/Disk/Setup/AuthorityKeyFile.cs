@@ -6,7 +6,8 @@ namespace Strongroom.Deployment.Disk.Setup;
 /// <summary>The file with the encrypted private key of a CA (PKCS #8, PBKDF2).</summary>
 internal sealed class AuthorityKeyFile(string path)
 {
-    public static readonly PbeParameters Protection = new(PbeEncryptionAlgorithm.Aes256Cbc, HashAlgorithmName.SHA256, 600_000);
+    /// <summary>Only tests set it, because each use takes a second.</summary>
+    public static PbeParameters Protection { get; internal set; } = new(PbeEncryptionAlgorithm.Aes256Cbc, HashAlgorithmName.SHA256, 600_000);
 
     public string Path => path;
 

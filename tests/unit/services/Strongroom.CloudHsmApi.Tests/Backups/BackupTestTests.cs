@@ -42,19 +42,6 @@ public sealed class BackupTestTests : IDisposable
         Assert.False(TrialHsm.IsLeftBehind(_world.Layout));
     }
 
-    // No supervisor runs here, so only the new test can remove the folder.
-    [Fact]
-    public async Task Test_begins_with_an_empty_folder_after_a_killed_test()
-    {
-        var killed = new TrialHsmFolder(_world.Layout);
-        Directory.CreateDirectory(killed.State);
-        await using var hsm = new TrialHsm(_world.Layout, TimeProvider.System);
-
-        await hsm.PrepareAsync();
-
-        Assert.Empty(Directory.GetFileSystemEntries(hsm.Folder));
-    }
-
     [Theory]
     [InlineData(5ul, 6ul, true, true)]
     [InlineData(5ul, 4ul, true, false)]

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Strongroom.Deployment;
@@ -20,6 +21,7 @@ public sealed class AuthorityPassphraseTests : IDisposable
 
     public AuthorityPassphraseTests()
     {
+        AuthorityKeyFile.Protection = new(PbeEncryptionAlgorithm.Aes256Cbc, HashAlgorithmName.SHA256, 1000);
         (_roots, _customer) = (new(_folder.Path), new(_folder.Path));
         _roots.Create("Example", Old, Now);
     }
