@@ -42,11 +42,7 @@ public sealed class TestFolderTests
     public void Each_listed_cross_cutting_folder_exists()
     {
         var projects = TestProjects();
-        Assert.Empty(
-            from listed in CrossCutting
-            from folder in listed.Value.Except(FoldersOf(projects[listed.Key]))
-            select $"{listed.Key}: {folder}"
-        );
+        Assert.Empty(from listed in CrossCutting from folder in listed.Value.Except(FoldersOf(projects[listed.Key])) select $"{listed.Key}: {folder}");
     }
 
     // Maps a name such as "Hsm" to the folder of its test project.
@@ -78,8 +74,7 @@ public sealed class TestFolderTests
         return FoldersOf(RootOf(project)).Select(folder => Path.Combine(top, folder)).Append(top);
     }
 
-    private static string RootOf(SourceProject project) =>
-        Path.Combine(Repository.Folder, "src", project.Layer, $"Strongroom.{project.Name}");
+    private static string RootOf(SourceProject project) => Path.Combine(Repository.Folder, "src", project.Layer, $"Strongroom.{project.Name}");
 
     private static IEnumerable<string> FoldersOf(string root) =>
         from folder in Directory.EnumerateDirectories(root, "*", SearchOption.AllDirectories)
