@@ -105,11 +105,16 @@ def test_neighbours(scene: Scene, record_property: Record) -> None:
         caller.report_beside(record_property, "60 logins", lambda: lab.client.run(f"seq 60 | xargs -P 60 -I NUMBER {login} >/dev/null 2>&1"))
 
 
-def test_backup(scene: Scene, record_property: Record) -> None:
-    lab, busy = scene.lab, kms_at(scene, "a")
-    at_once(lambda _: [busy.create_key() and None for _ in range(2500)], range(8))
+def test_many_keys(scene: Scene, record_property: Record) -> None:
+    a, busy = scene.lab["a"], kms_at(scene, "a", Config(max_pool_connections=32))
+    at_once(lambda _: [busy.create_key() and None for _ in range(625)], range(32))
+    a.run("strongroom console enable")
+    a.wait_until_succeeds("curl -fsS -L -c cookies -o /dev/null $(strongroom console --user admin | grep -o 'http://[^ ]*' | head -n 1)")
+    search = "curl -fsS -b cookies 'http://127.0.0.1:2280/keys?text=nothing' | grep -c 'No key matches'"
     with closing(Caller(scene, "a")) as caller:
-        caller.report_beside(record_property, "a backup of 20,000 keys", lambda: lab["a"].run(BACK_UP))
+        caller.report_beside(record_property, "a backup of 20,000 keys", lambda: a.run(BACK_UP))
+        caller.report_beside(record_property, "searches in the trail of their creation", lambda: a.run("strongroom trail list --failures"))
+        caller.report_beside(record_property, "the console's searches in these keys", lambda: a.run(search))
 
 
 @pytest.mark.parametrize("seconds", [0.3, 2])
