@@ -43,6 +43,7 @@ internal sealed class ProtectionCalls(IServiceProvider services)
         }
     }
 
+    // During an outage, calls fail at once. If the last check of the HSMs has failed, this call starts the next one.
     private void RequireNoOutage(HsmKeyStore keys)
     {
         var outage = _outage;

@@ -39,7 +39,7 @@ internal sealed class RunningKms : IAsyncDisposable
         ILogger log
     )
     {
-        Rotation = new RotationWork(setup, fleet, keys, records, log);
+        Rotation = new MetadataKeyRotation(setup, fleet, keys, records, log);
         _connections = new KeyStoreConnections(records, fleet, setup.Clusters, setup.Proxies);
         _connector = new KeyStoreConnector(records, _connections, setup.Clusters, log);
         _setAside = new SetAsideRecords(setup.Folder, deployment);
@@ -104,7 +104,7 @@ internal sealed class RunningKms : IAsyncDisposable
 
     public UserMaintenance Users { get; }
 
-    public RotationWork Rotation { get; }
+    public MetadataKeyRotation Rotation { get; }
 
     /// <summary>The background work, for <see cref="WatchedLoops"/>.</summary>
     public (string Name, Func<CancellationToken, Task> Run)[] Loops { get; }

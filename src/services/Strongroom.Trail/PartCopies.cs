@@ -82,17 +82,24 @@ internal sealed class PartCopies(TrailPart local, ITrailArchive? archive)
         yield return (local with { Form = PartForm.Gone }, GapCause.Deleted);
     }
 
-    /// <summary>Runs a function on the fullest form that it can read. The last resort is <see cref="PartForm.Gone"/>, which has no lines.</summary>
+    /// <summary>
+    /// Tries a function on each copy, the most complete first. The last one is <see cref="PartForm.Gone"/>, which has no lines.
+    /// Sets <see cref="Failure"/> if an error has forced the use of an incomplete copy.
+    /// </summary>
     public T Read<T>(Func<TrailPart, T> read, bool needsOnlyChanges = false)
     {
         var thinned = Existing(needsOnlyChanges ? local : null, PartForm.Changes).Select(form => (form, (GapCause?)null));
-        Exception? failure = null;
-        foreach (var (part, lack) in thinned.Concat(ListForms()))
+        Exception? firstError = null;
+        foreach (var (part, gap) in thinned.Concat(ListForms()))
         {
             try
             {
                 var result = read(part);
-                Failure ??= lack is null ? null : failure;
+                if (gap is not null)
+                {
+                    Failure ??= firstError;
+                }
+
                 return result;
             }
             catch (FileNotFoundException) when (part.Archive is null && !part.Has(part.File))
@@ -101,11 +108,11 @@ internal sealed class PartCopies(TrailPart local, ITrailArchive? archive)
             }
             catch (InvalidDataException damaged)
             {
-                failure ??= new InvalidDataException($"{part.File} is damaged", damaged);
+                firstError ??= new InvalidDataException($"{part.File} is damaged", damaged);
             }
             catch (Exception unreadable) when (unreadable is IOException or UnauthorizedAccessException)
             {
-                failure ??= unreadable;
+                firstError ??= unreadable;
             }
         }
 

@@ -88,7 +88,7 @@ public sealed class KeyPartnerRequests
             name,
             Refusals.KeyPartnerName,
             $"{name}, which signs with {Convert.ToHexStringLower(partner.Key.Span)}",
-            async mandate => Refuse(partner) is { } refusal ? refusal : await WriteAsync(mandate, partner, cancel),
+            async mandate => FindRefusal(partner) is { } refusal ? refusal : await WriteAsync(mandate, partner, cancel),
             partner.Key.IsEmpty ? null : new InstanceKey(partner.Key.Span)
         );
     }
@@ -146,7 +146,7 @@ public sealed class KeyPartnerRequests
         return !permitted.IsOk || _secrets.Follow() ? permitted : Refusals.KmsNone;
     }
 
-    private Cause? Refuse(KeyPartner partner)
+    private Cause? FindRefusal(KeyPartner partner)
     {
         if (partner.Key.IsEmpty)
         {

@@ -26,6 +26,7 @@ public sealed class IdentityStore(DeploymentRecords records)
         var known = _known;
         if (known?.Source != all)
         {
+            // Parsing is slow, so the identities are reused if only other records have changed.
             var identities =
                 known is not null && all.SharesIdentities(known.Source) ? known.Identities : new KnownIdentities(all.Identities() ?? throw Missing());
             known = new Known(all, identities);

@@ -17,7 +17,7 @@ internal sealed class KeyTokenRenewal(
     RecordStore records,
     KmsState state,
     KeyFleet fleet,
-    RotationWork rotation,
+    MetadataKeyRotation rotation,
     KeyCheck check,
     SetAsideRecords setAside,
     PassedTime passed,

@@ -82,6 +82,7 @@ internal sealed class ClientManagement(RecordStore records, KeyAccess access, Ri
         var operation = KmipOperationTexts.RenewClient(present, call.Input.Blob("Certificate")!);
         return Show(call, await rights.RunAsync(operation, () => records.ChangeUnderLockAsync(LockName, Renew, cancel), cancel));
 
+        // The client may have changed since the checks above.
         KmipClient Renew(ChangeSet set)
         {
             var old = Find(call, set.KmipClient);

@@ -19,7 +19,7 @@ internal sealed class MissingObjects(KmsState state, SetAsideRecords setAside, S
 
     public static bool Covers(string path) => path.StartsWith(Folder, StringComparison.Ordinal);
 
-    /// <summary>Like <see cref="Cause"/>, for the objects of one scope.</summary>
+    /// <summary>Says which object of a scope is missing, and what to do. Null if none is.</summary>
     public string? CauseIn(KmipScope scope) => In(scope).Select(Describe).FirstOrDefault();
 
     /// <summary>Like <see cref="Cause"/>, for the objects that may need a KMS key. Only the damaged record names the key, so each possible one counts.</summary>

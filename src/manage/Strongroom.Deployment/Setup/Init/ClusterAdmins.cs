@@ -137,6 +137,7 @@ internal sealed class ClusterAdmins(
         return key;
     }
 
+    // Asks only once. Returns the forms in which earlier releases may have stored the password. A new password has one form.
     private byte[][] Passwords(string admin, bool isNew)
     {
         if (!_passwords.TryGetValue(admin, out var forms))

@@ -10,7 +10,7 @@ namespace Strongroom.Kms.BackgroundWork;
 /// Replaces this server's identity and re-encrypts the records when the HSMs say so. The HSMs and the records have the whole state of a
 /// rotation. So every round continues an interrupted one, and several servers can re-encrypt the same records.
 /// </summary>
-internal sealed class RotationWork(KmsSetup setup, KeyFleet fleet, MetadataKeys keys, RecordStore records, ILogger log) : IDisposable
+internal sealed class MetadataKeyRotation(KmsSetup setup, KeyFleet fleet, MetadataKeys keys, RecordStore records, ILogger log) : IDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
