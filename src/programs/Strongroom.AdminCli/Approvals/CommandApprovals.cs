@@ -353,6 +353,14 @@ internal sealed class CommandApprovals(ParseResult parsed) : IDisposable
                 await approve(await Requests.ReadAwaitedAsync(refused, cancel));
                 approved.Add(code);
             }
+            catch (Exception refused) when (PendingRequests.FindAwaitedCode(refused) is { } code && Waits)
+            {
+                throw new RefusalException(
+                    $"The approved request with the code {code} no longer permits this change. Another command has used it, or an admin has rejected it.",
+                    "A new request is open. If the change is still needed, have it approved, and repeat the command.",
+                    refused
+                );
+            }
         }
     }
 

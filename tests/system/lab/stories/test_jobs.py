@@ -7,7 +7,7 @@ from commands import jobs
 from commands.clusters import follow_machines
 from machines import etcd
 from machines.admins import ADMINS, ALICE, REQUEST, ROOTS, VAULT
-from machines.lab import BACK_UP, STATUS, Lab, page
+from machines.lab import BACK_UP, STATUS, Lab, at_once, page
 from machines.waiting import wait_for
 from snapshots import Scene, Snapshots
 
@@ -162,6 +162,22 @@ def test_machine_keeps_its_address_if_another_one_fails_while_the_admins_decide(
     assert lab.admins.approve(move.text, lab["a"])
     assert "only while all other machines serve" in move.wait().text
     assert jobs.NEW_ADDRESS not in c.run("ss --listening --tcp --numeric")
+
+
+def test_two_machines_that_move_together_keep_serving(scene: Scene) -> None:
+    """A machine whose command is refused stays at the address that the load balancer knows."""
+    lab, addresses = scene.lab, {"b": "10.0.0.22", "c": jobs.NEW_ADDRESS}
+    moves = {}
+    for name, address in addresses.items():
+        lab[name].add_address(address)
+        moves[name] = lab[name].begin(f"strongroom machine set-address --address {address}")
+    wait_for("the requests", lambda: all(REQUEST.search(move.text) for move in moves.values()))
+    assert all(at_once(lambda move: lab.admins.approve(move.text, lab["a"]), moves.values()))
+
+    codes = {name: move.wait().code for name, move in moves.items()}
+    assert 0 in codes.values()
+    for name, address in addresses.items():
+        assert (f"{address}:2226" in lab[name].run("ss --listening --tcp --numeric")) == (codes[name] == 0)
 
 
 def test_removal_of_a_lost_machine_finishes_a_job(scene: Scene) -> None:

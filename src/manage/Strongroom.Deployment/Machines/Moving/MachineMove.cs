@@ -47,7 +47,7 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
 
     public async Task RunAsync(CancellationToken cancel)
     {
-        // A machine that still serves at its old address changes nothing before the approval.
+        // A machine that still serves at its old address stays there until nothing can refuse the move.
         // Otherwise it must move its HSM first, to open the request. The only machine must also move its member, to read its store.
         var member = new MemberMove(layout, _next, address, Time);
         ProcedureStep[] alone =
@@ -59,11 +59,12 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
         ];
         ProcedureStep[] withOthers =
         [
-            // After the commit, the HSM can't serve before it has the new certificate.
-            .. MoveServices().Select(step => step.Unless(IsCommittedAsync)),
+            .. MoveServices("-first").Select(step => step.Unless(async stop => ServesAtOldAddress() || await IsCommittedAsync(stop))),
             .. Approve(),
             Ensure("check the other machines", RequireOthersAsync, id: "check-others").Unless(() => _next.IsInUse),
             Change("take the member out of etcd", member.LeaveAsync, id: "leave").Unless(IsCommittedAsync),
+            // After the commit, the HSM can't serve before it has the new certificate.
+            .. MoveServices().Select(step => step.Unless(IsCommittedAsync)),
             Change("store the new address", CommitAsync, id: "store-address").Unless(IsCommittedAsync),
             Change("install the new certificate", member.SwitchAsync, id: "install-certificate"),
         ];
@@ -106,13 +107,15 @@ public sealed class MachineMove(Layout layout, IPAddress address, IHsmCommands c
     private ProcedureStep UnlessMoved(ProcedureStep step) =>
         step.Unless(async cancel => (List.Member.Address == address.ToString() && !_next.IsInUse) || (step.IsDone is not null && await step.IsDone(cancel)));
 
-    private bool HasLeftOldAddress() =>
-        _next.IsInUse || !ListenAddress.IsOwn(IPAddress.Parse(Former)) || ListHsmsAt(Former).Any(hsm => HsmSettings.ReadAddress(layout, hsm.Id) != Former);
+    private bool HasLeftOldAddress() => _next.IsInUse || !ServesAtOldAddress();
 
-    private ProcedureStep[] MoveServices() =>
+    private bool ServesAtOldAddress() =>
+        ListenAddress.IsOwn(IPAddress.Parse(Former)) && ListHsmsAt(Former).All(hsm => HsmSettings.ReadAddress(layout, hsm.Id) == Former);
+
+    private ProcedureStep[] MoveServices(string idEnding = "") =>
         [
-            Change("move the endpoint", () => MoveEndpoint(Former, address), id: "move-endpoint"),
-            Change("move the HSM", cancel => MoveHsmsAsync(Former, address, cancel), id: "move-hsm"),
+            Change("move the endpoint", () => MoveEndpoint(Former, address), id: $"move-endpoint{idEnding}"),
+            Change("move the HSM", cancel => MoveHsmsAsync(Former, address, cancel), id: $"move-hsm{idEnding}"),
         ];
 
     // Admins may have rejected an earlier address, after the endpoint and the HSM had moved there.

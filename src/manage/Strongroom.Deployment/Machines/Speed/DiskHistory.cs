@@ -7,7 +7,7 @@ internal sealed class DiskHistory
     private const int QuickRounds = 15;
 
     private static readonly TimeSpan Slow = TimeSpan.FromMilliseconds(150);
-    private static readonly TimeSpan Quick = TimeSpan.FromMilliseconds(100);
+    public static readonly TimeSpan Quick = TimeSpan.FromMilliseconds(100);
 
     private readonly Queue<TimeSpan> _times = new();
 

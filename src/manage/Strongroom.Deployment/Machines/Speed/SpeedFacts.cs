@@ -16,6 +16,9 @@ internal sealed record SpeedFacts(TimeSpan Sync, bool IsDiskSlow, SpeedFacts.Lin
 
     public Report[] Others { get; init; } = [];
 
+    /// <summary>Whether <see cref="Links"/> lacks a machine, because it does not answer.</summary>
+    public bool HasSilentMachine { get; init; }
+
     /// <summary>A slow link to only one machine does not make this machine slow.</summary>
     public bool AreLinksSlow => Links is not [] && Links.All(link => link.Trouble is not null);
 
@@ -35,12 +38,12 @@ internal sealed record SpeedFacts(TimeSpan Sync, bool IsDiskSlow, SpeedFacts.Lin
         if (IsDiskSlow)
         {
             var kind = isSlowest || Sync >= Stuck ? FindingKind.DiskSlow : FindingKind.ClusterSlow;
-            var time = Sync >= Stuck ? $"at least {RoundTrip.TextOf(Sync)}" : RoundTrip.TextOf(Sync);
-            yield return new(kind, "disk", $"this machine's disk needs {time} for each sync");
+            yield return new(kind, "disk", DescribeDisk());
         }
 
         var troubles = string.Join(", and ", Links.Select(link => link.Trouble).OfType<string>());
-        if (AreLinksSlow)
+        var mayBeOneLink = HasSilentMachine && Links is [_] && !isSlowest;
+        if (AreLinksSlow && !mayBeOneLink)
         {
             yield return new(isSlowest ? FindingKind.LinkSlow : FindingKind.ClusterSlow, "network", $"this machine's network is slow: {troubles}");
         }
@@ -54,6 +57,17 @@ internal sealed record SpeedFacts(TimeSpan Sync, bool IsDiskSlow, SpeedFacts.Lin
         {
             yield return new(FindingKind.TooSlow, "health", $"this machine is slow, so it leaves the calls to {serving.Machine}");
         }
+    }
+
+    private string DescribeDisk()
+    {
+        if (Sync < DiskHistory.Quick)
+        {
+            return "this machine's disk was slow. It must stay quick for about half a minute";
+        }
+
+        var time = Sync >= Stuck ? $"at least {RoundTrip.TextOf(Sync)}" : RoundTrip.TextOf(Sync);
+        return $"this machine's disk needs {time} for each sync";
     }
 
     internal sealed record Report(string Machine, MachineState State, TimeSpan Age);

@@ -96,7 +96,7 @@ public sealed class SpeedWatch(Layout layout, ILogger log)
             let link = _links[other.Name]
             where link.IsAnswering
             select new SpeedFacts.Link(other.Name, link.Time, link.IsSlow ? link.Describe(other.Name) : null);
-        _measured = new(_disk.Sync, _disk.IsSlow, [.. links]);
+        _measured = new(_disk.Sync, _disk.IsSlow, [.. links]) { HasSilentMachine = others.Any(other => !_links[other.Name].IsAnswering) };
     }
 
     private static async Task MeasureAsync(LinkHistory link, Machine other, CancellationToken cancel) =>

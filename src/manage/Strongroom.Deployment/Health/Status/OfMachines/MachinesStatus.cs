@@ -25,6 +25,7 @@ public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines,
             { HasLeader: false } => "The service is stopped here: most members of etcd don't answer.",
             { SpareMachines: < 0 } => "No machine has reported an HSM and servers that work.",
             { SpareMachines: > 0, Slow: { } slow } => $"{slow} is slow, so the loss of another machine would slow the service.",
+            { SpareMachines: > 0, HasSlowLink: true } => "The link between two machines is slow, so the loss of another machine can stop the service.",
             { SpareMachines: 1 } => "The service survives the loss of any one machine.",
             { SpareMachines: > 1 } => $"The service survives the loss of any {SpareMachines} machines.",
             { Machines.Length: >= 3 } => "One more failure stops the service.",
@@ -37,6 +38,8 @@ public sealed record MachinesStatus(MachineStatus[] Machines, int SpareMachines,
     internal ObservedMachine[] Observed { get; private init; } = [];
 
     private string? Slow => Array.Find(Observed, seen => seen.State?.Speed is { IsSlow: true } && !seen.State.Serves)?.Machine.Name;
+
+    private bool HasSlowLink => Observed.Any(seen => seen.State?.ListFaults().Contains(FindingKind.OneLinkSlow) == true);
 
     private int SpareVoters { get; init; }
 

@@ -118,6 +118,25 @@ public sealed class SpeedTests
     }
 
     [Theory]
+    [InlineData(true, "one-link-slow")]
+    [InlineData(false, "cluster-slow")]
+    public void Slow_link_stays_a_fault_when_the_third_machine_is_lost(bool hasSilentMachine, string code)
+    {
+        var facts = new SpeedFacts(Ms(5), false, [new("c", Ms(1), "lossy")]) { HasSilentMachine = hasSilentMachine };
+        Assert.Equal(code, Assert.Single(facts.Diagnose()).Kind.Code);
+    }
+
+    [Theory]
+    [InlineData("one-link-slow", false)]
+    [InlineData("job-failed", true)]
+    public void Summary_promises_no_spare_machine_beside_a_slow_link(string fault, bool survives)
+    {
+        var reporting = Healthy.Machine("c") with { State = Quick with { Faults = [fault] } };
+        var status = MachinesStatus.Of([Healthy.Machine("a"), Healthy.Machine("b"), reporting], 1, null);
+        Assert.Equal(survives, status.Summary.Contains("survives", StringComparison.Ordinal));
+    }
+
+    [Theory]
     [InlineData(false, 5000, "b")]
     [InlineData(false, 3000, null)]
     [InlineData(true, 5000, null)]
