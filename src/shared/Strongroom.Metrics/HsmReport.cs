@@ -4,7 +4,7 @@ using System.Text.Json.Serialization;
 namespace Strongroom.Metrics;
 
 /// <summary>
-/// What an HSM tells management about itself. The two can run different releases. So never rename a member, and make
+/// An HSM's state, for management. The two can run different releases. So never rename a member, and make
 /// each new one nullable: a reader ignores members that it does not know, and gets null for those that are missing.
 /// </summary>
 public sealed record HsmReport

@@ -1,6 +1,6 @@
 namespace Strongroom.Metrics;
 
-/// <summary>What a sealed HSM waits for. <see cref="HsmReport"/> contains the numbers, so they must not change.</summary>
+/// <summary>The reason why an HSM is sealed. <see cref="HsmReport"/> contains the numbers, so they must not change.</summary>
 public enum SealedReason
 {
     None = 0,

@@ -94,7 +94,10 @@ class Trial:
         self._machine.attempt(f"pkill -KILL -f '{process}'")
         text = waiting.wait().text
         assert not had_ended, f"it has not waited: {text}"
-        assert not (shared := [lock for lock in locks.split() if not OWN_LOCK.search(lock)]), f"it keeps {shared}"
+
+        # A machine that joins has no other work, and a second `join` must wait for the first.
+        shared = [lock for lock in locks.split() if not OWN_LOCK.search(lock)]
+        assert shared == ([f"{self._machine.dir}/changes.lock"] if self._row.command == "join" else []), f"it keeps {shared}"
         self._assert_unchanged(before, self._row.keeps, text)
 
     def _repeat(self) -> None:
