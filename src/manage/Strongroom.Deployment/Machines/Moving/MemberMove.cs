@@ -24,21 +24,11 @@ internal sealed class MemberMove(Layout layout, NextIdentity next, IPAddress add
         next.BeginUse();
         var machines = List.Known;
         using var etcd = MemberView.Connect(List.Files);
-        await RepeatAsync(RemoveAsync, cancel);
+        await RepeatAsync(
+            async () => await (await MemberView.ReadAsync(etcd, machines, cancel)).RemoveAsync(etcd, machines.Single(IsOwn), machines, cancel),
+            cancel
+        );
         await StopAsync(cancel);
-
-        // Another machine may have begun its own move since the checks.
-        async Task RemoveAsync()
-        {
-            var view = await MemberView.ReadAsync(etcd, machines, cancel);
-            var own = machines.Single(IsOwn);
-            if (view.Find(own) is not null && Array.Find(machines, one => one != own && !view.Votes(one)) is { } absent)
-            {
-                throw new StoreAwayException($"{absent.Name} does not vote");
-            }
-
-            await view.RemoveAsync(etcd, own, machines, cancel);
-        }
     }
 
     /// <summary>Call this after <see cref="LeaveAsync"/>, when the list of machines has the new certificate.</summary>
